@@ -70,7 +70,7 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
     }
 
     @Override
-    public void keepFor(Duration time, Duration limit) {
+    public void keepFor(Duration time) {
         throw new IllegalStateException(
                 "the lock lives as long as its connection; one that is kept needs a client with a lease");
     }

@@ -196,13 +196,8 @@ public final class HeldLock implements AutoCloseable {
      */
     public void keepFor(Duration time) {
         LockRequest.millisToKeep(time);
-        keepFor(time, Duration.ZERO);
-    }
-
-    /** @param limit as for {@link #extend(Duration, Duration)} */
-    void keepFor(Duration time, Duration limit) {
         requireHeld();
-        handle.keepFor(time, limit);
+        handle.keepFor(time);
     }
 
     private synchronized void requireHeld() {

@@ -59,6 +59,10 @@ final class LeaseAcquisition {
     }
 
     private void ask() {
+        if (decision.isDone()) {
+            // Withdrawn since the last attempt. A server might grant the lock, and keep it for its minimum hold time.
+            return;
+        }
         LeaseLockHandle sent = null;
         try {
             while (sent == null) {

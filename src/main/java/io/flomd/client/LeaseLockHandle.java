@@ -44,7 +44,7 @@ final class LeaseLockHandle extends PendingRequest implements LockHandle {
     private long endNanos = Long.MAX_VALUE;
     /** Requested end of the lock; null if it was never extended. */
     private @Nullable Long wantedNanos;
-    /** Answer to the latest request for a longer time; null if there was none. */
+    /** Result of the latest extension; null if there was none. */
     private @Nullable CompletableFuture<Boolean> agreement;
     /** Requested end of the minimum hold time; null if there is none, or a server has confirmed it. */
     private @Nullable Long keptUntilNanos;
@@ -76,7 +76,9 @@ final class LeaseLockHandle extends PendingRequest implements LockHandle {
     private @Nullable FlomMessage message(long nowNanos) {
         long keepMillis = millisUntil(keptUntilNanos, nowNanos);
         return switch (state) {
-            case SENT, QUEUED -> lockRequest(request.mayWait(), limitMillis(nowNanos), request.holdMillis(), 0);
+            // The request names its minimum hold time, because a later message may not arrive before the job has run.
+            case SENT, QUEUED ->
+                lockRequest(request.mayWait(), limitMillis(nowNanos), request.holdMillis(), request.keepMillis());
             case HELD -> {
                 boolean isExtended = wantedNanos != null && endNanos != Long.MAX_VALUE && endNanos - wantedNanos >= 0;
                 long extensionMillis = isExtended ? 0 : millisUntil(wantedNanos, nowNanos);
@@ -375,31 +377,9 @@ final class LeaseLockHandle extends PendingRequest implements LockHandle {
             throw new IllegalStateException("the lock on resource '" + request.resource()
                     + "' does not end by itself: there is nothing to extend");
         }
-        synchronized (this) {
-            wantedNanos = later(wantedNanos, time);
-        }
-        return askForTime(limit);
-    }
-
-    @Override
-    public void keepFor(Duration time, Duration limit) {
-        synchronized (this) {
-            keptUntilNanos = later(keptUntilNanos, time);
-        }
-        askForTime(limit);
-    }
-
-    /** Returns the end of this time from now, or the known end if that is later. */
-    private long later(@Nullable Long knownNanos, Duration time) {
-        timeAskedNanos = System.nanoTime();
-        long endOfTime = timeAskedNanos + Times.nanos(time);
-        return knownNanos == null ? endOfTime : Math.max(endOfTime, knownNanos);
-    }
-
-    /** Sends the wanted times. Returns whether the server has agreed within the limit, and throws if it refuses. */
-    private boolean askForTime(Duration limit) {
         CompletableFuture<Boolean> answer;
         synchronized (this) {
+            wantedNanos = later(wantedNanos, time);
             answer = agreement == null || agreement.isDone() ? new CompletableFuture<>() : agreement;
             agreement = answer;
         }
@@ -419,5 +399,20 @@ final class LeaseLockHandle extends PendingRequest implements LockHandle {
             throw refused;
         }
         return isAgreed;
+    }
+
+    @Override
+    public void keepFor(Duration time) {
+        synchronized (this) {
+            keptUntilNanos = later(keptUntilNanos, time);
+        }
+        lease.send(this);
+    }
+
+    /** Returns the end of this time from now, or the known end if that is later. */
+    private long later(@Nullable Long knownNanos, Duration time) {
+        timeAskedNanos = System.nanoTime();
+        long endOfTime = timeAskedNanos + Times.nanos(time);
+        return knownNanos == null ? endOfTime : Math.max(endOfTime, knownNanos);
     }
 }

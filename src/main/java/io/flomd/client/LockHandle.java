@@ -31,13 +31,8 @@ interface LockHandle {
      */
     boolean extend(Duration time, Duration limit);
 
-    /**
-     * Like {@link HeldLock#keepFor}.
-     *
-     * @param limit how long to wait for the server's answer; zero does not wait
-     * @throws FlomException if the server refuses the time, and the limit is not zero
-     */
-    void keepFor(Duration time, Duration limit);
+    /** Like {@link HeldLock#keepFor}. */
+    void keepFor(Duration time);
 
     /** Reports the loss of the lock to {@link HeldLock#onLoss}, at once if it is lost already. */
     void watch(HeldLock lock);

@@ -70,10 +70,9 @@ record SeveralLocks(List<HeldLock> locks) implements LockHandle {
         return last().extend(time, limit);
     }
 
-    /** Waits only for the last answer, because the others come before it. */
     @Override
-    public void keepFor(Duration time, Duration limit) {
-        locks.forEach(lock -> lock.keepFor(time, lock == last() ? limit : Duration.ZERO));
+    public void keepFor(Duration time) {
+        locks.forEach(lock -> lock.keepFor(time));
     }
 
     @Override

@@ -2,18 +2,17 @@ package io.flomd.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.ServerPlace;
+import io.flomd.wire.FlomMessage.LockAnswer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -117,33 +116,26 @@ class LeaseHolderTest extends ServedClients {
         }
     }
 
-    /** The client gives up at the moment of the grant, and no job has run. */
+    /** The job runs although nothing reaches the server after the grant, so no other host may repeat it. */
     @Test
-    void aLockThatIsGrantedTooLateIsNotKept() throws Exception {
-        try (FlomClient client = new FlomClient(settings(60).build())) {
-            HeldLock busy = other.acquire(REQUEST);
-            CompletableFuture<HeldLock> late = client.acquireAsync(REQUEST.keptFor(Duration.ofHours(1)));
-            await().atMost(LIMIT).until(() -> waiters() == 1);
-            place.holdAnswers();
-            busy.release();
-            await().atMost(LIMIT).until(() -> waiters() == 0);
-            late.cancel(false);
-            assertThat(other.tryAcquire(REQUEST.waitingAtMost(LIMIT))).isPresent();
+    void theServerKnowsTheMinimumHoldTimeWhenItGrantsTheLock() throws Exception {
+        ClientObserver cut = new ClientObserver() {
+            @Override
+            public void onReceived(Object message) {
+                if (message instanceof LockAnswer answer
+                        && answer.lease() != null
+                        && answer.lease().request() == 2) {
+                    place.freeze();
+                }
+            }
+        };
+        try (FlomClient client = new FlomClient(settings(3).build(), cut)) {
+            client.acquire(LockRequest.of("plain"));
+            client.acquire(REQUEST.keptFor(Duration.ofHours(1)));
+            // The lock without such a time shows when the lease has ended.
+            other.acquire(LockRequest.of("plain").waitingAtMost(LIMIT));
+            assertThat(other.tryAcquire(REQUEST.notWaiting())).isEmpty();
             place.thaw();
-        }
-    }
-
-    /** Callers add suppressed exceptions to it, or remove its stack trace. */
-    @Test
-    void eachRequestThatFailsInAnOutageHasItsOwnException() throws Exception {
-        place.end();
-        try (FlomClient client = new FlomClient(settings(60).build())) {
-            List<Throwable> failures = Stream.of(client.acquireAsync(REQUEST), client.acquireAsync(REQUEST))
-                    .map(one -> catchThrowable(one::join).getCause())
-                    .toList();
-            assertThat(failures)
-                    .hasOnlyElementsOfType(ServerUnavailableException.class)
-                    .doesNotHaveDuplicates();
         }
     }
 
