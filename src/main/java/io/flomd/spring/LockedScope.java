@@ -49,12 +49,11 @@ public final class LockedScope {
         return (scope.running.isEmpty() ? scope.kept : scope.running).getLast().held();
     }
 
-    /** @throws io.flomd.client.LockLostException if this thread has lost one of these locks */
+    /** @throws io.flomd.client.LockLostException if a running method of this thread has lost its lock */
     static void requireHeld() {
         LockedScope scope = OF_THREAD.get();
         if (scope != null) {
             scope.running.forEach(ObservedLock::requireHeld);
-            scope.kept.forEach(ObservedLock::requireHeld);
         }
     }
 

@@ -5,7 +5,7 @@ import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 
-/** Rolls back a transaction in or around a {@link Locked} method, if the thread has lost the lock. */
+/** Rolls back a transaction that began in a {@link Locked} method, if the method has lost its lock. */
 final class LockedTransactions implements BeanPostProcessor, TransactionExecutionListener {
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {

@@ -6,7 +6,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /**
  * Releases the lock of a {@link Locked} method at the end of the caller's transaction, so that the next holder sees its
- * changes.
+ * changes. Rolls the transaction back if the lock is lost.
  */
 final class TransactionEnd implements TransactionSynchronization {
     private final ObservedLock lock;
@@ -27,13 +27,23 @@ final class TransactionEnd implements TransactionSynchronization {
         return true;
     }
 
+    /**
+     * Checks the lock also for a transaction manager that is no bean, which {@link LockedTransactions} does not know.
+     *
+     * @throws LockLostException if the lock was lost, to prevent the commit
+     */
+    @Override
+    public void beforeCommit(boolean readOnly) {
+        lock.requireHeld();
+    }
+
     @Override
     public void afterCompletion(int status) {
         LockedScope.drop(lock);
         try {
             lock.release();
         } catch (LockLostException e) {
-            // ObservedClient has logged the loss, and LockedTransactions prevents a commit without the lock.
+            // ObservedClient has logged the loss, and beforeCommit() prevents a commit without the lock.
             return;
         }
     }

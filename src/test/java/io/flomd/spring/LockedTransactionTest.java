@@ -149,16 +149,18 @@ class LockedTransactionTest {
     @EnableTransactionManagement(order = 0)
     static class OuterTransactions {}
 
-    @Test
-    void aTransactionThatHasLostTheLockIsRolledBack() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aTransactionThatHasLostTheLockIsRolledBack(boolean isManagerABean) {
+        Store manager = isManagerABean ? store : new Store();
         runner.withUserConfiguration(Transactions.class)
                 .run(context -> assertThatExceptionOfType(LockLostException.class)
-                        .isThrownBy(() -> new TransactionTemplate(store).executeWithoutResult(status -> {
+                        .isThrownBy(() -> new TransactionTemplate(manager).executeWithoutResult(status -> {
                             context.getBean(Stock.class).take();
                             // The lock goes with its client.
                             context.getBean(FlomClient.class).close();
                         })));
-        assertThat(store.ends).singleElement().asString().startsWith("rollback");
+        assertThat(manager.ends).singleElement().asString().startsWith("rollback");
     }
 
     @Test
