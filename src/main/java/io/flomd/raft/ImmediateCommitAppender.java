@@ -63,6 +63,15 @@ final class ImmediateCommitAppender extends GrpcLogAppender {
         return hasUnsentCommit && !hasAppendEntries() && !hasPendingDataRequests() ? 0 : super.getHeartbeatWaitTimeMs();
     }
 
+    /**
+     * Waits for the next heartbeat if there are no entries. Without a connection to the follower, Ratis 3.3.0 does not
+     * wait although it has nothing to send, and keeps a processor busy.
+     */
+    @Override
+    public long getWaitTimeMs() {
+        return hasAppendEntries() ? super.getWaitTimeMs() : getHeartbeatWaitTimeMs();
+    }
+
     @Override
     public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat) throws RaftLogIOException {
         if (!isWaiting() || getFollower().getMatchIndex() != confirmed) {

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
@@ -69,6 +70,30 @@ class ImmediateCommitAppenderTest {
             }
             // Allows for two followers, and for heartbeats on a slow machine.
             assertThat(withoutEntries.get()).isLessThan(3 * ENTRIES);
+        }
+    }
+
+    /** Ratis numbers each attempt to make a request, also one that finds nothing to send. */
+    @Test
+    void aLeaderRestsBetweenItsHeartbeatsToAStoppedFollower() throws Exception {
+        List<Long> attempts = new CopyOnWriteArrayList<>();
+        try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
+            nodes.commit("first");
+            nodes.awaitAll("first");
+            String stopped = nodes.follower();
+            nodes.stop(stopped);
+            CodeInjectionForTesting.put(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST, (from, to, arguments) -> {
+                if (arguments[0] instanceof AppendEntriesRequestProto request
+                        && request.getServerRequest()
+                                .getReplyId()
+                                .toStringUtf8()
+                                .equals(stopped)) {
+                    attempts.add(request.getServerRequest().getCallId());
+                }
+                return true;
+            });
+            nodes.await("three heartbeats", () -> attempts.size() >= 3);
+            assertThat(attempts.get(2) - attempts.get(0)).isLessThan(100);
         }
     }
 
