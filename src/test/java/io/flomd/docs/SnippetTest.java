@@ -15,9 +15,11 @@ import java.util.stream.Stream;
 import javax.tools.Diagnostic;
 import javax.tools.DiagnosticCollector;
 import javax.tools.JavaCompiler;
+import javax.tools.JavaFileManager;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
@@ -41,6 +43,12 @@ class SnippetTest {
             import reactor.core.publisher.Mono;
             abstract class Example extends Snippet {
             """;
+
+    private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
+
+    /** Opens the jars of the class path once for all snippets. */
+    @AutoClose
+    private static final JavaFileManager FILES = COMPILER.getStandardFileManager(null, null, null);
 
     @TempDir
     private Path out;
@@ -81,7 +89,6 @@ class SnippetTest {
     }
 
     private String compile(String source) throws IOException {
-        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         DiagnosticCollector<JavaFileObject> diagnostics = new DiagnosticCollector<>();
         JavaFileObject file =
                 new SimpleJavaFileObject(
@@ -91,9 +98,8 @@ class SnippetTest {
                         return source;
                     }
                 };
-        List<String> options =
-                List.of("-classpath", System.getProperty("java.class.path"), "-d", out.toString(), "-proc:none");
-        compiler.getTask(null, null, diagnostics, options, null, List.of(file)).call();
+        List<String> options = List.of("-d", out.toString(), "-proc:none");
+        COMPILER.getTask(null, FILES, diagnostics, options, null, List.of(file)).call();
         return diagnostics.getDiagnostics().stream()
                 .filter(diagnostic -> diagnostic.getKind() == Diagnostic.Kind.ERROR)
                 .map(diagnostic -> diagnostic.getLineNumber() + ": " + diagnostic.getMessage(Locale.ROOT))

@@ -19,19 +19,20 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 class SharedSecretTest {
     private static final String SECRET = "correct horse battery";
 
-    private final NodeIdentity one = SharedSecret.identity("n1", SECRET);
+    /** Tests of the log make identities of their own, because each one warns only once a minute. */
+    private static final NodeIdentity ONE = SharedSecret.identity("n1", SECRET);
 
     @Test
     void nodesWithTheSameSecretBelieveEachOther() {
         NodeIdentity other = SharedSecret.identity("n2", SECRET);
-        assertThatCode(() -> one.trust().checkClientTrusted(chain(other), "EC")).doesNotThrowAnyException();
-        assertThatCode(() -> other.trust().checkServerTrusted(chain(one), "EC")).doesNotThrowAnyException();
+        assertThatCode(() -> ONE.trust().checkClientTrusted(chain(other), "EC")).doesNotThrowAnyException();
+        assertThatCode(() -> other.trust().checkServerTrusted(chain(ONE), "EC")).doesNotThrowAnyException();
     }
 
     @Test
     void anotherSecretIsRefusedWithAReason() {
         NodeIdentity stranger = SharedSecret.identity("n1", SECRET + "!");
-        assertThatThrownBy(() -> one.trust().checkClientTrusted(chain(stranger), "EC"))
+        assertThatThrownBy(() -> ONE.trust().checkClientTrusted(chain(stranger), "EC"))
                 .isInstanceOf(CertificateException.class)
                 .hasMessageContaining("another secret");
     }
@@ -39,9 +40,10 @@ class SharedSecretTest {
     /** A node that is already a member reports this only in its log. */
     @Test
     void theLogNamesTheNodeWithAnotherSecretOnceAMinute(CapturedOutput output) {
+        NodeIdentity member = SharedSecret.identity("n1", SECRET);
         NodeIdentity stranger = SharedSecret.identity("n7", SECRET + "!");
         for (int call = 0; call < 3; call++) {
-            assertThatThrownBy(() -> one.trust().checkServerTrusted(chain(stranger), "EC"));
+            assertThatThrownBy(() -> member.trust().checkServerTrusted(chain(stranger), "EC"));
         }
         assertThat(output.getAll()).containsOnlyOnce("n7 has another secret (flom.cluster.secret)");
     }
@@ -49,22 +51,23 @@ class SharedSecretTest {
     /** Any program that reaches the port can send a certificate. */
     @Test
     void theLogHasNoOtherTextOfTheCertificate(CapturedOutput output) {
+        NodeIdentity member = SharedSecret.identity("n1", SECRET);
         NodeIdentity stranger = SharedSecret.identity("n7\nforged line", SECRET + "!");
-        assertThatThrownBy(() -> one.trust().checkClientTrusted(chain(stranger), "EC"));
+        assertThatThrownBy(() -> member.trust().checkClientTrusted(chain(stranger), "EC"));
         assertThat(output.getAll()).contains("another node has another secret").doesNotContain("forged line");
     }
 
     @Test
     void theCodeOfOneKeyIsOfNoUseWithAnother() throws Exception {
-        X509Certificate seen = chain(one)[0];
+        X509Certificate seen = chain(ONE)[0];
         X509Certificate forged = SelfSignedCertificate.of("n1", keys(), seen.getSerialNumber());
-        assertThatThrownBy(() -> one.trust().checkClientTrusted(new X509Certificate[] {forged}, "EC"))
+        assertThatThrownBy(() -> ONE.trust().checkClientTrusted(new X509Certificate[] {forged}, "EC"))
                 .isInstanceOf(CertificateException.class);
     }
 
     @Test
     void theCertificateIsOneForTheJdk() throws Exception {
-        X509Certificate certificate = chain(one)[0];
+        X509Certificate certificate = chain(ONE)[0];
         certificate.verify(certificate.getPublicKey());
         certificate.checkValidity();
         assertThat(certificate.getVersion()).isEqualTo(3);

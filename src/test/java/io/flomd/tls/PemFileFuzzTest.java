@@ -1,12 +1,12 @@
 package io.flomd.tls;
 
 import io.flomd.fuzz.FuzzHarness;
+import io.flomd.testing.TestKeys;
 import io.flomd.tls.TlsFileException.Role;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
-import java.security.KeyPairGenerator;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -52,7 +52,7 @@ class PemFileFuzzTest extends FuzzHarness {
     @Override
     protected List<byte[]> seeds() throws Exception {
         TlsFiles files = new TestAuthority(Files.createTempDirectory("fuzz")).files("host.example");
-        KeyPair rsa = KeyPairGenerator.getInstance("RSA").generateKeyPair();
+        KeyPair rsa = TestKeys.RSA;
         byte[] sec1 = {0x30, 0x0f, 2, 1, 1, 4, 1, 9, (byte) 0xA0, 7, 6, 5, 0x2B, (byte) 0x81, 4, 0, 0x22};
         return List.of(
                 Files.readAllBytes(files.certificate()),

@@ -1,5 +1,6 @@
 package io.flomd.tls;
 
+import static io.flomd.testing.TestKeys.RSA;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,9 +9,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyPair;
-import java.security.KeyPairGenerator;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -28,8 +26,6 @@ class TlsIdentityTest {
     private static final int PKCS8_BEFORE_RSA_2048 = 26;
 
     /** One for all tests, since it takes as long as many of them. */
-    private static final KeyPair RSA = rsa();
-
     @TempDir
     private Path folder;
 
@@ -200,16 +196,6 @@ class TlsIdentityTest {
             } catch (TlsFileException expected) {
                 assertThat(expected).hasMessageContaining("holds");
             }
-        }
-    }
-
-    private static KeyPair rsa() {
-        try {
-            KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
-            generator.initialize(2048);
-            return generator.generateKeyPair();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
         }
     }
 

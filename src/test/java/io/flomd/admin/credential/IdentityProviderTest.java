@@ -7,8 +7,7 @@ import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.RSASSASigner;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
-import java.security.KeyPair;
-import java.security.KeyPairGenerator;
+import io.flomd.testing.TestKeys;
 import java.security.interfaces.RSAPublicKey;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,18 +26,6 @@ import reactor.core.publisher.Mono;
 
 /** Tokens of an identity provider, as with {@code spring.security.oauth2.resourceserver.jwt}. */
 class IdentityProviderTest {
-    private static final KeyPair KEYS = keys();
-
-    private static KeyPair keys() {
-        try {
-            KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
-            generator.initialize(2048);
-            return generator.generateKeyPair();
-        } catch (java.security.NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
     @ParameterizedTest
     @CsvSource({
         "openid flomd.operator, 60, OPERATOR",
@@ -72,13 +59,13 @@ class IdentityProviderTest {
                         .claim("scope", scope)
                         .expirationTime(Date.from(Instant.now().plusSeconds(seconds)))
                         .build());
-        token.sign(new RSASSASigner(KEYS.getPrivate()));
+        token.sign(new RSASSASigner(TestKeys.RSA.getPrivate()));
         CredentialFilter filter = new CredentialFilter(
                 new Tokens(List.of()),
                 new LoopbackTrust(false, ""),
                 new TokenGuessLimiter(10, Duration.ZERO, System::nanoTime),
                 new JwtReactiveAuthenticationManager(
-                        NimbusReactiveJwtDecoder.withPublicKey((RSAPublicKey) KEYS.getPublic())
+                        NimbusReactiveJwtDecoder.withPublicKey((RSAPublicKey) TestKeys.RSA.getPublic())
                                 .build()),
                 event -> {});
         MockServerWebExchange exchange = MockServerWebExchange.from(
