@@ -308,8 +308,8 @@
             <exclude>**/*$*</exclude>
             <exclude>${flomd.test.later}</exclude>
           </excludes>
-          <!-- Tests wait for sockets and elections a good part of their time: three at a time use two processors. -->
-          <forkCount>3</forkCount>
+          <!-- Tests wait for sockets, disks and elections half of their time: four at a time use two processors. -->
+          <forkCount>4</forkCount>
           <argLine>-Xmx1500m -Dio.netty.leakDetection.level=paranoid ${flomd.test.jvm}</argLine>
           <!-- In pipelines, flom reports what it waits for; tests expect the same output everywhere. -->
           <excludedEnvironmentVariables>
@@ -336,7 +336,8 @@
             <exclude>**/*$*</exclude>
             <exclude>${flomd.test.later}</exclude>
           </excludes>
-          <forkCount>2</forkCount>
+          <!-- Each waits for processes of its own a good part of its time. -->
+          <forkCount>3</forkCount>
           <argLine>${flomd.test.jvm}</argLine>
           <excludedEnvironmentVariables>
             <excludedEnvironmentVariable>CI</excludedEnvironmentVariable>
@@ -1054,10 +1055,6 @@
             <configuration>
               <!-- One that is named is in one of the executions. -->
               <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
-              <!-- Each waits for processes of its own a good part of its time. -->
-              <forkCount>3</forkCount>
-              <!-- The same everywhere; the two longest ones begin early. -->
-              <runOrder>reversealphabetical</runOrder>
             </configuration>
             <executions>
               <execution>
