@@ -16,7 +16,7 @@ public final class Jvm {
      * Options for a JVM that lives for a short time: the second compiler would take most of the processor and be done
      * too late.
      */
-    static final List<String> SHORT_LIVED = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+    public static final List<String> SHORT_LIVED = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
     static String program() {
         return Path.of(System.getProperty("java.home"), "bin", "java").toString();

@@ -2,6 +2,7 @@ package io.flomd.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flomd.network.Jvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ final class JavaProgram {
         Path out = Files.createTempFile("out", "");
         List<String> command =
                 new ArrayList<>(List.of(javaHome.resolve("bin/java").toString()));
+        command.addAll(Jvm.SHORT_LIVED);
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)

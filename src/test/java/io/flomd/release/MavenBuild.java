@@ -2,6 +2,7 @@ package io.flomd.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flomd.network.Jvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +43,7 @@ final class MavenBuild {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().putIfAbsent("MAVEN_OPTS", String.join(" ", Jvm.SHORT_LIVED));
         builder.environment().putAll(environment);
         return new MavenBuild(builder.start(), log);
     }
