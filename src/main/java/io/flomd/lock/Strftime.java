@@ -84,6 +84,10 @@ final class Strftime {
     record Style(int width, boolean zeros, boolean otherCase) {
         static final Style PLAIN = new Style(0, false, false);
 
+        Style withZeros() {
+            return new Style(width, true, otherCase);
+        }
+
         private char fill() {
             return zeros ? '0' : ' ';
         }
@@ -103,6 +107,7 @@ final class Strftime {
                 out.append(style.otherCase() ? inOtherCase(code, word) : word);
             }
             case 'e', 'k', 'l' -> appendPadded(out, number(code, time), 2, style.fill());
+            case 's' -> out.append(time.epochSecond());
             case 'z' -> appendOffset(out, time.period().offsetSeconds(), style);
             default -> appendPadded(out, number(code, time), Math.max(width(code), style.width()), '0');
         }
@@ -168,7 +173,6 @@ final class Strftime {
             case 'j' -> local.getDayOfYear();
             case 'm' -> local.getMonthValue();
             case 'M' -> local.getMinute();
-            case 's' -> time.epochSecond();
             case 'S' -> local.getSecond();
             case 'u' -> local.get(ChronoField.DAY_OF_WEEK);
             case 'U' -> sundayWeek(local);
@@ -253,7 +257,7 @@ final class Strftime {
     private static int width(char code) {
         return switch (code) {
             case 'j' -> 3;
-            case 's', 'u', 'w', 'Y', 'G' -> 1;
+            case 'u', 'w', 'Y', 'G' -> 1;
             default -> 2;
         };
     }

@@ -143,7 +143,8 @@ final class TimestampFormat {
         return fingerprint << 6 | ((fields & Strftime.SECOND) == 0 ? 0 : ofDay % 60);
     }
 
-    String format(long epochMicros, TableZone zone) {
+    /** @param tableLevel before level 3, {@code %12s} has leading zeros instead of blanks */
+    String format(long epochMicros, TableZone zone, int tableLevel) {
         WallTime time = zone.at(epochMicros);
         int micros = (int) Math.floorMod(epochMicros, SECOND);
         StringBuilder out = new StringBuilder();
@@ -152,7 +153,8 @@ final class TimestampFormat {
                 Strftime.appendPadded(out.append('.'), micros, MAX_FRACTION_DIGITS, '0');
                 out.setLength(out.length() - (MAX_FRACTION_DIGITS - part.fractionDigits));
             } else if (part.code != 0) {
-                Strftime.append(out, part.code, part.style, time);
+                boolean hasZeros = part.code == 's' && tableLevel < LockTable.LEVEL_3;
+                Strftime.append(out, part.code, hasZeros ? part.style.withZeros() : part.style, time);
             } else {
                 out.append(part.literal);
             }

@@ -79,7 +79,7 @@ final class TimestampResource extends SlotResource {
     void allocate(Claim claim, ApplyContext context) {
         long now = context.nowMicros;
         TableZone zone = context.state.zone;
-        String element = text(now, zone);
+        String element = text(now, context.state);
         claim.element = element;
         lastBucket = bucket(now);
         lastLocalBucket = localBucket(now, zone);
@@ -93,7 +93,7 @@ final class TimestampResource extends SlotResource {
     /** Whether there is no new element, or no room to remember one. */
     private boolean isExhausted(ApplyContext context) {
         return issued.size() >= context.state.limits.get(TableLimit.TIMESTAMP_ELEMENTS)
-                || !comesAgain(context.nowMicros, context.state.zone);
+                || !comesAgain(context.nowMicros, context.state);
     }
 
     /** The limit of remembered elements and the time zone may have changed. */
@@ -160,28 +160,28 @@ final class TimestampResource extends SlotResource {
         TableZone zone = context.state.zone;
         return bucket(now) > lastBucket
                 && (format.isUniversal() || localBucket(now, zone) > lastLocalBucket)
-                && (format.isComplete() || isNew(now, zone));
+                && (format.isComplete() || isNew(now, context.state));
     }
 
-    private boolean isNew(long micros, TableZone zone) {
-        return !fingerprints.contains(format.fingerprint(micros, zone)) && !issued.contains(text(micros, zone));
+    private boolean isNew(long micros, TableState state) {
+        return !fingerprints.contains(format.fingerprint(micros, state.zone)) && !issued.contains(text(micros, state));
     }
 
-    private boolean comesAgain(long now, TableZone zone) {
+    private boolean comesAgain(long now, TableState state) {
         for (long ahead = 1; ahead <= BUCKETS_AHEAD; ahead++) {
             long moment = now + ahead * resolutionMicros;
-            if (isNew(moment, zone)) {
+            if (isNew(moment, state)) {
                 return true;
             }
         }
         return false;
     }
 
-    private String text(long micros, TableZone zone) {
-        if (micros != lastTextMicros || !zone.equals(lastTextZone)) {
-            lastText = format.format(micros, zone);
+    private String text(long micros, TableState state) {
+        if (micros != lastTextMicros || !state.zone.equals(lastTextZone)) {
+            lastText = format.format(micros, state.zone, state.level);
             lastTextMicros = micros;
-            lastTextZone = zone;
+            lastTextZone = state.zone;
             textsMade++;
         }
         return lastText;

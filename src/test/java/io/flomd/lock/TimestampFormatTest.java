@@ -1,9 +1,13 @@
 package io.flomd.lock;
 
+import static io.flomd.lock.LockTable.NEWEST_LEVEL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.engine.ZoneTables;
+import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceName;
 import io.flomd.testing.Seeds;
+import io.flomd.testing.SessionCommands;
 import java.time.ZoneId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +35,7 @@ class TimestampFormatTest {
         for (char code : CODES.toCharArray()) {
             format.append(format.isEmpty() ? "%" : "|%").append(code);
         }
-        assertThat(new TimestampFormat(format.toString()).format(epochSecond * 1_000_000, ROME))
+        assertThat(new TimestampFormat(format.toString()).format(epochSecond * 1_000_000, ROME, NEWEST_LEVEL))
                 .isEqualTo(expected);
     }
 
@@ -56,6 +60,7 @@ class TimestampFormatTest {
                     %12F   | "  2026-02-14"
                     %012X  | "000014:34:05"
                     %10R   | "     14:34"
+                    %12s   | "  1771059845"
                     %020s  | "00000000001771059845"
                     %3EY   | "2026"
                     %3Oy   | "026"
@@ -67,8 +72,22 @@ class TimestampFormatTest {
                     """)
     void flagsAndWidthsMeanWhatTheyMeanInC(String format, String expected) {
         TableZone india = ZoneTables.of(ZoneId.of("Asia/Kolkata"));
-        assertThat(new TimestampFormat(format).format(1_771_059_845_000_000L, india))
+        assertThat(new TimestampFormat(format).format(1_771_059_845_000_000L, india, NEWEST_LEVEL))
                 .isEqualTo(expected);
+    }
+
+    /** Nodes of release 3db6ca8 write zeros, and all nodes of a cluster must grant the same element. */
+    @ParameterizedTest
+    @CsvSource({"2, '001771059845.0'", "3, '  1771059845.0'"})
+    void theTableLevelDecidesWhatPadsSecondsSinceTheEpoch(int level, String expected) {
+        LockTable table = new LockTable(level, LockLimits.INITIAL, ROME, 1);
+        SessionId session = new SessionId(0, 1);
+        AcquireRequest request = new AcquireRequest(ResourceName.of("_t_%12s#f[1]"), LockMode.EX, 1, false, true, 0);
+        table.apply(SessionCommands.open(session, 0));
+        assertThat(table.apply(new SessionCommands().acquire(session, 1_771_059_845_000_000L, request)))
+                .filteredOn(LockEffect.Granted.class::isInstance)
+                .extracting(granted -> ((LockEffect.Granted) granted).element())
+                .containsExactly(expected);
     }
 
     @ParameterizedTest
@@ -95,7 +114,7 @@ class TimestampFormatTest {
         "%%%S, %19"
     })
     void fractionsAreCutOffAndUnknownCodesStay(String format, String expected) {
-        assertThat(new TimestampFormat(format).format(1_795_402_339_407_999L, ROME))
+        assertThat(new TimestampFormat(format).format(1_795_402_339_407_999L, ROME, NEWEST_LEVEL))
                 .isEqualTo(expected);
     }
 
@@ -146,7 +165,8 @@ class TimestampFormatTest {
     void noCodeMakesMoreThanItsGreatestLength() {
         for (char code : CODES.toCharArray()) {
             for (long day = 0; day < 400; day++) {
-                String text = new TimestampFormat("%" + code).format((1_700_000_000 + day * 86_399) * 1_000_000, ROME);
+                String text = new TimestampFormat("%" + code)
+                        .format((1_700_000_000 + day * 86_399) * 1_000_000, ROME, NEWEST_LEVEL);
                 assertThat(text.length()).as("%%%s", code).isBetween(1, Strftime.maxLength(code, Strftime.Style.PLAIN));
             }
         }
@@ -166,7 +186,9 @@ class TimestampFormatTest {
                 long one = base + random.nextInt(1_000) * 10_000L * (random.nextBoolean() ? 1 : 360_000);
                 long other = base + random.nextInt(1_000) * 10_000L * (random.nextBoolean() ? 1 : 360_000);
                 if (format.fingerprint(one, ROME) == format.fingerprint(other, ROME)) {
-                    assertThat(format.format(one, ROME)).as("%s", text).isEqualTo(format.format(other, ROME));
+                    assertThat(format.format(one, ROME, NEWEST_LEVEL))
+                            .as("%s", text)
+                            .isEqualTo(format.format(other, ROME, NEWEST_LEVEL));
                 }
             }
         });
@@ -185,7 +207,9 @@ class TimestampFormatTest {
             for (int i = 0; i < 200; i++) {
                 long other = base + random.nextInt(1_000) * 10_000L * (random.nextBoolean() ? 1 : 360_000);
                 if (format.fingerprint(base, ROME) != format.fingerprint(other, ROME)) {
-                    assertThat(format.format(base, ROME)).as("%s", text).isNotEqualTo(format.format(other, ROME));
+                    assertThat(format.format(base, ROME, NEWEST_LEVEL))
+                            .as("%s", text)
+                            .isNotEqualTo(format.format(other, ROME, NEWEST_LEVEL));
                 }
             }
         });
