@@ -143,14 +143,14 @@ class SystemdConfiguration {
         private final String path;
         private final Channel channel;
 
-        /** @param path value of {@code NOTIFY_SOCKET} */
+        /** @param path value of {@code NOTIFY_SOCKET}; a leading {@code @} stands for the NUL of an abstract socket */
         NotifySocket(@Value("${" + SOCKET + "}") String path) {
             this.path = path;
             ChannelFuture connected = new Bootstrap()
                     .group(thread)
                     .channel(EpollDomainDatagramChannel.class)
                     .handler(new ChannelInboundHandlerAdapter())
-                    .connect(new DomainSocketAddress(path));
+                    .connect(new DomainSocketAddress(path.replaceFirst("^@", "\0")));
             channel = connected.channel();
             connected.addListener(this::check);
         }

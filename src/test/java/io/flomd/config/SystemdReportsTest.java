@@ -5,11 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.config.SystemdConfiguration.NotifySocket;
 import io.flomd.config.SystemdConfiguration.SystemdReports;
+import io.flomd.image.HeardBySystemd;
 import io.flomd.observability.ServiceStatus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -69,6 +71,16 @@ class SystemdReportsTest {
                 .doesNotContain("\n");
         assertThat(messages.get(0).getBytes(java.nio.charset.StandardCharsets.UTF_8))
                 .hasSizeLessThan(4096);
+    }
+
+    @Test
+    void aSocketMayBeAbstract() {
+        String name = "flomd-" + UUID.randomUUID();
+        try (HeardBySystemd systemd = new HeardBySystemd("\0" + name);
+                NotifySocket socket = new NotifySocket("@" + name)) {
+            socket.send("READY=1");
+            await().untilAsserted(() -> assertThat(systemd.lines()).containsExactly("READY=1"));
+        }
     }
 
     @Test

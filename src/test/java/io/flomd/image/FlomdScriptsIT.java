@@ -53,7 +53,7 @@ class FlomdScriptsIT {
         int port = FreePorts.one();
         Path socket = working.resolve("notify");
         List<String> where = List.of("SERVER_PORT=" + port, "JAVA_OPTS=" + ONE_COMPILER, "NOTIFY_SOCKET=" + socket);
-        try (HeardBySystemd systemd = new HeardBySystemd(socket);
+        try (HeardBySystemd systemd = new HeardBySystemd(socket.toString());
                 RunningProcess service = start(where)) {
             assertThat(status(where, "flomd-ready", "180")).isZero();
             await().untilAsserted(() -> assertThat(systemd.lines()).contains("READY=1"));

@@ -10,26 +10,26 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.unix.DomainDatagramPacket;
 import io.netty.channel.unix.DomainSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A socket as systemd has it for reports of services, and what came. */
-final class HeardBySystemd extends SimpleChannelInboundHandler<DomainDatagramPacket> implements AutoCloseable {
+public final class HeardBySystemd extends SimpleChannelInboundHandler<DomainDatagramPacket> implements AutoCloseable {
     private final EventLoopGroup thread = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
     private final List<String> messages = new CopyOnWriteArrayList<>();
 
-    HeardBySystemd(Path socket) {
+    /** @param socket a path, or NUL and the name of an abstract socket */
+    public HeardBySystemd(String socket) {
         new Bootstrap()
                 .group(thread)
                 .channel(EpollDomainDatagramChannel.class)
                 .handler(this)
-                .bind(new DomainSocketAddress(socket.toFile()))
+                .bind(new DomainSocketAddress(socket))
                 .syncUninterruptibly();
     }
 
     /** All lines so far. */
-    List<String> lines() {
+    public List<String> lines() {
         return messages.stream().flatMap(String::lines).toList();
     }
 
