@@ -242,6 +242,7 @@ class SeveralLocksTest {
             first.close();
             await().until(() -> server.leases.open.isEmpty());
             other.release();
+            await("the release, which has no answer").until(() -> waiters() == 0);
             long passedMillis = (System.nanoTime() - begun) / 1_000_000;
             assertThat(put(anna, 1, three + "&poll=0").status()).isEqualTo(202);
             assertThat(server.askLease(anna, "GET", "", "")
