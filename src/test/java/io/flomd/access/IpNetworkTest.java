@@ -12,6 +12,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class IpNetworkTest {
     @ParameterizedTest
+    @CsvSource({"239.255.0.1, true", "ff02::1, true", "223.255.255.255, false", "group.example.com, false"})
+    void aGroupIsAnAddressOfMulticastAndNoName(String text, boolean isGroup) {
+        assertThat(IpNetwork.isMulticastAddress(text)).isEqualTo(isGroup);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "192.0.2.0/24,          192.0.2.255, true",
         "192.0.2.0/24,          192.0.3.0,   false",

@@ -1,6 +1,7 @@
 package io.flomd.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flomd.cluster.LogStatus;
@@ -217,6 +218,15 @@ class RatisLogTest {
                         .hasMessageContaining("the port for other nodes, " + taken.getLocalPort() + " at 127.0.0.1")
                         .hasMessageContaining("in use");
             }
+        }
+    }
+
+    @Test
+    void anotherProgramMayHaveThePortAtAnotherAddress() throws Exception {
+        try (TestNodes nodes = new TestNodes(root, 1, null);
+                ServerSocket other =
+                        new ServerSocket(nodes.settings("n1").listenPort(), 1, InetAddress.getByName("127.0.0.2"))) {
+            assertThatCode(nodes::startAll).doesNotThrowAnyException();
         }
     }
 }
