@@ -3,8 +3,6 @@ package io.flomd.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -37,9 +35,9 @@ record FlomScript(Path folder, int port) {
 
     /** Starts a shell with these lines. What it says goes into the files {@code out} and {@code err}. */
     Process start(String... lines) throws IOException {
-        List<String> words =
-                new ArrayList<>(List.of("sh", write("test.sh", lines).toString()));
-        return new ProcessBuilder(words)
+        // The JVM blocks QUIT for its children, and a build in the background ignores INT.
+        return new ProcessBuilder(
+                        "env", "--default-signal", "sh", write("test.sh", lines).toString())
                 .directory(folder.toFile())
                 .redirectOutput(folder.resolve("out").toFile())
                 .redirectError(folder.resolve("err").toFile())
