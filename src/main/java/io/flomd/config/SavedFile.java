@@ -8,6 +8,8 @@ import java.io.Reader;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.core.io.Resource;
@@ -27,7 +29,7 @@ final class SavedFile extends ByteArrayResource {
      * Reads a file once, because a pipe cannot be read again.
      *
      * @param encoding encoding that the user has named; null for UTF-8, or UTF-16 with a byte order mark
-     * @param mayBeLatin1 whether a file that is not UTF-8 is Latin-1
+     * @param mayBeLatin1 whether lines that are not UTF-8 are Latin-1, as after editing on several systems
      * @throws StartException if it is not text, or a directory, which container engines create in place of a missing
      *     file
      */
@@ -41,9 +43,21 @@ final class SavedFile extends ByteArrayResource {
             return new SavedFile(saved, FileCopyUtils.copyToString(text));
         } catch (CharacterCodingException e) {
             if (mayBeLatin1) {
-                return new SavedFile(saved, new String(bytes, StandardCharsets.ISO_8859_1));
+                Stream<String> lines = new String(bytes, StandardCharsets.ISO_8859_1).lines();
+                return new SavedFile(saved, lines.map(SavedFile::utf8IfValid).collect(Collectors.joining("\n")));
             }
             throw new StartException(EscapedText.of(saved.getDescription() + " is not UTF-8: save it as such"), e);
+        }
+    }
+
+    private static String utf8IfValid(String latin1) {
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(StandardCharsets.ISO_8859_1.encode(latin1))
+                    .toString();
+        } catch (CharacterCodingException e) {
+            return latin1;
         }
     }
 

@@ -119,6 +119,16 @@ class SavedFilesTest {
     }
 
     @Test
+    void aCommentInLatin1LeavesAValueInUtf8AsItIs() throws IOException {
+        String value = new String("/größe".getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+        String text = "# für Jörg\r\nflom.metrics.resources=" + value + "\r\n";
+        try (ConfigurableApplicationContext context = start("a.properties", text, StandardCharsets.ISO_8859_1)) {
+            assertThat(context.getBean(FlomProperties.Metrics.class).resources())
+                    .containsExactly("/größe");
+        }
+    }
+
+    @Test
     void aFileIsOfTheKindThatItsImportNames() throws IOException {
         Path file = Files.writeString(folder.resolve("settings"), "flom:\n  daemon:\n    unicast-port: 20560\n");
         try (ConfigurableApplicationContext context =
