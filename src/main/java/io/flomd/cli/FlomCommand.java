@@ -15,7 +15,6 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code flom} command. */
@@ -276,13 +275,7 @@ public final class FlomCommand {
                 .program(program)
                 .task(TaskName.within(
                         OuterCommand.waiting(process(), context.environment().get(ProcessTree.MARK_VARIABLE)), mark))
-                // The first lambda of a process takes longer than a lock.
-                .traceparent(new Supplier<@Nullable String>() {
-                    @Override
-                    public @Nullable String get() {
-                        return traceparent;
-                    }
-                })
+                .traceparent(() -> traceparent)
                 .build();
     }
 

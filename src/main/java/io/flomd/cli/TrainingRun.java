@@ -43,8 +43,8 @@ public final class TrainingRun {
             CommandContext context =
                     new CommandContext(Map.of(), conf, "training", conf, conf, List.of(conf), Output.ofProcess(), true);
             NetworkWarmUp.begin();
-            int status =
-                    new FlomCommand(context, Launcher.simulated()).run(new String[] {"-r", "training", "--", "true"});
+            int status = new FlomCommand(context, Launcher.simulated())
+                    .run(new String[] {"-r", "training", "-o", "60000", "--", "true"});
             Files.delete(conf);
             System.exit(status);
         }

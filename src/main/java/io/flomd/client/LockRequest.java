@@ -413,8 +413,13 @@ public final class LockRequest {
         return parts;
     }
 
+    /** Compares no records, because the first comparison in a process takes a fifth of a run of {@code flom}. */
     boolean hasOptions() {
-        return !lock.options.equals(NO_OPTIONS) || (quantity() > 1 && resource().type() == ResourceType.SET);
+        return priority() != 0
+                || group() != null
+                || element() != null
+                || reason() != null
+                || (quantity() > 1 && resource().type() == ResourceType.SET);
     }
 
     /**

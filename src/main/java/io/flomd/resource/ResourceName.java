@@ -16,7 +16,7 @@ public final class ResourceName implements Comparable<ResourceName> {
      * that name related paths never wait for each other.
      */
     public static final Comparator<ResourceName> ACQUISITION_ORDER =
-            Comparator.comparing(name -> name.bytes.replace('/', '\0'));
+            (one, other) -> one.bytes.replace('/', '\0').compareTo(other.bytes.replace('/', '\0'));
 
     private final String bytes;
     private final ResourceType type;

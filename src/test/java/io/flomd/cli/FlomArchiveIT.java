@@ -71,6 +71,20 @@ class FlomArchiveIT extends FlomScriptFixture {
         assertThat(dir.resolve("options")).content().doesNotContain("-Xint");
     }
 
+    /**
+     * Java generates dozens of classes for the first equals, hashCode or toString of a record, which no archive has.
+     */
+    @Test
+    void aRunUsesNoGeneratedMethodOfARecord() throws Exception {
+        assertThat(script.run(
+                        surroundings(), "export FLOM_JAVA_OPTS=-Xlog:class+load:file=classes", "flom -- echo ran"))
+                .isEqualTo(RAN);
+        assertThat(dir.resolve("classes"))
+                .content()
+                .contains(LockedCommandRunner.class.getName())
+                .doesNotContain("java.lang.runtime.ObjectMethods");
+    }
+
     @Test
     void oneJvmIsStartedAndNoneIsLeftBehind() throws Exception {
         assertThat(run()).isEqualTo(RAN);
