@@ -15,8 +15,13 @@ public final class ResourceName implements Comparable<ResourceName> {
      * Order in which a client acquires several locks. The paths below a path come directly after it, so two clients
      * that name related paths never wait for each other.
      */
-    public static final Comparator<ResourceName> ACQUISITION_ORDER =
-            (one, other) -> one.bytes.replace('/', '\0').compareTo(other.bytes.replace('/', '\0'));
+    public static final Comparator<ResourceName> ACQUISITION_ORDER = new Comparator<>() {
+        // No lambda, because flom needs this class while another thread still prepares the JVM for its first one.
+        @Override
+        public int compare(ResourceName one, ResourceName other) {
+            return one.bytes.replace('/', '\0').compareTo(other.bytes.replace('/', '\0'));
+        }
+    };
 
     private final String bytes;
     private final ResourceType type;
