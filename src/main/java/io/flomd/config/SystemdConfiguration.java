@@ -150,7 +150,9 @@ class SystemdConfiguration {
                     .group(thread)
                     .channel(EpollDomainDatagramChannel.class)
                     .handler(new ChannelInboundHandlerAdapter())
-                    .connect(new DomainSocketAddress(path.replaceFirst("^@", "\0")));
+                    .connect(new DomainSocketAddress(path.replaceFirst("^@", "\0")))
+                    // An earlier message would be lost. A socket for datagrams connects at once.
+                    .awaitUninterruptibly();
             channel = connected.channel();
             connected.addListener(this::check);
         }
