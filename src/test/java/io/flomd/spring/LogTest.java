@@ -1,7 +1,6 @@
 package io.flomd.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -11,7 +10,6 @@ import io.flomd.client.FlomException;
 import io.flomd.client.HeldLock;
 import io.flomd.client.LockRequest;
 import io.flomd.server.TestServer;
-import io.flomd.testing.MostlyWaits;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -22,19 +20,12 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Checks that an application logs the loss of locks and servers in few lines. */
-@MostlyWaits
 class LogTest {
-    private final Logger logger = logger();
+    private final Logger logger = (Logger) LoggerFactory.getLogger(ObservedClient.class);
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private final TestServer server = new TestServer(Instance.LEASES);
     private final Instance instance = new Instance(server.address().getPort(), Duration.ofSeconds(30));
     private final ObservedClient client = new ObservedClient(instance.client);
-
-    /** Waits until the library is ready: it gives others while a test beside this one makes the first logger. */
-    private static Logger logger() {
-        return (Logger) await().atMost(Instance.LIMIT)
-                .until(() -> LoggerFactory.getLogger(ObservedClient.class), Logger.class::isInstance);
-    }
 
     @BeforeEach
     void listen() {
@@ -51,7 +42,6 @@ class LogTest {
         server.close();
     }
 
-    /** Tests that run beside this one lock other resources. */
     private List<String> lines(String resource) {
         return List.copyOf(log.list).stream()
                 .filter(event -> event.getFormattedMessage().contains(resource))
