@@ -310,9 +310,6 @@
           </excludes>
           <!-- Tests wait for sockets, disks and elections half of their time: four at a time use two processors. -->
           <forkCount>4</forkCount>
-          <!-- Mixes the packages. Otherwise all tests of nodes would wait for elections at the same time. -->
-          <runOrder>random</runOrder>
-          <runOrderRandomSeed>1</runOrderRandomSeed>
           <argLine>-Xmx1500m -Dio.netty.leakDetection.level=paranoid ${flomd.test.jvm}</argLine>
           <!-- In pipelines, flom reports what it waits for; tests expect the same output everywhere. -->
           <excludedEnvironmentVariables>
