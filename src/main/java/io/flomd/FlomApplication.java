@@ -34,6 +34,12 @@ public class FlomApplication {
     /** Exit status after a failed start. */
     private static final int REFUSED = 1;
 
+    static {
+        // Repeated handshakes would cost the server far more than a client. The JDK reads this once, at its first
+        // handshake, which another node may begin before the listener for locks exists.
+        System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
+    }
+
     public static void main(String[] args) throws IOException {
         String answer = ServiceHelp.answerTo(args);
         if (answer != null) {

@@ -58,12 +58,6 @@ public record ServerSettings(
         /** Limits how long a resumed session can outlive an expired or distrusted certificate. */
         private static final int SESSION_SECONDS = 1;
 
-        static {
-            // Read by the JDK before its first connection. Repeated handshakes would cost the server far more than the
-            // client.
-            System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
-        }
-
         /** Creates a context for the server's side of connections, in which clients may need a trusted certificate. */
         public static SslContext of(KeyManagerFactory keys, TrustManagerFactory trust, boolean clientAuth) {
             try {
