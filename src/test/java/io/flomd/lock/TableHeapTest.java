@@ -8,9 +8,9 @@ import io.flomd.observability.Meters;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.testing.TestLimits;
+import io.flomd.testing.UsedHeap;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.EnumMap;
@@ -379,17 +379,12 @@ class TableHeapTest {
         for (int session = 0; session < SESSIONS; session++) {
             apply(new LockCommand.OpenSession(id(session), nowMicros, new SessionInfo("tcp", "192.0.2.1:1", null, 0)));
         }
-        long before = usedHeap();
+        long before = UsedHeap.bytes();
         for (int i = 0; i < kind.count; i++) {
             kind.add(this, i);
         }
-        long taken = usedHeap() - before;
+        long taken = UsedHeap.bytes() - before;
         return new Size(table.bytes(), taken);
-    }
-
-    private static long usedHeap() {
-        System.gc();
-        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 
     /** Another session waits on many paths of the tree and leaves again. */
