@@ -86,7 +86,7 @@ class DebianPackagesIT {
         run(
                 "flom -r /backup -- sleep 600 >/tmp/job 2>&1 & until flom --show /backup | grep -q sleep; do sleep 0.1; done");
         String manual = Files.readString(Path.of("src", "docs", "operating.md"));
-        int begin = manual.indexOf("token=$(flom --show /backup");
+        int begin = manual.indexOf("flom --release /backup");
         long begun = System.nanoTime();
         run("flom --show; " + manual.substring(begin, manual.indexOf("```", begin)));
         assertThat(run("flom -r /backup -o 0 -- echo free")).isEqualTo("free");

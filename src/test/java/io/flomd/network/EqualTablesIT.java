@@ -54,7 +54,7 @@ class EqualTablesIT {
     private static final String FAULT = "planted.fault";
 
     private static final List<Change> PLANTED = List.of(
-            new Change("src/main/java/io/flomd/lock/CreationWaits.java", "end", "forget", """
+            new Change("src/main/java/io/flomd/lock/CreationWaits.java", "cancel", "forget", """
                     $;
                     io.flomd.resource.ResourceName key = wait.request.resource().resource();
                     if (table.resources.containsKey(key) && !awaited.containsKey(key)) {
