@@ -63,10 +63,11 @@ class EqualTablesIT {
                     }
                     """.formatted(HIT)),
             new Change("src/main/java/io/flomd/lock/LockTable.java", "apply", "accept", """
-                    ((new java.io.File(System.getProperty("%s")).delete()
-                                    && System.out.append("%s\\n") != null
-                                    && (state.nextToken ^= 1) == 0)
-                            | $)""".formatted(FAULT, CHANGED)),
+                    if (new java.io.File(System.getProperty("%s")).delete()) {
+                        System.out.println("%s");
+                        state.nextToken ^= 1;
+                    }
+                    $""".formatted(FAULT, CHANGED)),
             new Change(
                     "src/main/java/io/flomd/raft/SnapshotManager.java",
                     "offer",
