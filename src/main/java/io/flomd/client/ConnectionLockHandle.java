@@ -32,6 +32,12 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
     }
 
     @Override
+    public @Nullable LockLoss loss() {
+        ConnectionEnd end = connection.end();
+        return end == null ? null : end.asLoss();
+    }
+
+    @Override
     public void watch(HeldLock lock) {
         holder = lock;
         connection.onEnd(this);

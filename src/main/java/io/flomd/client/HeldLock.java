@@ -122,10 +122,19 @@ public final class HeldLock implements AutoCloseable {
      * Whether the lock is neither released nor known to be lost.
      *
      * <p>While this host sleeps or its virtual machine is paused, another client may get the lock. Afterwards this
-     * method asks the server, and returns false if none answers within {@link ClientSettings#tryTimeout}.
+     * method asks the server, and returns false if none answers within {@link ClientSettings#tryTimeout}. If it returns
+     * false for a lock that was lost, {@link #loss} has the reason.
      */
     public boolean isHeld() {
-        return isKnownAsHeld() && handle.isConfirmedSince(client.wokenNanos()) && isKnownAsHeld();
+        if (isKnownAsHeld() && handle.isConfirmedSince(client.wokenNanos())) {
+            return isKnownAsHeld();
+        }
+        // The thread that noticed the loss may still be reporting it to other locks.
+        LockLoss noticed = handle.loss();
+        if (noticed != null) {
+            onLoss(noticed);
+        }
+        return false;
     }
 
     private synchronized boolean isKnownAsHeld() {

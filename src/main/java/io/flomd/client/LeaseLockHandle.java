@@ -337,6 +337,11 @@ final class LeaseLockHandle extends PendingRequest implements LockHandle {
     }
 
     @Override
+    public @Nullable LockLoss loss() {
+        return lease.loss();
+    }
+
+    @Override
     public void watch(HeldLock lock) {
         LockLoss known;
         synchronized (this) {

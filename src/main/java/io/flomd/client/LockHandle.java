@@ -1,6 +1,7 @@
 package io.flomd.client;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /** Releases and extends a granted lock. */
 interface LockHandle {
@@ -13,6 +14,10 @@ interface LockHandle {
      * @return false if the lock is lost, or no server answers within {@link ClientSettings#tryTimeout}
      */
     boolean isConfirmedSince(long momentNanos);
+
+    /** Returns how the connection, the lease or a part of the lock was lost, even before {@link #watch} reports it. */
+    @Nullable
+    LockLoss loss();
 
     /**
      * Releases the lock.

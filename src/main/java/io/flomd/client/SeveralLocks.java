@@ -3,6 +3,7 @@ package io.flomd.client;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Several locks that are granted, released and lost together.
@@ -58,6 +59,21 @@ record SeveralLocks(List<HeldLock> locks) implements LockHandle {
     }
 
     @Override
+    public @Nullable LockLoss loss() {
+        for (HeldLock lock : locks) {
+            LockLoss loss = lock.loss();
+            if (loss != null) {
+                return lossWith(lock, loss);
+            }
+        }
+        return null;
+    }
+
+    private static LockLoss lossWith(HeldLock part, LockLoss loss) {
+        return new LockLoss(loss.kind(), "with resource '" + part.resource() + "': " + loss.detail());
+    }
+
+    @Override
     public void release(boolean rollback) {
         List<Runnable> calls = new ArrayList<>();
         locks.forEach(lock -> calls.add(rollback ? lock::releaseAfterFailure : lock::release));
@@ -78,8 +94,7 @@ record SeveralLocks(List<HeldLock> locks) implements LockHandle {
     @Override
     public void watch(HeldLock whole) {
         for (HeldLock lock : locks) {
-            lock.onLost(loss -> whole.onLoss(
-                    new LockLoss(loss.kind(), "with resource '" + lock.resource() + "': " + loss.detail())));
+            lock.onLost(loss -> whole.onLoss(lossWith(lock, loss)));
         }
     }
 

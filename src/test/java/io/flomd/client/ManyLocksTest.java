@@ -89,6 +89,22 @@ class ManyLocksTest {
                 .succeedsWithin(Duration.ofSeconds(10));
     }
 
+    /** The monitor of the first lock stops the thread that reports the loss. */
+    @Test
+    void aLockThatIsNoLongerHeldKnowsWhy() throws InterruptedException {
+        HeldLock first = client.acquire(LockRequest.of("r"));
+        HeldLock single = client.acquire(LockRequest.of("s"));
+        HeldLock several = client.acquire(LockRequest.of("t").and(LockRequest.of("u")));
+        synchronized (first) {
+            server.close();
+            for (HeldLock lock : List.of(single, several)) {
+                await().pollInSameThread().until(() -> !lock.isHeld());
+                assertThat(lock.loss()).isNotNull();
+            }
+        }
+        assertThat(several.loss().detail()).startsWith("with resource '");
+    }
+
     @Test
     void theLockViewExcludesOtherThreads() throws Exception {
         int threads = 8;
