@@ -14,7 +14,6 @@ import org.hibernate.validator.constraints.time.DurationMax;
 import org.hibernate.validator.constraints.time.DurationMin;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
-import org.springframework.validation.annotation.Validated;
 
 /**
  * Cluster of several nodes with one lock table. Without members there is a single server, which keeps its locks only in
@@ -39,7 +38,6 @@ import org.springframework.validation.annotation.Validated;
  * @param snapshotBytes Bytes of log in memory after which the node writes a snapshot and deletes older log; never more
  *     than a 16th of the heap.
  */
-@Validated
 @ConfigurationProperties("flom.cluster")
 public record ClusterProperties(
         @DefaultValue({}) @AllowedText(TextRule.MEMBER) List<String> members,

@@ -22,6 +22,7 @@ import org.springframework.context.annotation.Import;
     FlomProperties.Tracing.class
 })
 @Import({
+    SettingsValidator.class,
     LockingConfiguration.class,
     ListenerConfiguration.class,
     ObservabilityConfiguration.class,

@@ -11,7 +11,6 @@ import org.hibernate.validator.constraints.time.DurationMax;
 import org.hibernate.validator.constraints.time.DurationMin;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
-import org.springframework.validation.annotation.Validated;
 
 /** Settings below {@code flom}, a record for each section. Larger sections have files of their own. */
 public final class FlomProperties {
@@ -28,7 +27,6 @@ public final class FlomProperties {
      *     never.
      * @param socketName Path of a Unix domain socket for clients on this host; empty for none.
      */
-    @Validated
     @ConfigurationProperties("flom.daemon")
     public record Daemon(
             @DefaultValue("127.0.0.1") @AllowedText(TextRule.HOST)
@@ -62,7 +60,6 @@ public final class FlomProperties {
      * @param tcpKeepaliveProbes Unanswered keepalive probes after which the connection is closed and its locks are
      *     free.
      */
-    @Validated
     @ConfigurationProperties("flom.network")
     public record Network(
             @DefaultValue("") @AllowedText(TextRule.INTERFACE)
@@ -95,7 +92,6 @@ public final class FlomProperties {
      * @param maxRepliesPerSecond Answers per second to all clients together.
      * @param maxRepliesPerSourcePerSecond Answers per second to one address.
      */
-    @Validated
     @ConfigurationProperties("flom.discovery")
     public record Discovery(
             @DefaultValue("true") boolean enabled,
@@ -119,7 +115,6 @@ public final class FlomProperties {
      *     matching rule decides; a request without one is allowed.
      * @param dryRun Whether the service only logs and counts what the rules would refuse.
      */
-    @Validated
     @ConfigurationProperties("flom.access")
     public record Access(
             @DefaultValue({}) @AllowedText(TextRule.ACCESS_RULE)
@@ -153,7 +148,6 @@ public final class FlomProperties {
      * @param stopTimeout Time for HTTP requests to finish when the service stops, after all locks have ended. Then
      *     their connections are closed.
      */
-    @Validated
     @ConfigurationProperties("flom.http")
     public record Http(
             @DefaultValue({}) @AllowedText(TextRule.HOST) List<String> allowedHosts,
@@ -177,7 +171,6 @@ public final class FlomProperties {
      * @param maxPolls Maximum number of clients that wait for answers about leases, including streams of their events;
      *     further ones get 503.
      */
-    @Validated
     @ConfigurationProperties("flom.lease")
     public record Lease(
             @DefaultValue("1s") @DurationMin(millis = 100) @DurationMax(hours = 24)
@@ -219,7 +212,6 @@ public final class FlomProperties {
      *     not end locks in the wrong one.
      * @param environmentColor Colour of that name in the console. A colour that begins with # needs quotes in YAML.
      */
-    @Validated
     @ConfigurationProperties("flom.admin")
     public record Admin(
             @DefaultValue("") @AllowedText(TextRule.TOKEN) String readerToken,
@@ -254,7 +246,6 @@ public final class FlomProperties {
      * @param maxLinesPerSecond Warnings and errors of one kind per second, at most a quarter of them about one source;
      *     more are dropped and counted.
      */
-    @Validated
     @ConfigurationProperties("flom.logging")
     public record Logging(
             @DefaultValue("1000") @Range(min = 1, max = 1_000_000)
@@ -269,7 +260,6 @@ public final class FlomProperties {
      * @param resources Resources with their own gauges, labelled with their names. Name only a few, because each
      *     creates new series.
      */
-    @Validated
     @ConfigurationProperties("flom.metrics")
     public record Metrics(
             @DefaultValue({}) @AllowedText(TextRule.RESOURCE)
@@ -283,7 +273,6 @@ public final class FlomProperties {
      * @param maxTracedLocks Maximum number of locks, held or awaited, that are traced at the same time; flom.limits
      *     counts the others.
      */
-    @Validated
     @ConfigurationProperties("flom.tracing")
     public record Tracing(
             @DefaultValue("false") boolean enabled,

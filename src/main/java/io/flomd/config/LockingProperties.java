@@ -7,7 +7,6 @@ import java.util.Locale;
 import org.hibernate.validator.constraints.Range;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
-import org.springframework.validation.annotation.Validated;
 
 /**
  * Limits of the lock table.
@@ -30,7 +29,6 @@ import org.springframework.validation.annotation.Validated;
  * @param timeZone Time zone of timestamp resources; empty for the one of the server. Nodes without this setting keep
  *     the zone of their cluster.
  */
-@Validated
 @ConfigurationProperties("flom.locking")
 public record LockingProperties(
         @DefaultValue("auto") @Range(min = 1, max = Integer.MAX_VALUE)

@@ -8,7 +8,6 @@ import org.hibernate.validator.constraints.time.DurationMax;
 import org.hibernate.validator.constraints.time.DurationMin;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
-import org.springframework.validation.annotation.Validated;
 
 /**
  * Limits of the lock listener.
@@ -37,7 +36,6 @@ import org.springframework.validation.annotation.Validated;
  *     containers forbid it; then the service does not start, and says why.
  * @param nodeId Number of this node, part of every session id.
  */
-@Validated
 @ConfigurationProperties("flom.server")
 public record ServerProperties(
         @DefaultValue("4096") @Range(min = 1_023, max = 1_048_576)

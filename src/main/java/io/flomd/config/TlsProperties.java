@@ -8,7 +8,6 @@ import org.hibernate.validator.constraints.time.DurationMin;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
-import org.springframework.validation.annotation.Validated;
 
 /**
  * TLS on every TCP connection of the lock listener: section [TLS] of flom.conf. It is on if the three files or a bundle
@@ -22,7 +21,6 @@ import org.springframework.validation.annotation.Validated;
  * @param clientAuth Whether clients need a certificate.
  * @param reloadInterval How often the service checks the three files; new connections use changed ones.
  */
-@Validated
 @ConfigurationProperties("flom.tls")
 public record TlsProperties(
         @DefaultValue("") @AllowedText(TextRule.FILE) String certificate,

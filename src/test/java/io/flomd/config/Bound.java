@@ -6,6 +6,7 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
@@ -25,6 +26,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
     FlomProperties.Metrics.class,
     ClusterProperties.class
 })
+@Import(SettingsValidator.class)
 class Bound {
     /** A start with these arguments and no environment. */
     static ConfigurableApplicationContext run(String... arguments) {
