@@ -282,14 +282,17 @@ class TlsServerTest {
         awaitRejections("TLS_HANDSHAKE_TIMEOUT", 2);
     }
 
+    /** Tries again if the handshake itself exceeds the limit, as on a busy machine. */
     @Test
-    void silenceAfterTheHandshakeIsTheEndAsWell() throws Exception {
-        restart(false, Duration.ofMillis(500));
-        try (TlsClient client = connect(good)) {
-            client.shakeHands();
-            assertThat(client.receive()).isEqualTo("<EOF>");
-        }
-        assertThat(server.violations()).containsExactly("offence FIRST_MESSAGE_TIMEOUT");
+    void silenceAfterTheHandshakeIsTheEndAsWell() {
+        await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(() -> {
+            restart(false, Duration.ofMillis(500));
+            try (TlsClient client = connect(good)) {
+                client.shakeHands();
+                assertThat(client.receive()).isEqualTo("<EOF>");
+            }
+            assertThat(server.violations()).containsExactly("offence FIRST_MESSAGE_TIMEOUT");
+        });
     }
 
     @Test

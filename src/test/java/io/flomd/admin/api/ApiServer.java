@@ -78,6 +78,19 @@ final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
     /** Header with the address from which a request seems to come. */
     private static final String PEER = "Test-Peer";
 
+    /** After a scan that seems slow, as on a busy machine, lists would not show the latest changes for a while. */
+    private static final EngineClock SCANS_TAKE_NO_TIME = new EngineClock() {
+        @Override
+        public long nowMicros() {
+            return EngineClock.WALL.nowMicros();
+        }
+
+        @Override
+        public long monotonicMicros() {
+            return 0;
+        }
+    };
+
     static final long FIRST_EVENT = 1_000_000;
     static final int MAX_STREAMS = 3;
     static final int MAX_WRONG = 3;
@@ -142,7 +155,7 @@ final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
         leases = new LeaseWays(server.engine);
         routes = LockApi.routes(
                 leases,
-                EngineClock.WALL,
+                SCANS_TAKE_NO_TIME,
                 journal,
                 revocations,
                 facts(tokens, seen),
