@@ -38,6 +38,7 @@ import org.springframework.context.ConfigurableApplicationContext;
  * question of the dashboard.
  */
 @Tag("system")
+@Tag("together")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PrometheusIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);

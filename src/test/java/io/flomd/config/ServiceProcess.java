@@ -33,18 +33,30 @@ final class ServiceProcess {
      * @param more settings
      */
     static ProcessBuilder ofJar(List<String> jvm, String... more) {
+        String classPath = PackagedService.jar() + File.pathSeparator + TEST_CLASSES;
+        List<String> java = new ArrayList<>(PackagedService.options());
+        java.addAll(jvm);
+        java.addAll(List.of("-cp", classPath, FlomApplication.class.getName()));
+        return of(java, more);
+    }
+
+    /**
+     * Starts the jar as it was built. For the few starts of {@code mvn verify}, a class archive costs more than it
+     * saves.
+     */
+    static ProcessBuilder ofPlainJar(List<String> jvm, String... more) {
+        List<String> java = new ArrayList<>(jvm);
+        java.addAll(List.of(
+                "-XX:+UseSerialGC", "-jar", Path.of("target", "flomd.jar").toString()));
+        return of(java, more);
+    }
+
+    private static ProcessBuilder of(List<String> java, String... more) {
         List<String> words = new ArrayList<>();
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         words.add("-XX:TieredStopAtLevel=1");
-        words.addAll(PackagedService.options());
-        words.addAll(jvm);
-        words.addAll(List.of(
-                "-cp",
-                PackagedService.jar() + File.pathSeparator + TEST_CLASSES,
-                FlomApplication.class.getName(),
-                "--flom.daemon.unicast-port=0",
-                "--flom.daemon.multicast-port=0",
-                "--server.port=0"));
+        words.addAll(java);
+        words.addAll(List.of("--flom.daemon.unicast-port=0", "--flom.daemon.multicast-port=0", "--server.port=0"));
         words.addAll(List.of(more));
         return new ProcessBuilder(words).redirectErrorStream(true);
     }

@@ -23,7 +23,7 @@ class StandaloneIT {
         Path log = folder.resolve("log");
         Path classes = folder.resolve("classes");
         // Of all listeners that there may be.
-        Process process = ServiceProcess.ofJar(
+        Process process = ServiceProcess.ofPlainJar(
                         List.of("-Xlog:class+load:file=" + classes),
                         "--management.server.port=0",
                         "--flom.daemon.socket-name=" + folder.resolve("socket"))

@@ -30,7 +30,7 @@ class StructuredLogIT {
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void linesAboutClientsHavePeerSessionAndResourceAsFields() throws Exception {
-        Process process = ServiceProcess.ofJar(
+        Process process = ServiceProcess.ofPlainJar(
                         List.of(), "--logging.structured.format.console=ecs", "--flom.admin.operator-token=" + OPERATOR)
                 .start();
         try (BufferedReader log =

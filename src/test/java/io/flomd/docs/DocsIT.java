@@ -29,8 +29,14 @@ class DocsIT {
         live = new LivePage(bin);
     }
 
+    /**
+     * With {@code -Dsystem.tests.follow}, leaves out the pages that {@link DocsSystemIT} runs with all their blocks.
+     */
     static List<String> pages() {
-        return LivePage.chosenPages(true);
+        List<String> later = Boolean.getBoolean("system.tests.follow") ? LivePage.pages(false) : List.of();
+        return LivePage.chosenPages(true).stream()
+                .filter(page -> !later.contains(page))
+                .toList();
     }
 
     @ParameterizedTest
