@@ -57,8 +57,8 @@
     <shedlock.version>7.10.1</shedlock.version>
     <spotless.version>3.11.0</spotless.version>
     <!-- Each test is short: the second compiler would take more of the processor than it saves. With one compiler Java keeps room for 48 MB of compiled code, and
-         all tests in one process need more. Long runs do without this: -Dflomd.test.jvm= -->
-    <flomd.test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</flomd.test.jvm>
+         all tests in one process need more. Large pages, which only Linux has, save a twentieth of the time. Long runs do without this: -Dflomd.test.jvm= -->
+    <flomd.test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</flomd.test.jvm>
     <!-- Tests that need root or Debian packages carry the JUnit tag "system" and run with -Psystem only. -->
     <flomd.unit.skip>false</flomd.unit.skip>
     <flomd.test.groups/>
@@ -310,7 +310,16 @@
           </excludes>
           <!-- Tests wait for sockets, disks and elections half of their time: four at a time use two processors. -->
           <forkCount>4</forkCount>
-          <argLine>-Xmx1500m -Dio.netty.leakDetection.level=paranoid ${flomd.test.jvm}</argLine>
+          <!-- Mixes the packages, because all processes would otherwise wait for elections at the same time. -->
+          <runOrder>random</runOrder>
+          <runOrderRandomSeed>1</runOrderRandomSeed>
+          <!-- Netty reports each buffer that leaks, with the place that allocated it, but without the costly stack trace of each access. Full collections
+               leave no garbage, because tests measure the heap. -->
+          <argLine>-Xmx1500m -XX:MetaspaceSize=300m -XX:MarkSweepAlwaysCompactCount=1 -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 ${flomd.test.jvm}</argLine>
+          <environmentVariables>
+            <!-- Helm is written in Go, and would spend a quarter of its time on collecting garbage. -->
+            <GOGC>800</GOGC>
+          </environmentVariables>
           <!-- In pipelines, flom reports what it waits for; tests expect the same output everywhere. -->
           <excludedEnvironmentVariables>
             <excludedEnvironmentVariable>CI</excludedEnvironmentVariable>
@@ -339,6 +348,9 @@
           <!-- Each waits for processes of its own a good part of its time. -->
           <forkCount>3</forkCount>
           <argLine>${flomd.test.jvm}</argLine>
+          <environmentVariables>
+            <GOGC>800</GOGC>
+          </environmentVariables>
           <excludedEnvironmentVariables>
             <excludedEnvironmentVariable>CI</excludedEnvironmentVariable>
           </excludedEnvironmentVariables>
