@@ -355,8 +355,8 @@
             <excludedEnvironmentVariable>CI</excludedEnvironmentVariable>
           </excludedEnvironmentVariables>
           <trimStackTrace>false</trimStackTrace>
-          <!-- The longest, that of the pages, begins early: nothing waits for it in the end. -->
-          <runOrder>reversealphabetical</runOrder>
+          <!-- The longest, those of the command, begin early: nothing waits for them in the end. -->
+          <runOrder>alphabetical</runOrder>
         </configuration>
         <executions>
           <execution>
@@ -1067,6 +1067,8 @@
             <configuration>
               <!-- One that is named is in one of the executions. -->
               <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+              <!-- Here the longest are those of the sample projects. -->
+              <runOrder>reversealphabetical</runOrder>
             </configuration>
             <executions>
               <execution>

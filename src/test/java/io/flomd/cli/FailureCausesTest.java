@@ -10,6 +10,7 @@ import io.flomd.client.FlomClient;
 import io.flomd.client.ServerAddress;
 import io.flomd.server.TestServer;
 import io.flomd.testing.FreePorts;
+import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.ScriptedServer;
 import io.flomd.testing.ScriptedServer.Step;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The line before FLoM's own text: it names the resource, the server and the cause. */
+@MostlyWaits
 class FailureCausesTest {
     @TempDir
     Path dir;

@@ -2,6 +2,7 @@ package io.flomd.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.ScriptedServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import tools.jackson.databind.json.JsonMapper;
  * The command does what the original was recorded to do with every behaviour of a server, except where the original is
  * wrong.
  */
+@MostlyWaits
 class ServerReactionsTest {
     private static final String RECORDING = "/transcripts/client_reactions_to_fake_server.json";
 

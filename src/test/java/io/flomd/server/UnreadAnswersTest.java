@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.flomd.engine.EngineClock;
+import io.flomd.testing.MostlyWaits;
 import io.netty.channel.epoll.Epoll;
 import java.time.Duration;
 import java.util.List;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Messages and meters for a client that is alive but reads nothing, so that its system has no room for answers. */
+@MostlyWaits
 class UnreadAnswersTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int MIN_BUFFER = 1;

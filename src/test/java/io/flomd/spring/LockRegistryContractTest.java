@@ -237,13 +237,14 @@ class LockRegistryContractTest {
     void whoLocksAgainAfterALossIsToldOnce() throws Exception {
         lock.lock();
         Instance.revokeAll(server);
-        await().atMost(Instance.LIMIT).until(this::isFree);
-        assertThat(lock.tryLock()).isFalse();
+        // The holder may learn of the loss later than the server.
+        await().pollInSameThread().until(() -> !lock.tryLock());
         // The server may not have seen yet that the other instance has given it back.
         assertThat(lock.tryLock(Instance.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         Instance.revokeAll(server);
-        await().atMost(Instance.LIMIT).until(this::isFree);
-        assertThatExceptionOfType(ConcurrentModificationException.class).isThrownBy(lock::lock);
+        await().pollInSameThread()
+                .untilAsserted(() -> assertThatExceptionOfType(ConcurrentModificationException.class)
+                        .isThrownBy(lock::lock));
         assertThatExceptionOfType(ConcurrentModificationException.class).isThrownBy(lock::unlock);
         lock.lock();
         lock.unlock();
