@@ -13,6 +13,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -51,10 +52,12 @@ class ZoneNamesIT {
                 continue;
             }
             TableZone zone = ZoneTables.of(ZoneId.of(id));
+            NavigableMap<Long, TableZone.Period> periods = new TreeMap<>();
+            zone.periods().forEach(period -> periods.put(period.fromSecond(), period));
             boolean sameOffsets = true;
             for (Shown shown : shown(id, moments)) {
-                TableZone.Period period = period(zone, shown.second);
-                if (!shown.offset.equals(offset(period.offsetSeconds()))) {
+                TableZone.Period period = periods.floorEntry(shown.second).getValue();
+                if (Integer.parseInt(shown.offset) != offset(period.offsetSeconds())) {
                     sameOffsets = false;
                 } else if (!shown.name.equals(period.name())) {
                     wrong.putIfAbsent(id, shown + " but " + period);
@@ -98,15 +101,8 @@ class ZoneNamesIT {
                 .toList();
     }
 
-    private static String offset(int seconds) {
-        int minutes = Math.abs(seconds) / 60;
-        return String.format("%s%02d%02d", seconds < 0 ? "-" : "+", minutes / 60, minutes % 60);
-    }
-
-    private static TableZone.Period period(TableZone zone, long second) {
-        List<TableZone.Period> begun = zone.periods().stream()
-                .filter(period -> period.fromSecond() <= second)
-                .toList();
-        return begun.get(begun.size() - 1);
+    /** Returns hours and minutes as one number, such as -330. */
+    private static int offset(int seconds) {
+        return seconds / 3_600 * 100 + seconds / 60 % 60;
     }
 }

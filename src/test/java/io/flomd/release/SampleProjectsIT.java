@@ -2,6 +2,7 @@ package io.flomd.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flomd.network.Jvm;
 import io.flomd.server.TestServer;
 import java.io.File;
 import java.io.IOException;
@@ -93,6 +94,7 @@ class SampleProjectsIT {
                 "-Dmaven.repo.local=" + repository,
                 "-Dmdep.outputFile=" + libraries,
                 "-Dspring-boot.aot.main-class=example.AllLocks",
+                "-Dspring-boot.aot.jvmArguments=" + String.join(" ", Jvm.SHORT_LIVED),
                 "compile",
                 "dependency:build-classpath",
                 "spring-boot:process-aot");
