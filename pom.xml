@@ -1069,6 +1069,7 @@
               <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
               <!-- Here the longest are those of the sample projects. -->
               <runOrder>reversealphabetical</runOrder>
+              <forkCount>4</forkCount>
             </configuration>
             <executions>
               <execution>

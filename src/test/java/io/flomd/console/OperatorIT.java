@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** An operator at night: which environment, who is in the way, and how to end it, also without a mouse. */
 @Tag("system")
+@Tag("together")
 class OperatorIT extends ConsoleFixture {
     private static final String NODES = """
             {"node": "n2", "ready": true, "leader": "n1", "leaseLeftMillis": 7400, "members": [

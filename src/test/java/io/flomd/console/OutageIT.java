@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** What the console says when it knows less than it should: nothing that is wrong, and what it knew last. */
 @Tag("system")
+@Tag("together")
 class OutageIT extends ConsoleFixture {
     /** More than the silence after which a server is taken for frozen, in milliseconds. */
     private static final int SILENCE = 5_000;

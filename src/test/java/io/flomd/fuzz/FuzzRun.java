@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 /**
  * Makes Jazzer search for input that breaks a harness: {@code FuzzRun SECONDS [NAME…]}, this many seconds for each
  * harness, or for the named ones. {@code FuzzRun SECONDS together} runs all of them in one process, because the start
- * of each takes longer than a short run.
+ * of each takes longer than a short run. {@code -Dfuzz.inputs=N} ends each process earlier, after so many inputs.
  *
  * <p>Each harness has a process of its own, and a folder {@code target/fuzz/NAME} with what Jazzer has found worth
  * keeping (it goes on from there), its log, and findings. The run writes how many inputs each was given, and fails if
@@ -115,6 +115,7 @@ public final class FuzzRun {
                 // Small and quick inputs before large and slow ones with the same branches.
                 "-entropic_scale_per_exec_time=1",
                 "-reload=0",
+                "-runs=" + Long.getLong("fuzz.inputs", -1),
                 "-max_total_time=" + seconds));
         command.add(corpus.toString());
         return new ProcessBuilder(command);
