@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.testing.SystemRequirements;
 import java.time.Duration;
+import java.util.Arrays;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -38,7 +39,7 @@ class DiscoveryNetworkIT {
         Host one = host(lan, "one", "10.77.0.1");
         Host two = host(lan, "two", "10.77.0.2");
         Host three = host(lan, "three", "10.77.0.3");
-        FlomdServer.start(one, PORT, "flom.daemon.unicast-address=0.0.0.0");
+        start(one, "flom.daemon.unicast-address=0.0.0.0");
         for (Host client : new Host[] {one, two, three}) {
             FoundServer found = FoundServer.search(client, GROUP, PORT);
             assertThat(found.host()).isEqualTo("10.77.0.1");
@@ -52,7 +53,7 @@ class DiscoveryNetworkIT {
         Host one = host(lan, "one", "10.77.0.1");
         Host two = host(lan, "two", "10.77.0.2");
         Host three = host(lan, "three", "10.77.0.3");
-        FlomdServer.start(one, PORT, "flom.daemon.unicast-address=::", "flom.daemon.multicast-address=ff15::f10d");
+        start(one, "flom.daemon.unicast-address=::", "flom.daemon.multicast-address=ff15::f10d");
         for (Host client : new Host[] {one, two, three}) {
             FoundServer found = FoundServer.search(client, "ff15::f10d", PORT, "eth0");
             assertThat(found.host()).startsWith("fd77:0:0:0:0:0:0:1");
@@ -66,8 +67,8 @@ class DiscoveryNetworkIT {
         Host one = host(lan, "one", "10.77.0.1");
         Host two = host(lan, "two", "10.77.0.2");
         Host client = host(lan, "three", "10.77.0.3");
-        FlomdServer first = FlomdServer.start(one, PORT, "flom.daemon.unicast-address=0.0.0.0");
-        FlomdServer second = FlomdServer.start(two, PORT, "flom.daemon.unicast-address=0.0.0.0");
+        FlomdServer first = start(one, "flom.daemon.unicast-address=0.0.0.0");
+        FlomdServer second = start(two, "flom.daemon.unicast-address=0.0.0.0");
         FoundServer found = FoundServer.search(client, GROUP, PORT);
         assertThat(found.host()).isIn("10.77.0.1", "10.77.0.2");
         found.lockFrom(client);
@@ -108,7 +109,7 @@ class DiscoveryNetworkIT {
         Switch lan = networks.network("lan");
         Host one = host(lan, "one", "10.77.0.1");
         Host two = host(lan, "two", "10.77.0.2");
-        FlomdServer.start(one, PORT);
+        start(one);
         FoundServer found = FoundServer.search(one, GROUP, PORT);
         assertThat(found.host()).isEqualTo("127.0.0.1");
         found.lockFrom(one);
@@ -121,8 +122,7 @@ class DiscoveryNetworkIT {
         Host one = host(lan, "one", "10.77.0.1");
         Host two = host(lan, "two", "10.77.0.2");
         one.run("ip", "addr", "add", "10.77.0.101/24", "dev", "eth0");
-        FlomdServer.start(
-                one, PORT, "flom.daemon.unicast-address=0.0.0.0", "flom.discovery.advertised-address=10.77.0.101");
+        start(one, "flom.daemon.unicast-address=0.0.0.0", "flom.discovery.advertised-address=10.77.0.101");
         FoundServer found = FoundServer.search(two, GROUP, PORT);
         assertThat(found.host()).isEqualTo("10.77.0.101");
         found.lockFrom(two);
@@ -142,7 +142,7 @@ class DiscoveryNetworkIT {
         Host rightClient = networks.host("rclient");
         rightClient.plug(right, "eth0", "10.77.2.2/24");
         rightClient.defaultRoute("dev", "eth0");
-        FlomdServer.start(server, PORT, "flom.daemon.unicast-address=0.0.0.0");
+        start(server, "flom.daemon.unicast-address=0.0.0.0");
 
         FoundServer fromLeft = FoundServer.search(leftClient, GROUP, PORT);
         assertThat(fromLeft.host()).isEqualTo("10.77.1.1");
@@ -157,7 +157,7 @@ class DiscoveryNetworkIT {
         Switch lan = networks.network("lan");
         Host one = host(lan, "one", "10.77.0.1");
         Host two = host(lan, "two", "10.77.0.2");
-        FlomdServer.start(one, PORT, "flom.daemon.unicast-address=0.0.0.0");
+        start(one, "flom.daemon.unicast-address=0.0.0.0");
         FoundServer.search(two, GROUP, PORT).lockFrom(two);
         one.unplug("eth0");
         assertThat(FoundServer.search(two, GROUP, PORT).host()).isEmpty();
@@ -175,7 +175,7 @@ class DiscoveryNetworkIT {
                 FlomdServer.launch(host, PORT, "flom.daemon.unicast-address=::", "flom.network.network-interface=eth0");
         assertThat(refused.awaitEnd(Duration.ofMinutes(3))).isEqualTo(1);
         assertThat(refused.text()).contains("This host has no address of IPv4: name a group as ff08::1");
-        FlomdServer.start(host, PORT, "flom.daemon.unicast-address=::", "flom.daemon.multicast-address=ff08::1");
+        start(host, "flom.daemon.unicast-address=::", "flom.daemon.multicast-address=ff08::1");
     }
 
     /** Linux lets a socket join 20 times; a host with containers has more interfaces. */
@@ -187,7 +187,7 @@ class DiscoveryNetworkIT {
         for (int i = 1; i <= 25; i++) {
             one.plug(lan, "pod" + i, "10.78." + i + ".1/24");
         }
-        FlomdServer server = FlomdServer.start(one, PORT, "flom.daemon.unicast-address=0.0.0.0");
+        FlomdServer server = start(one, "flom.daemon.unicast-address=0.0.0.0");
         server.awaitLog("Cannot join multicast group " + GROUP + " on pod25", Duration.ofMinutes(1));
         FoundServer found = FoundServer.search(two, GROUP, PORT);
         assertThat(found.host()).isEqualTo("10.77.0.1");
@@ -199,5 +199,12 @@ class DiscoveryNetworkIT {
         host.plug(lan, "eth0", address + "/24", "fd77::" + address.substring(address.lastIndexOf('.') + 1) + "/64");
         host.defaultRoute("dev", "eth0");
         return host;
+    }
+
+    /** Starts the service without HTTP, which takes a third of a start and has no part in discovery. */
+    private static FlomdServer start(Host host, String... settings) {
+        String[] all = Arrays.copyOf(settings, settings.length + 1);
+        all[settings.length] = "spring.main.web-application-type=none";
+        return FlomdServer.start(host, PORT, all);
     }
 }
