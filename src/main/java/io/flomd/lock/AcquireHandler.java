@@ -184,7 +184,7 @@ final class AcquireHandler {
                 waits = true;
             } else if (waiter.name.equals(claim.name)
                     && Objects.equals(waiter.options.group(), claim.options.group())) {
-                if (waiter.begunMicros() > claim.begunMicros()) {
+                if (waiter.isLaterThan(claim)) {
                     latest = waiter;
                 } else {
                     replaced.add(waiter);

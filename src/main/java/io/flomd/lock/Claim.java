@@ -12,6 +12,9 @@ final class Claim extends AppendList.Entry {
     /** Priority of a request that takes locks over, so that no waiter comes between. */
     static final int TAKES_OVER = OF_HOLDER + 1;
 
+    /** How much two sendings of one request may seem to differ in their begin, because of delays and clocks. */
+    static final long SAME_REQUEST_MICROS = 1_000_000;
+
     /** More than all arrival numbers. */
     static final long ARRIVALS = 1L << 55;
 
@@ -112,8 +115,20 @@ final class Claim extends AppendList.Entry {
         return (attachment.session.id.isKept() ? info.afterItsEnd() : info).withReason(options.reason());
     }
 
+    /**
+     * Whether this waiter's client began to want the lock after that of a new claim. False if the waiter may be the
+     * same request at a failed server, because the request would otherwise be replaced by itself.
+     */
+    boolean isLaterThan(Claim arriving) {
+        String process = client().process();
+        boolean mayBeTheSame = attachment.session != arriving.attachment.session
+                && process != null
+                && process.equals(arriving.client().process());
+        return begunMicros() - arriving.begunMicros() > (mayBeTheSame ? SAME_REQUEST_MICROS : 0);
+    }
+
     /** Returns since when the client has wanted the lock, also from other servers. */
-    long begunMicros() {
+    private long begunMicros() {
         return sinceMicros - 1_000L * options.waitedMillis();
     }
 
