@@ -7,6 +7,7 @@ import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.Test;
 @Tag("together")
 class ExhaustedHostIT extends FlomScriptFixture {
     private static final Duration LIMIT = Duration.ofSeconds(60);
+    /** Each test has its own user, because the processes of the one before count until the system has reaped them. */
+    private static final AtomicInteger NEXT_USER = new AtomicInteger(54_321);
 
     @BeforeEach
     void requirePrograms() {
@@ -52,7 +55,8 @@ class ExhaustedHostIT extends FlomScriptFixture {
                 "cp '" + FlomScript.PATH + "' \"$FLOM_JAR\" .",
                 "chmod a+rwX . *",
                 "export FLOM_JAR=$PWD/flom.jar HOME=$PWD",
-                "exec prlimit --nproc=60 setpriv --reuid 54321 --clear-groups ./flom" + flom("-- python3 fill.py"));
+                "exec prlimit --nproc=60 setpriv --reuid " + NEXT_USER.getAndIncrement() + " --clear-groups ./flom"
+                        + flom("-- python3 fill.py"));
         // The script starts three processes: the JVM, the command, and the guard that terminates it if the JVM is
         // killed.
         await().atMost(LIMIT).until(() -> flom.children().count() == 3);
