@@ -312,7 +312,7 @@
           <forkCount>4</forkCount>
           <!-- Mixes the packages, because all processes would otherwise wait for elections at the same time. -->
           <runOrder>random</runOrder>
-          <runOrderRandomSeed>1</runOrderRandomSeed>
+          <runOrderRandomSeed>2</runOrderRandomSeed>
           <!-- Netty reports each buffer that leaks, with the place that allocated it, but without the costly stack trace of each access. Full collections
                leave no garbage, because tests measure the heap. -->
           <argLine>-Xmx1500m -XX:MetaspaceSize=300m -XX:MarkSweepAlwaysCompactCount=1 -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 ${flomd.test.jvm}</argLine>
