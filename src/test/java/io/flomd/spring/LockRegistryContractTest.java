@@ -237,11 +237,13 @@ class LockRegistryContractTest {
     void whoLocksAgainAfterALossIsToldOnce() throws Exception {
         lock.lock();
         Instance.revokeAll(server);
+        await().atMost(Instance.LIMIT).until(this::isFree);
         // The holder may learn of the loss later than the server.
         await().pollInSameThread().until(() -> !lock.tryLock());
         // The server may not have seen yet that the other instance has given it back.
         assertThat(lock.tryLock(Instance.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         Instance.revokeAll(server);
+        await().atMost(Instance.LIMIT).until(this::isFree);
         await().pollInSameThread()
                 .untilAsserted(() -> assertThatExceptionOfType(ConcurrentModificationException.class)
                         .isThrownBy(lock::lock));
