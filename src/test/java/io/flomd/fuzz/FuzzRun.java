@@ -40,8 +40,8 @@ public final class FuzzRun {
     private static final String TRACE = System.getProperty("fuzz.trace", "cov");
 
     private static final Pattern EXECUTIONS = Pattern.compile("stat::number_of_executed_units: +(\\d+)");
-    /** An input that takes longer is a finding; generous, because CI runs the fuzzer with a low priority. */
-    private static final int SECONDS_PER_INPUT = 120;
+    /** An input that takes longer is a finding; generous, for busy machines. A run with a low priority needs more. */
+    private static final int SECONDS_PER_INPUT = Integer.getInteger("fuzz.timeout", 25);
 
     private static final int LINES_OF_A_FINDING = 80;
 
