@@ -32,7 +32,7 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
     }
 
     @Override
-    public @Nullable LockLoss loss() {
+    public @Nullable LockLoss noticedLoss() {
         ConnectionEnd end = connection.end();
         return end == null ? null : end.asLoss();
     }

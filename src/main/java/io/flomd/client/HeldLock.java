@@ -130,7 +130,7 @@ public final class HeldLock implements AutoCloseable {
             return isKnownAsHeld();
         }
         // The thread that noticed the loss may still be reporting it to other locks.
-        LockLoss noticed = handle.loss();
+        LockLoss noticed = handle.noticedLoss();
         if (noticed != null) {
             onLoss(noticed);
         }

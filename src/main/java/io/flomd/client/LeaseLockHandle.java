@@ -337,7 +337,7 @@ final class LeaseLockHandle extends PendingRequest implements LockHandle {
     }
 
     @Override
-    public @Nullable LockLoss loss() {
+    public @Nullable LockLoss noticedLoss() {
         return lease.loss();
     }
 

@@ -17,7 +17,7 @@ interface LockHandle {
 
     /** Returns how the connection, the lease or a part of the lock was lost, even before {@link #watch} reports it. */
     @Nullable
-    LockLoss loss();
+    LockLoss noticedLoss();
 
     /**
      * Releases the lock.

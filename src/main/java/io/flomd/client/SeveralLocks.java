@@ -59,7 +59,7 @@ record SeveralLocks(List<HeldLock> locks) implements LockHandle {
     }
 
     @Override
-    public @Nullable LockLoss loss() {
+    public @Nullable LockLoss noticedLoss() {
         for (HeldLock lock : locks) {
             LockLoss loss = lock.loss();
             if (loss != null) {
