@@ -19,6 +19,9 @@ import java.util.stream.Stream;
 
 /** The system's Chromium. Whatever a page reports as an error, such as a breach of its own policy, is kept. */
 final class Chromium implements AutoCloseable {
+    /** Chromium without its windows and profiles, which would take most of the time of each test. */
+    static final String PROGRAM = "chromium-headless-shell";
+
     /** Longest wait for anything that a page must show. A busy machine needs more than the tool's five seconds. */
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -33,7 +36,7 @@ final class Chromium implements AutoCloseable {
         browser = playwright
                 .chromium()
                 .launch(new BrowserType.LaunchOptions()
-                        .setExecutablePath(Path.of(program("chromium")))
+                        .setExecutablePath(Path.of(program(PROGRAM)))
                         .setArgs(List.of("--no-sandbox")));
     }
 

@@ -25,7 +25,7 @@ abstract class ConsoleFixture {
 
     @BeforeAll
     static void start() {
-        SystemRequirements.requirePrograms("chromium", "node");
+        SystemRequirements.requirePrograms(Chromium.PROGRAM, "node");
         if (sharedService == null) {
             ServiceWithClients service = new ServiceWithClients(
                     "--flom.admin.environment-name=Production", "--flom.admin.environment-color=red");
