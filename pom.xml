@@ -763,8 +763,7 @@
 
   <profiles>
     <profile>
-      <!-- Tests, and what looks for mistakes in the source. Source that was checked before is built without them by -Dquick, with half of the downloads and
-           in a fraction of the time; the classes are the same. -->
+      <!-- Tests, and what looks for mistakes in the source. -Dquick builds without them, with half of the downloads; the classes are the same. -->
       <id>checks</id>
       <activation>
         <property>
@@ -976,14 +975,17 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <executions>
               <execution>
-                <id>default-compile</id>
+                <!-- Takes three times as long as the compiler alone, so .ci/run runs it beside the tests: mvn compiler:compile@error-prone -->
+                <id>error-prone</id>
                 <configuration>
-                  <compilerArgs combine.children="append">
+                  <outputDirectory>${project.build.directory}/error-prone</outputDirectory>
+                  <compilerArgs>
+                    <arg>-Werror</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
                   </compilerArgs>
-                  <annotationProcessorPaths combine.children="append">
+                  <annotationProcessorPaths>
                     <path>
                       <groupId>com.google.errorprone</groupId>
                       <artifactId>error_prone_core</artifactId>
