@@ -68,7 +68,7 @@
     <flomd.test.later>
       **/DamagedNodeTest.*, **/ImmediateCommitAppenderTest.*, **/EndedConnectionsTest.*, **/IoUringTest.*, **/LateSeedsTest.*, **/MemberClocksTest.*,
       **/MembershipManagerTest.*, **/PlantedBugsTest.*, **/RemovedNodeTest.*, **/SettingEndsTest.*, **/StaleConnectionMonitorTest.*,
-      **/TableHeapTest.*, **/BrokenServerIT.*, **/DocsIT.*, **/FewDescriptorsIT.*, **/FlomArchiveIT.*, **/FlomdScriptsIT.*, **/KilledFlomIT.*, **/KilledNodeIT.*,
+      **/TableHeapTest.*, **/ValueFormsTest.*, **/BrokenServerIT.*, **/DocsIT.*, **/FewDescriptorsIT.*, **/FlomArchiveIT.*, **/FlomdScriptsIT.*, **/KilledFlomIT.*, **/KilledNodeIT.*,
       **/RefusedNodeIT.*, **/StartedServerIT.*, **/StopSignalsIT.*, **/UnreadOutputIT.*
     </flomd.test.later>
     <!-- Random tests run so few of their seeds: every fourth. -->

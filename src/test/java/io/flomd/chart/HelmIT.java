@@ -55,27 +55,6 @@ class HelmIT {
                 .hasSizeGreaterThanOrEqualTo(ofLibrary.size() - RANDOM.size());
     }
 
-    /**
-     * Each value empty, and as a text that YAML and the shell read otherwise: the objects are YAML, or the message
-     * names the value.
-     */
-    @Test
-    void noFormOfAValueMakesTheTemplatesFail() {
-        List<String> wrong = new ArrayList<>();
-        for (ChartValue value : ChartValue.all()) {
-            for (String text : List.of("", "a: \"#{ 'b")) {
-                String setting = value.path() + "=" + text;
-                Run run = command.helm("template", Chart.RELEASE, CHART, "--set-string", setting);
-                boolean isRefused = run.output().contains("values don't meet the specifications of the schema")
-                        || run.output().contains("execution error at");
-                if (run.status() == 0 ? Yamls.loadAll(run.output()).isEmpty() : !isRefused) {
-                    wrong.add(setting + ": " + run.output());
-                }
-            }
-        }
-        assertThat(wrong).isEmpty();
-    }
-
     /** The chart is packaged within another one, which leaves values empty and gives global ones. */
     @Test
     void worksInAnUmbrellaChart() throws IOException {
