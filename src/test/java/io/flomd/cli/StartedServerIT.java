@@ -85,20 +85,6 @@ class StartedServerIT {
         }
     }
 
-    @Test
-    void aStartedServerEndsWhenItIsUnused() throws Exception {
-        Path log = dir.resolve("server.log");
-        // The jar is beside that of the command.
-        variables = List.of();
-        assertThat(flom("-d", "900", "-t", log.toString(), "-r", "foo", "--", "true")
-                        .await()
-                        .asTheOriginal())
-                .isEqualTo(new CommandRun(0, "", ""));
-        assertThat(log).content().contains("listening for locks on tcp 127.0.0.1:" + port);
-        await().atMost(LIMIT).until(() -> servers().isEmpty());
-        assertThat(flom("-d", "0", "--", "true").await().exitStatus()).isEqualTo(99);
-    }
-
     /** The script has its JVM ignore signals. */
     @Test
     void aSignalEndsAServerThatTheScriptHasStarted() throws Exception {
@@ -110,24 +96,29 @@ class StartedServerIT {
     }
 
     @Test
-    void aCommandThatComesWhileTheServerEndsStartsAnother() throws Exception {
+    void aServerEndsWhenItIsUnusedAndACommandThatComesMeanwhileStartsAnother() throws Exception {
         Path log = dir.resolve("server.log");
         assertThat(flom("-d", "2000", "-t", log.toString(), "--", "true")
                         .await()
-                        .exitStatus())
-                .isZero();
+                        .asTheOriginal())
+                .isEqualTo(new CommandRun(0, "", ""));
         ProcessHandle server = servers().get(0);
         await().pollInterval(Duration.ofMillis(5))
                 .atMost(LIMIT)
                 .until(() -> Files.readString(log).contains("shutting down"));
         // The moment lasts until the next command has sent its request.
         signal("STOP", server);
-        try (FlomProcess next = flom("-d", "2000", "--", "echo", "ran")) {
+        assertThat(log).content().contains("listening for locks on tcp 127.0.0.1:" + port);
+        // This time the jar is beside that of the command.
+        variables = List.of();
+        try (FlomProcess next = flom("-d", "900", "--", "echo", "ran")) {
             await().atMost(LIMIT)
                     .until(() -> hasUnreadRequest() || !next.process().isAlive());
             signal("CONT", server);
             assertThat(next.await()).satisfies(run -> assertThat(run.out()).isEqualTo("ran\n"));
         }
+        await().atMost(LIMIT).until(() -> servers().isEmpty());
+        assertThat(flom("-d", "0", "--", "true").await().exitStatus()).isEqualTo(99);
     }
 
     /** Whether the kernel has something for the server on its port that the server has not read. */

@@ -24,6 +24,9 @@ final class ServiceProcess {
     private static final Pattern LOCKS = Pattern.compile("listening for locks on tcp 127\\.0\\.0\\.1:(\\d+)");
     private static final Pattern HTTP = Pattern.compile("HTTP on 127\\.0\\.0\\.1 port (\\d+)");
 
+    /** Saves a third of a start, where HTTP has no part in a test. */
+    static final String NO_HTTP = "--spring.main.web-application-type=none";
+
     private ServiceProcess() {}
 
     /**
@@ -66,12 +69,16 @@ final class ServiceProcess {
         return new InetSocketAddress("127.0.0.1", port(LOCKS, log));
     }
 
-    /** What the service answers at this path, by the port that it has logged. */
+    /** Where the service has this path, by the port that it has logged. */
+    static URI http(CharSequence log, String path) {
+        return URI.create("http://127.0.0.1:" + port(HTTP, log) + path);
+    }
+
+    /** What the service answers at this path. */
     static String get(CharSequence log, String path) throws IOException, InterruptedException {
-        URI uri = URI.create("http://127.0.0.1:" + port(HTTP, log) + path);
         return HttpClient.newHttpClient()
                 .send(
-                        HttpRequest.newBuilder(uri)
+                        HttpRequest.newBuilder(http(log, path))
                                 .timeout(Duration.ofMinutes(1))
                                 .build(),
                         HttpResponse.BodyHandlers.ofString())

@@ -3,43 +3,116 @@ package io.flomd.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.server.TestClient;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
-/**
- * Most servers stand alone and use epoll: what others need must cost them neither time nor memory. Some systems would
- * even end a process that tries io_uring.
- */
+/** One server from the jar as it was built, with all kinds of listeners and a log for programs. */
 class StandaloneIT {
+    private static final String OPERATOR = "the-token-of-operators-in-this-test";
+
     @TempDir
-    private Path folder;
+    private static Path folder;
+
+    private static Process server;
+
+    @BeforeAll
+    static void start() throws IOException {
+        server = ServiceProcess.ofPlainJar(
+                        List.of("-Xlog:class+load:file=" + folder.resolve("classes")),
+                        "--management.server.port=0",
+                        "--flom.daemon.socket-name=" + folder.resolve("socket"),
+                        "--logging.structured.format.console=ecs",
+                        "--flom.admin.operator-token=" + OPERATOR)
+                .redirectOutput(folder.resolve("log").toFile())
+                .start();
+        awaitLine("is up after");
+    }
+
+    @AfterAll
+    static void stop() throws InterruptedException {
+        server.destroyForcibly().waitFor();
+    }
+
+    /**
+     * Most servers stand alone and use epoll: what others need must cost them neither time nor memory. Some systems
+     * would even end a process that tries io_uring.
+     */
+    @Test
+    void itLoadsNothingOfTheReplicatedLogNorOfIoUring() throws IOException {
+        assertThat(Files.readAllLines(folder.resolve("classes")))
+                .anyMatch(line -> line.contains("io.flomd.engine.StandaloneEngine "))
+                .filteredOn(line -> line.contains("org.apache.ratis") || line.contains("netty.channel.uring"))
+                .isEmpty();
+    }
 
     @Test
-    void itLoadsNothingOfTheReplicatedLogNorOfIoUring() throws Exception {
-        Path log = folder.resolve("log");
-        Path classes = folder.resolve("classes");
-        // Of all listeners that there may be.
-        Process process = ServiceProcess.ofPlainJar(
-                        List.of("-Xlog:class+load:file=" + classes),
-                        "--management.server.port=0",
-                        "--flom.daemon.socket-name=" + folder.resolve("socket"))
-                .redirectOutput(log.toFile())
-                .start();
-        try {
-            await("the service to be up")
-                    .atMost(Duration.ofSeconds(120))
-                    .until(() -> Files.readString(log).contains("is up after"));
-        } finally {
-            process.destroyForcibly().waitFor();
+    void linesAboutClientsHavePeerSessionAndResourceAsFields() throws Exception {
+        try (TestClient bad = new TestClient(ServiceProcess.locks(log()));
+                TestClient holder = new TestClient(ServiceProcess.locks(log()))) {
+            bad.send("\"no\nmessage\"</msg>");
+            JsonNode line = awaitLine("sent no message of the protocol");
+            assertThat(line.get("peer").asString()).isEqualTo("127.0.0.1:" + bad.socket.getLocalPort());
+            assertThat(line.get("session").asString()).startsWith("0-");
+            assertThat(line.get("log").get("level").asString()).isEqualTo("WARN");
+
+            holder.lock("nightly");
+            String token = ask("GET", "/api/v1/resources/nightly")
+                    .get("holders")
+                    .get(0)
+                    .get("token")
+                    .asString();
+            ask("DELETE", "/api/v1/locks/" + token + "?reason=test");
+            JsonNode lost = awaitLine("loses its lock of nightly");
+            assertThat(lost.get("resource").asString()).isEqualTo("nightly");
+            assertThat(lost.get("peer").asString()).isEqualTo("127.0.0.1:" + holder.socket.getLocalPort());
         }
-        List<String> loaded = Files.readAllLines(classes);
-        assertThat(String.join("", loaded)).contains("io.flomd.engine.StandaloneEngine ");
-        assertThat(loaded.stream()
-                        .filter(line -> line.contains("org.apache.ratis") || line.contains("netty.channel.uring")))
-                .isEmpty();
+    }
+
+    /** Returns the lines of the log that are complete. */
+    private static String log() throws IOException {
+        String text = Files.readString(folder.resolve("log"));
+        return text.substring(0, text.lastIndexOf('\n') + 1);
+    }
+
+    /** Returns the first line whose message contains this text. Fails if a line before it is no object. */
+    private static JsonNode awaitLine(String text) {
+        return await(text)
+                .atMost(Duration.ofMinutes(2))
+                .until(
+                        () -> log().lines()
+                                .map(JsonMapper.shared()::readTree)
+                                .filter(line -> line.get("message").asString().contains(text))
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+
+    private static JsonNode ask(String method, String path) throws IOException, InterruptedException {
+        URI address = ServiceProcess.http(log(), path);
+        HttpResponse<String> answer = HttpClient.newHttpClient()
+                .send(
+                        HttpRequest.newBuilder(address)
+                                .method(method, HttpRequest.BodyPublishers.noBody())
+                                .header("Authorization", "Bearer " + OPERATOR)
+                                .timeout(Duration.ofMinutes(1))
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString());
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        return JsonMapper.shared().readTree(answer.body());
     }
 }

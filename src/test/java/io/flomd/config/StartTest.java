@@ -1,5 +1,6 @@
 package io.flomd.config;
 
+import static io.flomd.config.ServiceProcess.NO_HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -45,8 +46,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 /** Whole starts in this process, on free ports of the loopback address. */
 @ExtendWith(OutputCaptureExtension.class)
 class StartTest {
-    private static final String NO_HTTP = "--spring.main.web-application-type=none";
-
     @Test
     void servesLocksHealthAndMeters(CapturedOutput output) throws Exception {
         try (ConfigurableApplicationContext context = start()) {
@@ -88,17 +87,6 @@ class StartTest {
                     .anyMatch(line -> line.contains("HTTP on 127.0.0.1 port " + httpPort(context)))
                     .anyMatch(line -> line.endsWith("flom --console --show-url=http://127.0.0.1:" + httpPort(context)))
                     .anyMatch(line -> line.contains("flomd ") && line.contains(" is up after "));
-        }
-    }
-
-    @Test
-    void tracesNothingUnlessItIsToldTo() {
-        try (ConfigurableApplicationContext context = start(NO_HTTP)) {
-            assertThat(context.getBeanProvider(EngineObserver.class).stream())
-                    .isNotEmpty()
-                    .doesNotHaveAnyElementsOfTypes(LockTraces.class);
-            assertThat(context.getBeanProvider(RequestTraces.class).getIfAvailable())
-                    .isNull();
         }
     }
 
@@ -162,8 +150,13 @@ class StartTest {
     }
 
     @Test
-    void runsWithoutHttp(CapturedOutput output) {
+    void runsWithoutHttpAndTraces(CapturedOutput output) {
         try (ConfigurableApplicationContext context = start(NO_HTTP)) {
+            assertThat(context.getBeanProvider(EngineObserver.class).stream())
+                    .isNotEmpty()
+                    .doesNotHaveAnyElementsOfTypes(LockTraces.class);
+            assertThat(context.getBeanProvider(RequestTraces.class).getIfAvailable())
+                    .isNull();
             FlomServer server = context.getBean(FlomServer.class);
             try (TestClient client = new TestClient(Objects.requireNonNull(server.address()))) {
                 assertThat(client.lock("a")).contains("rc=\"0\"");
