@@ -282,7 +282,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <excludes>
-            <!-- A jar of its own: see the assemblies. -->
+            <!-- A jar of its own: see build.xml. -->
             <exclude>io/flomd/spring/**</exclude>
             <exclude>io/flomd/embedded/**</exclude>
             <exclude>io/flomd/server/Embedded*</exclude>
@@ -460,112 +460,6 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Beside the service: target/flom.jar, the command, target/flomd-client.jar, the library, target/flomd-spring-boot-starter.jar, and target/flomd-spring-boot-test.jar for tests. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-assembly-plugin</artifactId>
-        <configuration>
-          <appendAssemblyId>false</appendAssemblyId>
-          <attach>false</attach>
-          <descriptors>
-            <descriptor>src/build/jar.xml</descriptor>
-          </descriptors>
-        </configuration>
-        <executions>
-          <execution>
-            <id>command</id>
-            <phase>package</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <configuration>
-              <finalName>flom</finalName>
-              <archiveBaseDirectory>${project.build.directory}/stage/command</archiveBaseDirectory>
-              <archiverConfig>
-                <!-- Stored, because it is opened at every start. -->
-                <compress>false</compress>
-              </archiverConfig>
-              <archive>
-                <manifest>
-                  <mainClass>io.flomd.cli.FlomCommand</mainClass>
-                </manifest>
-                <manifestEntries>
-                  <Implementation-Title>flom</Implementation-Title>
-                  <Implementation-Version>${project.version}</Implementation-Version>
-                </manifestEntries>
-              </archive>
-            </configuration>
-          </execution>
-          <execution>
-            <id>client</id>
-            <phase>package</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <configuration>
-              <finalName>flomd-client</finalName>
-              <archiveBaseDirectory>${project.build.directory}/stage/client</archiveBaseDirectory>
-              <archive>
-                <manifestEntries>
-                  <Implementation-Title>flomd-client</Implementation-Title>
-                  <Implementation-Version>${project.version}</Implementation-Version>
-                </manifestEntries>
-              </archive>
-            </configuration>
-          </execution>
-          <execution>
-            <id>client-sources</id>
-            <phase>package</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <configuration>
-              <finalName>flomd-client-sources</finalName>
-              <archiveBaseDirectory>${project.build.directory}/stage/client-sources</archiveBaseDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <id>starter</id>
-            <phase>package</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <configuration>
-              <finalName>flomd-spring-boot-starter</finalName>
-              <archiveBaseDirectory>${project.build.directory}/stage/starter</archiveBaseDirectory>
-              <archive>
-                <manifestEntries>
-                  <Automatic-Module-Name>io.flomd.spring</Automatic-Module-Name>
-                  <Implementation-Title>flomd-spring-boot-starter</Implementation-Title>
-                  <Implementation-Version>${project.version}</Implementation-Version>
-                </manifestEntries>
-              </archive>
-            </configuration>
-          </execution>
-          <execution>
-            <id>test</id>
-            <phase>package</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <configuration>
-              <finalName>flomd-spring-boot-test</finalName>
-              <archiveBaseDirectory>${project.build.directory}/stage/test</archiveBaseDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <id>starter-sources</id>
-            <phase>package</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <configuration>
-              <finalName>flomd-spring-boot-starter-sources</finalName>
-              <archiveBaseDirectory>${project.build.directory}/stage/starter-sources</archiveBaseDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <!-- Library and starter have coordinates and a POM of their own, because those of the service bring all that it needs. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-install-plugin</artifactId>
@@ -639,19 +533,7 @@
             </configuration>
           </execution>
           <execution>
-            <id>licences</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <ant antfile="src/build/build.xml" target="licences"/>
-              </target>
-            </configuration>
-          </execution>
-          <execution>
-            <id>stage</id>
+            <id>jars</id>
             <phase>prepare-package</phase>
             <goals>
               <goal>run</goal>
@@ -659,7 +541,7 @@
             <configuration>
               <target>
                 <property name="spring-boot.version" value="${project.parent.version}"/>
-                <ant antfile="src/build/build.xml" target="stage" inheritRefs="true"/>
+                <ant antfile="src/build/build.xml" target="jars" inheritRefs="true"/>
               </target>
             </configuration>
           </execution>

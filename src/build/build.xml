@@ -55,13 +55,32 @@
     </copy>
   </target>
 
-  <!-- The contents of the jars beside flomd.jar: stage/command, stage/client, stage/starter, and the sources of the last two. -->
-  <target name="stage">
+  <!-- Writes target/NAME.jar with the licence. Ant sorts the entries, and gives all the same time and permissions. -->
+  <macrodef name="make.jar">
+    <attribute name="name"/>
+    <attribute name="compress" default="true"/>
+    <element name="contents" implicit="true"/>
+    <sequential>
+      <delete file="${project.build.directory}/@{name}.jar"/>
+      <jar destfile="${project.build.directory}/@{name}.jar" compress="@{compress}" modificationtime="${project.build.outputTimestamp}">
+        <manifest>
+          <!-- Ant would name the version of the JDK. -->
+          <attribute name="Created-By" value="Apache Ant"/>
+          <attribute name="Implementation-Title" value="@{name}"/>
+          <attribute name="Implementation-Version" value="${project.version}"/>
+        </manifest>
+        <fileset dir="${classes}" includes="META-INF/LICENSE"/>
+        <contents/>
+      </jar>
+    </sequential>
+  </macrodef>
+
+  <!-- The jars beside flomd.jar: the library, the command, the starter, the lock service for tests, and sources. -->
+  <target name="jars" depends="licences">
     <delete dir="${stage}"/>
     <copy todir="${stage}/client">
       <fileset dir="${classes}">
         <patternset refid="client"/>
-        <include name="META-INF/LICENSE"/>
       </fileset>
     </copy>
     <copy file="${classes}/git.properties" todir="${stage}/client/META-INF/io.flomd.client"/>
@@ -70,24 +89,28 @@
       <compilerarg value="--patch-module"/>
       <compilerarg value="io.flomd.client=${stage}/client"/>
     </javac>
-    <copy todir="${stage}/client-sources">
+    <make.jar name="flomd-client">
+      <fileset dir="${stage}/client"/>
+    </make.jar>
+    <make.jar name="flomd-client-sources">
       <fileset dir="${basedir}/src/main/java">
         <patternset refid="client"/>
       </fileset>
       <fileset dir="${basedir}/src/build/client-module"/>
-      <fileset dir="${classes}">
-        <include name="META-INF/LICENSE"/>
-      </fileset>
-    </copy>
-    <copy todir="${stage}/starter">
-      <fileset dir="${classes}">
-        <include name="io/flomd/spring/**"/>
-        <include name="META-INF/LICENSE"/>
-      </fileset>
-      <!-- Not in the classes: the service would start a client of itself. -->
-      <fileset dir="${basedir}/src/build/starter"/>
-    </copy>
+    </make.jar>
+
+    <!-- Stored, because it is opened at every start. -->
+    <make.jar name="flom" compress="false">
+      <manifest>
+        <attribute name="Main-Class" value="io.flomd.cli.FlomCommand"/>
+      </manifest>
+      <!-- Descriptions of the module and of packages are for programs that are compiled against the library. -->
+      <fileset dir="${stage}/client" excludes="module-info.class,**/package-info.class"/>
+      <fileset dir="${classes}" includes="io/flomd/cli/**,io/flomd/flomconf/**,io/flomd/signal/**,git.properties" excludes="**/package-info.class"/>
+    </make.jar>
+
     <!-- What Spring Boot 4 has elsewhere. Spring Boot's support of Docker Compose would look for a compose.yaml when a test starts the service. -->
+    <mkdir dir="${stage}/starter"/>
     <javac srcdir="${basedir}/src/build/spring-boot-3:${basedir}/src/build/containers" destdir="${stage}/starter" release="17" debug="true" includeantruntime="false">
       <compilerarg value="-parameters"/>
       <classpath>
@@ -95,7 +118,23 @@
         <path refid="maven.compile.classpath"/>
       </classpath>
     </javac>
-    <copy todir="${stage}/test">
+    <make.jar name="flomd-spring-boot-starter">
+      <manifest>
+        <attribute name="Automatic-Module-Name" value="io.flomd.spring"/>
+      </manifest>
+      <fileset dir="${classes}" includes="io/flomd/spring/**"/>
+      <fileset dir="${stage}/starter"/>
+      <!-- Not in the classes: the service would start a client of itself. -->
+      <fileset dir="${basedir}/src/build/starter"/>
+    </make.jar>
+    <make.jar name="flomd-spring-boot-starter-sources">
+      <fileset dir="${basedir}/src/main/java" includes="io/flomd/spring/**"/>
+      <fileset dir="${basedir}/src/build/spring-boot-3"/>
+      <fileset dir="${basedir}/src/build/containers"/>
+      <fileset dir="${basedir}/src/build/starter"/>
+    </make.jar>
+
+    <make.jar name="flomd-spring-boot-test">
       <fileset dir="${classes}">
         <include name="io/flomd/embedded/**"/>
         <!-- The lock service, without what is in the library already. -->
@@ -109,38 +148,16 @@
         <exclude name="io/flomd/lock/LockMode.*"/>
         <exclude name="io/flomd/lock/ResourceName.*"/>
         <exclude name="io/flomd/lock/ResourceType.*"/>
-        <include name="META-INF/LICENSE"/>
       </fileset>
       <fileset dir="${basedir}/src/build/test"/>
-    </copy>
-    <copy todir="${stage}/starter-sources">
-      <fileset dir="${basedir}/src/build/spring-boot-3"/>
-      <fileset dir="${basedir}/src/build/containers"/>
-      <fileset dir="${basedir}/src/main/java" includes="io/flomd/spring/**"/>
-      <fileset dir="${basedir}/src/build/starter"/>
-      <fileset dir="${classes}">
-        <include name="META-INF/LICENSE"/>
-      </fileset>
-    </copy>
-    <!-- Descriptions of the module and of packages are for programs that are compiled against the library. -->
-    <copy todir="${stage}/command">
-      <fileset dir="${stage}/client" excludes="module-info.class,**/package-info.class"/>
-      <fileset dir="${classes}">
-        <include name="io/flomd/cli/**"/>
-        <include name="io/flomd/flomconf/**"/>
-        <include name="io/flomd/signal/**"/>
-        <include name="git.properties"/>
-        <exclude name="**/package-info.class"/>
-      </fileset>
-    </copy>
-    <!-- Permissions are written into jars. They shall not depend on the umask of whoever builds. -->
+    </make.jar>
+
+    <!-- Maven writes permissions into flomd.jar. They shall not depend on the umask of whoever builds. -->
     <chmod perm="644" type="file">
       <fileset dir="${classes}"/>
-      <fileset dir="${stage}"/>
     </chmod>
     <chmod perm="755" type="dir">
       <dirset dir="${classes}"/>
-      <dirset dir="${stage}"/>
     </chmod>
     <copy todir="${project.build.directory}" overwrite="true">
       <fileset dir="${basedir}/src/build" includes="*-pom.xml"/>
