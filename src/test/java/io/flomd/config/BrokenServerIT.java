@@ -70,7 +70,6 @@ class BrokenServerIT {
     private Process start(PlantedFaults.Fault fault) throws IOException {
         return ServiceProcess.ofJar(
                         List.of("-Xmx200m"),
-                        ServiceProcess.NO_HTTP,
                         "--spring.main.sources=" + PlantedFaults.class.getName(),
                         "--" + PlantedFaults.KEY + "=" + fault)
                 .redirectOutput(directory.resolve("log").toFile())

@@ -28,7 +28,6 @@ class RefusedNodeIT {
     @Test
     void theProcessEndsWithTheReasonInOneLine() throws Exception {
         String[] settings = {
-            ServiceProcess.NO_HTTP,
             "--flom.cluster.members=n1=127.0.0.1:" + FreePorts.one(),
             "--flom.cluster.node=n1",
             "--flom.cluster.data-directory=" + directory.resolve("data")

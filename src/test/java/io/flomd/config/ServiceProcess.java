@@ -24,9 +24,6 @@ final class ServiceProcess {
     private static final Pattern LOCKS = Pattern.compile("listening for locks on tcp 127\\.0\\.0\\.1:(\\d+)");
     private static final Pattern HTTP = Pattern.compile("HTTP on 127\\.0\\.0\\.1 port (\\d+)");
 
-    /** Saves a third of a start, where HTTP has no part in a test. */
-    static final String NO_HTTP = "--spring.main.web-application-type=none";
-
     private ServiceProcess() {}
 
     /**

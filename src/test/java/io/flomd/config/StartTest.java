@@ -1,6 +1,5 @@
 package io.flomd.config;
 
-import static io.flomd.config.ServiceProcess.NO_HTTP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -46,6 +45,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 /** Whole starts in this process, on free ports of the loopback address. */
 @ExtendWith(OutputCaptureExtension.class)
 class StartTest {
+    private static final String NO_HTTP = "--spring.main.web-application-type=none";
+
     @Test
     void servesLocksHealthAndMeters(CapturedOutput output) throws Exception {
         try (ConfigurableApplicationContext context = start()) {

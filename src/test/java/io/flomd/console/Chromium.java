@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /** The system's Chromium. Whatever a page reports as an error, such as a breach of its own policy, is kept. */
 final class Chromium implements AutoCloseable {
-    /** Chromium without its windows and profiles, which would take most of the time of each test. */
+    /** Chromium without its windows and profiles, which would take a quarter of the time of these tests. */
     static final String PROGRAM = "chromium-headless-shell";
 
     /** Longest wait for anything that a page must show. A busy machine needs more than the tool's five seconds. */
