@@ -90,12 +90,18 @@ class DamagedNodeTest {
         }
     }
 
-    /** Makes the node write snapshots, and stops it. Returns its applied entries. */
+    /** Makes the node write snapshots and purge its log, and stops it. Returns its applied entries. */
     private List<String> makeSnapshots(TestNodes nodes) throws IOException {
         for (int i = 0; i < 60; i++) {
             nodes.commit("a longer entry ".repeat(100) + i);
         }
-        nodes.await("two snapshots", () -> snapshots().size() == 2);
+        // Only a later entry begins the next snapshot, or purges the log.
+        nodes.await("two snapshots, and a log without its first entries", () -> {
+            nodes.commit("a longer entry ".repeat(100));
+            return snapshots().size() == 2
+                    && LiveFolder.all(root.resolve("n1")).stream()
+                            .noneMatch(file -> file.getFileName().toString().matches("log_(inprogress_0|0-.*)"));
+        });
         List<String> entries = nodes.journal("n1").entries();
         nodes.stop("n1");
         return entries;
