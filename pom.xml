@@ -327,6 +327,7 @@
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <seeds.divisor>${flomd.test.seeds.divisor}</seeds.divisor>
+            <test.fork>$${surefire.forkNumber}</test.fork>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -338,6 +339,7 @@
             <!-- For the test that builds: the same Maven, and what it has downloaded. -->
             <flomd.maven.home>${maven.home}</flomd.maven.home>
             <flomd.maven.repository>${settings.localRepository}</flomd.maven.repository>
+            <test.fork>$${surefire.forkNumber}</test.fork>
           </systemPropertyVariables>
           <groups>${flomd.test.groups}</groups>
           <excludedGroups>${flomd.test.excludedGroups}</excludedGroups>

@@ -24,6 +24,7 @@ import io.flomd.lock.TableLimit;
 import io.flomd.lock.ViewQuery;
 import io.flomd.observability.LockTraces;
 import io.flomd.observability.RequestTraces;
+import io.flomd.testing.FreePorts;
 import java.lang.reflect.RecordComponent;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -164,8 +165,10 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
         });
         Long late = Long.getLong("late");
         LockEngine served = decorator.apply(late == null ? engine : new LateEngine(engine, late));
+        // The system would give its port to the server of another test as soon as this one is closed.
+        ServerSettings placed = settings.port() == 0 ? with(settings, "port", FreePorts.one()) : settings;
         server = new FlomServer(
-                Boolean.getBoolean("io_uring") ? with(settings, "transport", SocketTransport.IO_URING) : settings,
+                Boolean.getBoolean("io_uring") ? with(placed, "transport", SocketTransport.IO_URING) : placed,
                 served,
                 clock,
                 new RecordingListener(seen),
