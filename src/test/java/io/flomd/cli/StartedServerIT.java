@@ -27,7 +27,7 @@ class StartedServerIT {
     private List<String> variables;
 
     @BeforeEach
-    void choosePort() throws IOException {
+    void choosePort() {
         port = Integer.toString(FreePorts.one());
         variables = List.of(
                 // Taken apart, because it then starts with less work.

@@ -214,7 +214,7 @@ final class LivePage {
         return new Block(0, "", "run in the background until " + until.strip(), List.of(command));
     }
 
-    private static Map<String, String> freePorts() throws IOException {
+    private static Map<String, String> freePorts() {
         Map<String, String> ports = new LinkedHashMap<>();
         for (int port : FreePorts.some(SERVED.size())) {
             ports.put(SERVED.get(ports.size()), Integer.toString(port));

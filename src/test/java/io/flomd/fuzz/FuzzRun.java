@@ -117,10 +117,6 @@ public final class FuzzRun {
                 "-reload=0",
                 "-runs=" + Long.getLong("fuzz.inputs", -1),
                 "-max_total_time=" + seconds));
-        if (Long.getLong("fuzz.inputs") != null) {
-            // Such a run is short: the second compiler would take more of the processor than it saves.
-            command.add(1, "-XX:TieredStopAtLevel=1");
-        }
         command.add(corpus.toString());
         return new ProcessBuilder(command);
     }

@@ -94,7 +94,7 @@ class FlomdScriptsIT {
     }
 
     @Test
-    void waitingEndsWhenTheProcessHasEnded() throws IOException {
+    void waitingEndsWhenTheProcessHasEnded() {
         List<String> where = List.of("SERVER_PORT=" + FreePorts.one(), "MAINPID=2147483646");
         try (RunningProcess ready = script(working, where, "flomd-ready", "600")) {
             assertThat(ready.awaitEnd(LIMIT)).isEqualTo(1);

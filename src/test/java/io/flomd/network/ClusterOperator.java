@@ -63,7 +63,7 @@ final class ClusterOperator implements AutoCloseable {
         await("all to take clients", () -> nodes.values().stream().allMatch(EngineNode::isReady));
     }
 
-    private static NodeAddress elsewhere(String name) throws IOException {
+    private static NodeAddress elsewhere(String name) {
         return new NodeAddress(name, "127.0.0.1:" + FreePorts.one());
     }
 
