@@ -26,7 +26,7 @@ class EarlierServersIT {
     private static final Duration START_LIMIT = Duration.ofMinutes(3);
 
     @ParameterizedTest
-    @ValueSource(strings = {"90356f7", "b0aaaf1", "3db6ca8"})
+    @ValueSource(strings = {"90356f7", "b0aaaf1", "3db6ca8", "a51e15c"})
     void aServerServesTodaysLibrary(String release) throws IOException {
         int port = FreePorts.one();
         List<String> command = new ArrayList<>(List.of(Jvm.program()));

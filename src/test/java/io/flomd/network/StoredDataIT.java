@@ -69,8 +69,10 @@ class StoredDataIT {
                 "b0aaaf1/one-crashed" + SOON,
                 "b0aaaf1/three-crashed" + LATE,
                 "3db6ca8/one-stopped" + LATE,
-                "3db6ca8/three-crashed" + SOON);
-        return Stream.of("b0aaaf1", "3db6ca8")
+                "3db6ca8/three-crashed" + SOON,
+                "a51e15c/one-crashed" + LATE,
+                "a51e15c/three-stopped" + SOON);
+        return Stream.of("b0aaaf1", "3db6ca8", "a51e15c")
                 .flatMap(release -> Stream.of("one-crashed", "one-stopped", "three-crashed", "three-stopped")
                         .map(name -> release + "/" + name))
                 .flatMap(data -> Stream.of(SOON, LATE)
@@ -113,6 +115,12 @@ class StoredDataIT {
                     .contains("\"ttlMillis\":86400000")
                     .containsSubsequence("\"/leased\"", "\"held\"", '"' + was("lease.1") + '"')
                     .containsSubsequence("\"pool[5]\",", "\"quantity\":2", "\"held\"", '"' + was("lease.3") + '"');
+            // Requests with a priority and a reason, for several locks, and for several elements.
+            for (String request : List.of("lease.5", "lease.6", "lease.7")) {
+                if (was.containsKey(request)) {
+                    assertThat(content).as(request).contains('"' + was(request) + '"');
+                }
+            }
         }
         assertThat(List.of("/leased", "/kept")).allMatch(name -> KnownResources.isBusy(nodes.get(0), name));
     }
