@@ -1,6 +1,7 @@
 package io.flomd.raft;
 
 import io.flomd.cluster.RefusedChangeException;
+import io.flomd.raft.workaround.PeerAddresses;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

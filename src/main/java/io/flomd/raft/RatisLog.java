@@ -28,6 +28,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
 
@@ -254,8 +255,8 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
 
     private LogStatus.Member member(Running current, RaftServer.Division division, RaftPeer peer, boolean votes) {
         long committed = division.getRaftLog().getLastCommittedIndex();
-        ImmediateCommitAppender appender = current.node.followers.of(peer.getId());
-        Long last = appender == null ? null : (Long) appender.getFollower().getMatchIndex();
+        FollowerInfo follower = current.node.followers.progressOf(peer.getId());
+        Long last = follower == null ? null : (Long) follower.getMatchIndex();
         if (isSelf(peer)) {
             last = division.getInfo().getLastAppliedIndex();
         }
@@ -263,7 +264,12 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
                 peer.getId().toString(),
                 peer.getAddress(),
                 votes,
-                appender == null ? null : (Boolean) !appender.isSilentFor(settings.electionTimeout()),
+                follower == null
+                        ? null
+                        : (Boolean) !current.node
+                                .followers
+                                .silentFor(settings.electionTimeout())
+                                .contains(peer),
                 last == null ? null : (Long) Math.max(0, committed - last));
     }
 

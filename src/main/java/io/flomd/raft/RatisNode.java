@@ -1,6 +1,10 @@
 package io.flomd.raft;
 
 import io.flomd.engine.FatalErrorHandler;
+import io.flomd.raft.workaround.AddressChanges;
+import io.flomd.raft.workaround.Followers;
+import io.flomd.raft.workaround.PatchedGrpc;
+import io.flomd.raft.workaround.PeerAddresses;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,7 +29,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
-import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
@@ -43,7 +46,7 @@ final class RatisNode implements AutoCloseable {
     private final RatisMachine machine;
     private final RaftServer server;
     private final PeerAddresses addresses;
-    final PromptGrpc.Followers followers = new PromptGrpc.Followers();
+    final Followers followers = new Followers();
     private final ClientId self = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private volatile RaftServer.@Nullable Division division;
@@ -103,7 +106,7 @@ final class RatisNode implements AutoCloseable {
     private Parameters parameters(
             @Nullable NodeIdentity identity, ServerServiceDefinition service, RequestCheck check) {
         Parameters parameters = new Parameters();
-        PromptGrpc.register(parameters, followers);
+        PatchedGrpc.register(parameters, followers);
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
                 (builder, types) ->
@@ -229,7 +232,7 @@ final class RatisNode implements AutoCloseable {
 
     /** Changes the voters and their addresses, and waits for the commit. A new node receives the log first. */
     void setVoters(RaftServer.Division of, List<RaftPeer> voters) throws IOException {
-        List<RaftPeer> next = equal(of.getRaftConf(), voters);
+        List<RaftPeer> next = AddressChanges.makeVisible(of.getRaftConf(), voters);
         addresses.follow(next);
         check(server.setConfiguration(
                 change(of, SetConfigurationRequest.Arguments.newBuilder().setServersInNewConf(next))));
@@ -247,7 +250,7 @@ final class RatisNode implements AutoCloseable {
                     SetConfigurationRequest.Arguments.newBuilder()
                             .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                             .setServersInCurrentConf(voters)
-                            .setServersInNewConf(equal(of.getRaftConf(), voters))));
+                            .setServersInNewConf(AddressChanges.makeVisible(of.getRaftConf(), voters))));
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -257,23 +260,6 @@ final class RatisNode implements AutoCloseable {
             RaftServer.Division of, SetConfigurationRequest.Arguments.Builder arguments) {
         return new SetConfigurationRequest(
                 self, server.getId(), of.getMemberId().getGroupId(), calls.incrementAndGet(), arguments.build());
-    }
-
-    /**
-     * Gives all voters the same priority, so that any may lead. If only addresses change, the priority changes, too,
-     * because Ratis ignores a change of addresses alone.
-     */
-    private static List<RaftPeer> equal(RaftConfiguration now, List<RaftPeer> voters) {
-        boolean isSame = voters.size() == now.getCurrentPeers().size()
-                && voters.stream().allMatch(voter -> now.getPeer(voter.getId()) != null);
-        int priority = now.getCurrentPeers().stream()
-                .mapToInt(RaftPeer::getPriority)
-                .max()
-                .orElse(0);
-        int next = isSame ? 1 - Math.min(priority, 1) : priority;
-        return voters.stream()
-                .map(voter -> RaftPeer.newBuilder(voter).setPriority(next).build())
-                .toList();
     }
 
     void transfer(RaftServer.Division of, RaftPeerId to, long timeoutMillis) throws IOException {

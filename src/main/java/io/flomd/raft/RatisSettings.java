@@ -1,6 +1,8 @@
 package io.flomd.raft;
 
 import io.flomd.cluster.ClusterAdmin;
+import io.flomd.raft.workaround.ElectionTimeout;
+import io.flomd.raft.workaround.PatchedGrpc;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -62,7 +64,7 @@ final class RatisSettings {
     }
 
     private static void network(RaftProperties settings, NodeSettings node) {
-        RaftConfigKeys.Rpc.setType(settings, new PromptGrpc());
+        RaftConfigKeys.Rpc.setType(settings, new PatchedGrpc());
         if (node.listenHost() != null) {
             GrpcConfigKeys.Server.setHost(settings, node.listenHost());
         }

@@ -1,5 +1,6 @@
 package io.flomd.raft;
 
+import io.flomd.raft.workaround.ElectionTimeout;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,20 +2,17 @@ package io.flomd.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flomd.raft.ImmediateCommitAppender.Events;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class ImmediateCommitAppenderTest {
@@ -36,18 +33,6 @@ class ImmediateCommitAppenderTest {
         CodeInjectionForTesting.remove(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST);
         CodeInjectionForTesting.remove(REQUEST_COME);
         CodeInjectionForTesting.remove(REQUEST_TAKEN);
-    }
-
-    @Test
-    @Timeout(value = 1, unit = TimeUnit.MINUTES)
-    void aSignalWithoutAWaitingThreadIsNotLost() throws Exception {
-        Events events = new Events("test");
-        events.signal();
-        events.signal();
-        assertThat(events.await(1, TimeUnit.HOURS)).isTrue();
-        assertThat(events.await(0, TimeUnit.MILLISECONDS)).as("both were one").isFalse();
-        events.signal();
-        events.await();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.flomd.raft;
 
+import io.flomd.raft.workaround.ElectionTimeout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.flomd.raft;
+package io.flomd.raft.workaround;
 
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
@@ -12,8 +12,8 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.AwaitForSignal;
 
 /**
- * Sends the log to one follower, and reports commits at once if its clients wait for them. Ratis reports a commit with
- * the next entry or heartbeat, which would delay a lock by a quarter of the election timeout.
+ * Sends the log to one follower, and reports commits at once if its clients wait for them. Ratis 3.3.0 reports a commit
+ * with the next entry or heartbeat, which would delay a lock by a quarter of the election timeout.
  */
 final class ImmediateCommitAppender extends GrpcLogAppender {
     private static final int DISK_TIMES = 4;
@@ -99,8 +99,8 @@ final class ImmediateCommitAppender extends GrpcLogAppender {
     }
 
     /**
-     * Sends unconfirmed entries again. After a broken connection Ratis skips them, and notices only when it sends the
-     * next entry. A new leader sends none before its first entry is stored, so it would wait for ever.
+     * Sends unconfirmed entries again. After a broken connection Ratis 3.3.0 skips them, and notices only when it sends
+     * the next entry. A new leader sends none before its first entry is stored, so it would wait for ever.
      */
     private void sendAgain() {
         getFollower().setNextIndex(firstUnconfirmed());
@@ -118,8 +118,8 @@ final class ImmediateCommitAppender extends GrpcLogAppender {
     }
 
     /**
-     * Signal that is not lost if no thread waits for it. Ratis' own class loses it, and the event waits for the next
-     * heartbeat.
+     * Signal that is not lost if no thread waits for it. The class of Ratis 3.3.0 loses it, and the event waits for the
+     * next heartbeat.
      */
     static final class Events extends AwaitForSignal {
         private final Semaphore signals = new Semaphore(0);

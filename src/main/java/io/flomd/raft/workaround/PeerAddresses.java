@@ -1,4 +1,4 @@
-package io.flomd.raft;
+package io.flomd.raft.workaround;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -18,7 +18,7 @@ import org.apache.ratis.util.function.CheckedSupplier;
  * Addresses at which Ratis calls the other nodes: those in the log, or others at which members were found. Ratis 3.3.0
  * keeps the first address of a node until the process ends. Thread-safe.
  */
-final class PeerAddresses {
+public final class PeerAddresses {
     private static final Field PEERS = field("peers");
     private static final Field LOCK = field("resetLock");
 
@@ -31,7 +31,7 @@ final class PeerAddresses {
      */
     private record PeerAddress(String committed, String used) {}
 
-    PeerAddresses(RaftServer server) {
+    public PeerAddresses(RaftServer server) {
         this.server = server;
     }
 
@@ -45,13 +45,13 @@ final class PeerAddresses {
         }
     }
 
-    String of(RaftPeer node) {
+    public String of(RaftPeer node) {
         PeerAddress known = byNode.get(node.getId());
         return known == null || !known.committed.equals(node.getAddress()) ? node.getAddress() : known.used;
     }
 
     /** Reconnects to nodes whose address in the log has changed. */
-    void follow(Collection<RaftPeer> members) {
+    public void follow(Collection<RaftPeer> members) {
         for (RaftPeer member : members) {
             PeerAddress before = byNode.get(member.getId());
             if (before == null || !before.committed.equals(member.getAddress())) {
@@ -63,7 +63,7 @@ final class PeerAddresses {
         }
     }
 
-    void use(RaftPeer member, String address) {
+    public void use(RaftPeer member, String address) {
         byNode.put(member.getId(), new PeerAddress(member.getAddress(), address));
         connect(member.getId(), address);
     }

@@ -1,4 +1,4 @@
-package io.flomd.raft;
+package io.flomd.raft.workaround;
 
 import java.lang.reflect.Field;
 import java.time.Duration;
@@ -14,9 +14,9 @@ import org.apache.ratis.util.TimeDuration;
  * Gives each election more time than the last one until a node leads. A vote counts only when it is on disk, and Ratis
  * 3.3.0 repeats an election after a fixed time. With slower disks, no node would ever lead. Not thread-safe.
  */
-final class ElectionTimeout {
+public final class ElectionTimeout {
     /** Longest election, and longest time for a vote. */
-    static final long MAX_MILLIS = 10_000;
+    public static final long MAX_MILLIS = 10_000;
     /** Whether Ratis uses the timeouts of the first election, which can change. */
     private static final Field IS_FIRST = isFirst();
 
@@ -25,7 +25,7 @@ final class ElectionTimeout {
     private long lastTerm = -1;
 
     /** @param usual longest time of the first election after a leader is lost */
-    ElectionTimeout(Duration usual) {
+    public ElectionTimeout(Duration usual) {
         usualMillis = usual.toMillis();
     }
 
@@ -41,7 +41,7 @@ final class ElectionTimeout {
     }
 
     /** Called at intervals. */
-    void update(RaftServer.Division division) {
+    public void update(RaftServer.Division division) {
         DivisionInfo info = division.getInfo();
         if (lastTerm < 0 || info.getLeaderId() != null) {
             lastTerm = info.getCurrentTerm();

@@ -1,0 +1,44 @@
+package io.flomd.raft.workaround;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LogAppender;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The followers to which this node sends its log while it leads. Ratis 3.3.0 keeps their progress in private classes,
+ * so {@link PatchedGrpc} registers each appender here. Thread-safe.
+ */
+public final class Followers {
+
+    private final Map<RaftPeerId, ImmediateCommitAppender> appenders = new ConcurrentHashMap<>();
+
+    void add(ImmediateCommitAppender appender) {
+        appenders.put(appender.getFollowerId(), appender);
+    }
+
+    /** Sends the commit index to all followers at once. */
+    public void tellCommitted() {
+        appenders.values().forEach(ImmediateCommitAppender::tellCommitted);
+    }
+
+    /** Returns what Ratis knows about a follower, or null if this node does not send its log there. */
+    public @Nullable FollowerInfo progressOf(RaftPeerId node) {
+        ImmediateCommitAppender appender = appenders.get(node);
+        return appender == null || !appender.isRunning() ? null : appender.getFollower();
+    }
+
+    /** Returns the followers that have been silent for this time; none while this node does not lead. */
+    public List<RaftPeer> silentFor(Duration time) {
+        return appenders.values().stream()
+                .filter(LogAppender::isRunning)
+                .filter(appender -> appender.isSilentFor(time))
+                .map(appender -> appender.getFollower().getPeer())
+                .toList();
+    }
+}

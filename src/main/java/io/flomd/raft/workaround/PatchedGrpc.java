@@ -1,0 +1,57 @@
+package io.flomd.raft.workaround;
+
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.rpc.RpcFactory;
+import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
+
+/**
+ * The gRPC transport of Ratis 3.3.0 with {@link ImmediateCommitAppender} and {@link SequentialAppends}. Ratis creates
+ * it by its class name.
+ */
+public final class PatchedGrpc implements RpcType {
+    private static final String FOLLOWERS = Followers.class.getName();
+
+    /**
+     * Registers the object to which the factory adds its followers. Ratis creates the factory with these parameters.
+     */
+    public static void register(Parameters parameters, Followers followers) {
+        parameters.put(FOLLOWERS, followers, Followers.class);
+    }
+
+    @Override
+    public String name() {
+        return PatchedGrpc.class.getName();
+    }
+
+    @Override
+    public RpcFactory newFactory(Parameters parameters) {
+        return new Factory(parameters);
+    }
+
+    private static final class Factory extends GrpcFactory {
+        private final Followers followers;
+
+        Factory(Parameters parameters) {
+            super(parameters);
+            followers = parameters.getNonNull(FOLLOWERS, Followers.class);
+        }
+
+        @Override
+        public GrpcServices newRaftServerRpc(RaftServer server) {
+            return super.newRaftServerRpc(SequentialAppends.of(server));
+        }
+
+        @Override
+        public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
+            ImmediateCommitAppender appender = new ImmediateCommitAppender(server, state, follower);
+            followers.add(appender);
+            return appender;
+        }
+    }
+}
