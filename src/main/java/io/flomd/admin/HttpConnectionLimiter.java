@@ -8,6 +8,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.unix.Errors;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -28,6 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import reactor.netty.NettyPipeline;
 
 /**
@@ -44,6 +46,9 @@ import reactor.netty.NettyPipeline;
  */
 public final class HttpConnectionLimiter {
     private static final long NEW_NANOS = 1_000_000_000;
+
+    /** Linux error number of a connection that the system has given up. */
+    private static final int ETIMEDOUT = 110;
 
     private final int max;
     private final int maxAwaiting;
@@ -74,8 +79,8 @@ public final class HttpConnectionLimiter {
 
     /** Watches a connection that is not active yet. */
     public void watch(Channel channel) {
-        // Without a limit, the system accepts events for a vanished client for a quarter of an hour. It is longer than
-        // the idle timeout, which is counted.
+        // Without a limit, the system accepts events for a vanished client for a quarter of an hour. This timeout can
+        // still come before the idle check: it begins when the client's buffer is full, while ours may have room.
         channel.config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, 2 * (int) idleTimeout.toMillis());
         Watch watch = new Watch(channel);
         channel.pipeline().addFirst("flomd-http-connections", watch);
@@ -144,6 +149,8 @@ public final class HttpConnectionLimiter {
         private final Channel channel;
         private final AtomicBoolean awaits = new AtomicBoolean();
         private final AtomicBoolean answers = new AtomicBoolean();
+        private final ChannelFutureListener afterWrite = written -> onFailure(written.cause());
+        private boolean isCounted;
         private volatile boolean isRemoved;
         private volatile boolean hasRequested;
         /** Time of the last request, because a busy machine may finish answers in another order. */
@@ -203,11 +210,38 @@ public final class HttpConnectionLimiter {
         }
 
         @Override
+        public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) throws Exception {
+            super.write(context, message, promise.unvoid().addListener(afterWrite));
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            onFailure(cause);
+            context.fireExceptionCaught(cause);
+        }
+
+        /**
+         * Counts a connection that the system has given up. Whichever of a read and a write comes first reports that.
+         */
+        private void onFailure(@Nullable Throwable cause) {
+            if (cause instanceof Errors.NativeIoException failure && -failure.expectedErr() == ETIMEDOUT) {
+                countUnread();
+            }
+        }
+
+        private void countUnread() {
+            if (!isCounted) {
+                isCounted = true;
+                onUnread.run();
+            }
+        }
+
+        @Override
         protected void channelIdle(ChannelHandlerContext context, IdleStateEvent event) {
             ChannelOutboundBuffer written = context.channel().unsafe().outboundBuffer();
             boolean isUnread = written != null && written.totalPendingWriteBytes() > 0;
             if (isUnread) {
-                onUnread.run();
+                countUnread();
             }
             if (isUnread || !(answers.get() || awaits.get())) {
                 context.close();
