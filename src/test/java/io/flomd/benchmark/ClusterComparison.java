@@ -18,39 +18,55 @@ import org.springframework.util.FileSystemUtils;
  * Three nodes of flomd beside three of etcd on this machine: {@code ClusterComparison flomd.jar [rounds [seconds]]}
  * prints the table of {@code src/docs/performance.md}. Both write every change to disk before they answer. Needs a C
  * compiler and etcd.
+ *
+ * <p>With {@code -Dbaseline=old.jar}, three nodes of that build take the place of etcd.
  */
 public final class ClusterComparison implements AutoCloseable {
     private static final int NODES = 3;
     private static final int[] CLIENTS = {1, 16, 64, 512};
     private static final int WARM_UP_CLIENTS = 64;
     private static final int WARM_UP_ROUNDS = 25;
-    /** What all others are compared with. */
-    private static final String SERVICE = "etcd, its lock service";
 
     private final LoadPrograms programs = new LoadPrograms();
     private final Path folder = Files.createTempDirectory("flomd-cluster");
     private final List<AutoCloseable> processes = new ArrayList<>();
-    private final NodeProcesses nodes;
-    private EtcdClients etcd;
+    private final Map<String, Way> ways = new LinkedHashMap<>();
+    private final double seconds;
 
-    private ClusterComparison(String jar) throws IOException, InterruptedException {
-        nodes = new NodeProcesses(jar, ServerProcess.HEAP_MEGABYTES, folder);
-        processes.add(nodes);
-        nodes.awaitReady();
+    private ClusterComparison(double seconds) throws IOException, InterruptedException {
+        this.seconds = seconds;
     }
 
     public static void main(String[] arguments) throws Exception {
         int rounds = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 5;
         double seconds = arguments.length > 2 ? Double.parseDouble(arguments[2]) : 2;
-        try (ClusterComparison comparison = new ClusterComparison(arguments[0])) {
-            comparison.startEtcd();
-            comparison.print(rounds, seconds);
+        String baseline = System.getProperty("baseline");
+        try (ClusterComparison comparison = new ClusterComparison(seconds)) {
+            comparison.startFlomd("flomd", arguments[0]);
+            if (baseline == null) {
+                comparison.startEtcd();
+                comparison.print(rounds, "etcd, its lock service", "etcd's lock service");
+            } else {
+                comparison.startFlomd("baseline", baseline);
+                comparison.print(rounds, "baseline, the leader", "the baseline's leader");
+            }
         }
     }
 
-    private LoadTarget node(String name, boolean leads) {
-        ServerProcess server = nodes.one(leads);
-        return new LoadTarget(name, "flom", server.pid(), server.lockPort(), true, () -> {});
+    /** Starts a cluster, and warms it up. */
+    private void startFlomd(String name, String jar) throws IOException, InterruptedException {
+        NodeProcesses nodes = new NodeProcesses(jar, ServerProcess.HEAP_MEGABYTES, folder.resolve(name));
+        processes.add(nodes);
+        nodes.awaitReady();
+        // Leadership can move while another cluster starts on the same processors.
+        Way leader = clients -> load(nodes.one(true), clients);
+        Way follower = clients -> load(nodes.one(false), clients);
+        ways.put(name + ", the leader", leader);
+        ways.put(name + ", another node", follower);
+        for (int i = 0; i < WARM_UP_ROUNDS; i++) {
+            load(nodes.one(true), WARM_UP_CLIENTS);
+            load(nodes.one(false), WARM_UP_CLIENTS);
+        }
     }
 
     private void startEtcd() throws IOException {
@@ -75,8 +91,10 @@ public final class ClusterComparison implements AutoCloseable {
                     .start();
             processes.add(process::destroyForcibly);
         }
-        etcd = new EtcdClients(ports.get(NODES));
+        EtcdClients etcd = new EtcdClients(ports.get(NODES));
         processes.add(etcd);
+        ways.put("etcd, its lock service", clients -> etcd.run(clients, EtcdClients.Way.LOCK_SERVICE, seconds));
+        ways.put("etcd, a transaction", clients -> etcd.run(clients, EtcdClients.Way.TRANSACTION, seconds));
     }
 
     /** A way to take a lock and release it, used by many clients at the same time. */
@@ -84,19 +102,9 @@ public final class ClusterComparison implements AutoCloseable {
         Figures measure(int clients) throws Exception;
     }
 
-    private void print(int rounds, double seconds) throws Exception {
-        LoadTarget leader = node("leader", true);
-        LoadTarget follower = node("follower", false);
-        Map<String, Way> ways = new LinkedHashMap<>();
-        ways.put("flomd, the leader", clients -> load(leader, clients, seconds));
-        ways.put("flomd, another node", clients -> load(follower, clients, seconds));
-        ways.put(SERVICE, clients -> etcd.run(clients, EtcdClients.Way.LOCK_SERVICE, seconds));
-        ways.put("etcd, a transaction", clients -> etcd.run(clients, EtcdClients.Way.TRANSACTION, seconds));
-        for (int i = 0; i < WARM_UP_ROUNDS; i++) {
-            load(leader, WARM_UP_CLIENTS, seconds);
-            load(follower, WARM_UP_CLIENTS, seconds);
-        }
-        System.out.println("| clients | through | locks/s | median | of etcd's lock service |");
+    /** @param reference the way with which all others are compared */
+    private void print(int rounds, String reference, String heading) throws Exception {
+        System.out.println("| clients | through | locks/s | median | of " + heading + " |");
         System.out.println("|---|---|---|---|---|");
         for (int clients : CLIENTS) {
             Map<String, List<Figures>> all = new LinkedHashMap<>();
@@ -106,12 +114,12 @@ public final class ClusterComparison implements AutoCloseable {
                             .add(way.getValue().measure(clients));
                 }
             }
-            double base = SideBySide.median(all.get(SERVICE), Figures::perSecond);
+            double base = SideBySide.median(all.get(reference), Figures::perSecond);
             all.forEach((way, figures) -> {
                 double perSecond = SideBySide.median(figures, Figures::perSecond);
                 System.out.printf(
                         Locale.ROOT,
-                        "| %d | %s | %,.0f | %.1f ms | %.1f |%n",
+                        "| %d | %s | %,.0f | %.1f ms | %.2f |%n",
                         clients,
                         way,
                         perSecond,
@@ -121,7 +129,8 @@ public final class ClusterComparison implements AutoCloseable {
         }
     }
 
-    private Figures load(LoadTarget node, int clients, double seconds) throws IOException {
+    private Figures load(ServerProcess server, int clients) throws IOException {
+        LoadTarget node = new LoadTarget("node", "flom", server.pid(), server.lockPort(), true, () -> {});
         LoadPrograms.Figures figures = programs.measure(node, "own " + clients + " 1", seconds);
         return new Figures(figures.perSecond(), figures.median());
     }
