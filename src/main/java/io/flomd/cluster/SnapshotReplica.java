@@ -36,6 +36,7 @@ final class SnapshotReplica {
     private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicLong added = new AtomicLong();
+    private volatile boolean isStopped;
     /** The monitor guards this and the fields below. */
     private ClusterState table = new ClusterState(new TableListener());
     /** Digest to compute before the next entry is applied, if any. */
@@ -165,8 +166,16 @@ final class SnapshotReplica {
     /** Returns the state after the last added entry. Gives up an earlier, unfinished snapshot. */
     synchronized Iterator<byte[]> segments() {
         Snapshot begun = new Snapshot(added.get());
-        snapshot = begun;
+        snapshot = isStopped ? null : begun;
         return begun;
+    }
+
+    /**
+     * Gives up all later snapshots. The log outlives a stopped engine by a moment, and would label the snapshot with
+     * entries that were never added here.
+     */
+    void stop() {
+        isStopped = true;
     }
 
     private final class Snapshot implements Iterator<byte[]> {
@@ -198,7 +207,8 @@ final class SnapshotReplica {
             }
             synchronized (SnapshotReplica.this) {
                 if (snapshot != this) {
-                    throw new IllegalStateException("the snapshot took too long, or another one was begun");
+                    throw new IllegalStateException(
+                            "the snapshot took too long, another one was begun, or this node is stopping");
                 }
                 if (segments == null) {
                     segments = table.segments();
