@@ -111,7 +111,7 @@ flom:
 
   # Several nodes with one lock table; cluster.md says how. Without members there is one node, with its locks in memory.
   cluster:
-    # Nodes of the cluster: 1, 3, 5 or 7, the same list on each.
+    # Nodes of the cluster, at most 7, the same list on each. A new cluster needs an odd number.
     # Allowed: nodes as n1=host or n1=host:port, separated by commas
     members: ""
     # Name of this node in members. Allowed: empty (no cluster), or letters, digits and - of at most 63 characters
@@ -119,6 +119,9 @@ flom:
     # Directory of this node for the log of the cluster, on a persistent disk.
     # Allowed: empty (none), or the path of a file
     data-directory: ""
+    # Whether this node may form a new cluster while its directory is empty. Set it to false once the cluster runs.
+    # Allowed: true or false
+    bootstrap: true
     # Port for other nodes, unless a member has its own. Allowed: 1 to 65535
     port: 28016
     # Address that the port for other nodes is bound to; empty for this node's address in members.

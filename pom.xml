@@ -66,7 +66,7 @@
     <!-- Left to .ci/run and to the profile "thorough": they run other tests once more under other conditions, measure, run the commands of the
          pages, or start, break and end whole services and clusters. One that is named by -Dtest or -Dit.test always runs. -->
     <flomd.test.later>
-      **/DamagedNodeTest.*, **/ImmediateCommitAppenderTest.*, **/EndedConnectionsTest.*, **/IoUringTest.*, **/LateSeedsTest.*, **/MemberClocksTest.*,
+      **/ClusterRecoveryTest.*, **/DamagedNodeTest.*, **/ImmediateCommitAppenderTest.*, **/EndedConnectionsTest.*, **/IoUringTest.*, **/LateSeedsTest.*, **/MemberClocksTest.*,
       **/MembershipManagerTest.*, **/PlantedBugsTest.*, **/RemovedNodeTest.*, **/SettingEndsTest.*, **/StaleConnectionMonitorTest.*,
       **/TableHeapTest.*, **/ValueFormsTest.*, **/BrokenServerIT.*, **/DocsIT.*, **/FewDescriptorsIT.*, **/FlomArchiveIT.*, **/FlomdScriptsIT.*, **/KilledFlomIT.*, **/KilledNodeIT.*,
       **/RefusedNodeIT.*, **/StartedServerIT.*, **/StopSignalsIT.*, **/UnreadOutputIT.*

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the commands that the pages give to operators, on the Kubernetes that kubectl reaches, and prints how long each step took. After
-# each one all pods have to be ready, and a lock of the beginning has to be held. Kind and minikube will do, with a default storage class.
+# each one all pods have to be ready, and a lock of the beginning has to be held, or closed after a recovery. Kind and minikube will do, with a default storage class.
 # Usage: src/test/scripts/operate-kubernetes.sh REPOSITORY TAG, with an image that the hosts have or can pull.
 # Everything is in the namespace `locks`, as on the pages. The script makes it, and removes it at the end.
 set -euo pipefail
@@ -55,15 +55,30 @@ step() {
 
 # Asks the service as the client of one lease, again while pods restart.
 ask() {
-    curl -sSf --retry 99 --retry-delay 2 --retry-all-errors -H 'Flom-Lease: 3f0c6c52-7f0a-4a52-9d70-5f5c6a0b7f11' "$@"
+    curl -sSf --retry 99 --retry-delay 2 --retry-all-errors -H "Flom-Lease: 3f0c6c52-7f0a-4a52-9d70-5f5c6a0b7f1$lease" "$@"
 }
-take() { ask -X PUT -d ttl=4h -d resource=/kept localhost:8080/api/v1/lease/locks/1; }
+lease=0
+take() {
+    lease=$((lease + 1))
+    ask -X PUT -d ttl=4h -d "resource=/kept$lease" localhost:8080/api/v1/lease/locks/1
+}
 
-# Waits until this many pods are all that there are, and ready. The lock has to be held.
-ready() {
+# Waits until this many pods are all that there are, and ready.
+pods() {
     kubectl rollout status statefulset flomd
     [ "$(kubectl get pods -l app.kubernetes.io/component=server -o name | wc -l)" = "$1" ]
+}
+ready() {
+    pods "$1"
     ask localhost:8080/api/v1/lease | grep '"held"'
+}
+
+# After a recovery the lease has to be over, and its lock still closed to others. The next steps get a new lease.
+recovered() {
+    pods 3
+    ask localhost:8080/locks | grep "/kept$lease"
+    ask --no-fail -X PUT localhost:8080/api/v1/lease | grep lease-over
+    take
 }
 tested() {
     kubectl rollout status statefulset flomd
@@ -81,10 +96,10 @@ step 'a client takes a lock' cluster.md 'change()' take
 step 'three nodes become five' cluster.md 'cluster.nodes=5' ready 5
 step 'five nodes become three' cluster.md 'cluster.nodes=3' ready 3
 step 'a lost volume is replaced' cluster.md 'delete pvc data-flomd-2' ready 3
-step 'two lost volumes are replaced' cluster.md 'delete pvc data-flomd-1 data-flomd-2' ready 3
+step 'two lost volumes are replaced' cluster.md 'delete pvc data-flomd-1 data-flomd-2' recovered
 step 'one node is backed up' cluster.md 'kubectl debug' ready 3
 block cluster.md 'initContainers:' >restore.yaml
-step 'three lost volumes are restored' cluster.md '-f restore.yaml' ready 3
+step 'three lost volumes are restored' cluster.md '-f restore.yaml' recovered
 step 'operators get another token' ../../helm/flomd/README.md 'patch secret flomd-tokens' allowed
 step 'the nodes get another secret' cluster.md 'delete secret flomd-nodes' ready 3
 step 'the cluster is uninstalled' cluster.md 'helm uninstall' gone

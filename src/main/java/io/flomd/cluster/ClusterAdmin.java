@@ -1,6 +1,7 @@
 package io.flomd.cluster;
 
 import java.time.Duration;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Shows administrators the state of the cluster, and changes its members. Thread-safe. */
@@ -19,9 +20,11 @@ public interface ClusterAdmin {
 
     Storage storage();
 
+    Disk disk();
+
     /**
-     * Adds a node with an empty disk, or restores one whose removal failed. A node that lost its disk or changed its
-     * address is added again. Waits until the node has the log, which may take minutes.
+     * Adds a node with an empty disk. A member of the same name is removed first. Waits until the node has the log and
+     * votes, which may take minutes.
      *
      * @param address host and port of the node's log
      */
@@ -31,8 +34,8 @@ public interface ClusterAdmin {
      * Drains a node and removes it. A lost node is removed when its lease has expired. Waits until the other nodes have
      * agreed.
      *
-     * <p>A node that the others need for their majority stays, with its clients. If the removal fails later, the node
-     * serves no clients, and the call can be repeated.
+     * <p>A node that the others need for their majority stays, with its clients. A removal cannot be undone once the
+     * node has begun to drain. If it fails after that, repeating the call completes it.
      *
      * @param why who removes the node and the reason, in one line; shown by the removed node
      */
@@ -48,6 +51,16 @@ public interface ClusterAdmin {
      * @param problem why the node must not lead; null if it may
      */
     record Clock(long aheadMicros, @Nullable String problem) {}
+
+    /**
+     * Identity of a node's data directory, and the end of its log.
+     *
+     * @param id see {@link MemberIds}
+     * @param cluster null until the node belongs to a cluster
+     * @param lastTerm term of the last entry on this disk, committed or not; 0 if there is none
+     * @param lastIndex index of that entry; -1 if there is none
+     */
+    record Disk(String id, @Nullable UUID cluster, long lastTerm, long lastIndex) {}
 
     /**
      * Disk usage of a node.

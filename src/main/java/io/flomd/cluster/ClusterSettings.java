@@ -9,7 +9,7 @@ import java.time.Duration;
 /**
  * Settings of a cluster node.
  *
- * @param node unique name of this node, which never changes
+ * @param node {@linkplain MemberIds member id} of this node
  * @param lease time without heartbeats after which the other nodes free the locks of this node's clients
  * @param renewInterval interval between heartbeats
  * @param limits used while this node leads
@@ -38,9 +38,10 @@ public record ClusterSettings(
 
     /** @throws IllegalArgumentException if the name is empty or too long, or the lease too short for the interval */
     public ClusterSettings {
-        if (node.isEmpty() || node.length() > MAX_NAME_LENGTH) {
+        String name = MemberIds.nameOf(node);
+        if (name.isEmpty() || name.length() > MAX_NAME_LENGTH) {
             throw new IllegalArgumentException(
-                    "the name of a node has 1 to " + MAX_NAME_LENGTH + " characters, not " + node.length());
+                    "the name of a node has 1 to " + MAX_NAME_LENGTH + " characters, not " + name.length());
         }
         if (renewInterval.toMillis() < 1 || lease.compareTo(renewInterval.multipliedBy(RENEWALS_IN_LEASE)) < 0) {
             throw new IllegalArgumentException("a lease of " + lease.toMillis() + " ms is shorter than "
@@ -61,6 +62,11 @@ public record ClusterSettings(
                     + ELECTIONS_IN_LEASE + " election timeouts of " + electionTimeout.toMillis()
                     + " ms: clients could lose their locks when the leader changes");
         }
+    }
+
+    /** Returns these settings with the member id, which is known once the data directory is open. */
+    public ClusterSettings ofMember(String id) {
+        return new ClusterSettings(id, lease, renewInterval, limits, zone, setsZone, maxLevel, checkInterval, release);
     }
 
     /**

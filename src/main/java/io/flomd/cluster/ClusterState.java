@@ -148,6 +148,7 @@ final class ClusterState {
         if (head.term() != logTerm || (start == null && logTerm != term)) {
             return false;
         }
+        long previousTerm = term;
         if (start != null && logTerm != term) {
             begin(head, start);
         }
@@ -155,7 +156,7 @@ final class ClusterState {
         if (!isUnshared()) {
             tick(head.wallMicros(), head.elapsedMicros());
         }
-        return EntryOperations.read(in, new OperationHandler(head.wallMicros())) || start != null;
+        return EntryOperations.read(in, new OperationHandler(head.wallMicros(), previousTerm)) || start != null;
     }
 
     /** Begins a leader's term. Each node gets a whole lease, because the time without a leader is unknown. */
@@ -243,7 +244,7 @@ final class ClusterState {
 
     ClusterStatus.Levels levels() {
         return new ClusterStatus.Levels(
-                locks.level(), nodes.stream().collect(Collectors.toMap(node -> node.name, node -> node.level)));
+                locks.level(), nodes.stream().collect(Collectors.toMap(node -> node.id, node -> node.level)));
     }
 
     long leaseMicros() {
@@ -255,9 +256,9 @@ final class ClusterState {
     }
 
     @Nullable
-    KnownNode node(String name) {
+    KnownNode node(String id) {
         for (KnownNode node : nodes) {
-            if (node.name.equals(name)) {
+            if (node.id.equals(id)) {
                 return node;
             }
         }
@@ -265,8 +266,8 @@ final class ClusterState {
     }
 
     /** See {@link KnownNode#removal}. */
-    String removal(String name) {
-        KnownNode node = node(name);
+    String removal(String id) {
+        KnownNode node = node(id);
         return node == null ? "" : node.removal;
     }
 
@@ -288,21 +289,25 @@ final class ClusterState {
     private final class OperationHandler implements EntryOperations.Handler {
         private final long wallMicros;
 
-        OperationHandler(long wallMicros) {
+        /** Term of the entry before this one. */
+        private final long previousTerm;
+
+        OperationHandler(long wallMicros, long previousTerm) {
             this.wallMicros = wallMicros;
+            this.previousTerm = previousTerm;
         }
 
         @Override
-        public void onOpenNode(String name, long epoch, long process, long sentMicros, int level) {
-            KnownNode node = node(name);
+        public void onOpenNode(String id, long epoch, long process, long sentMicros, int level) {
+            KnownNode node = node(id);
             // A late or repeated operation must not end the sessions that were opened since.
             if (epoch != (node == null ? 0 : node.epoch) + 1
                     || isUnshared()
-                    || !removal(name).isEmpty()) {
+                    || !removal(id).isEmpty()) {
                 return;
             }
             if (node == null) {
-                node = add(name);
+                node = add(id);
             }
             lose(node);
             node.epoch = epoch;
@@ -375,6 +380,14 @@ final class ClusterState {
         }
 
         @Override
+        public void onRecover(long lastTerm) {
+            // The survivor repeats this operation in each of its terms. Only the first one counts.
+            if (previousTerm <= lastTerm && !isUnshared()) {
+                apply(new LockCommand.Recover(wallMicros));
+            }
+        }
+
+        @Override
         public void onCheck(long number) {
             if (!isUnshared()) {
                 listener.onCheck(number);
@@ -384,15 +397,15 @@ final class ClusterState {
         @Override
         public void onDigest(int number, long check, long digest) {
             if (number >= 1 && number <= nodes.size()) {
-                listener.onDigest(nodes.get(number - 1).name, check, digest);
+                listener.onDigest(nodes.get(number - 1).id, check, digest);
             }
         }
 
         @Override
-        public void onBarNode(String name, String why) {
-            KnownNode node = node(name);
+        public void onBarNode(String id, String why) {
+            KnownNode node = node(id);
             if (node == null) {
-                node = add(name);
+                node = add(id);
             }
             if (node.open && !why.isEmpty()) {
                 // Until its lease is over, the node may have clients that rely on their locks.
@@ -404,8 +417,8 @@ final class ClusterState {
             node.removal = why;
         }
 
-        private KnownNode add(String name) {
-            KnownNode node = new KnownNode(name, nodes.size() + 1);
+        private KnownNode add(String id) {
+            KnownNode node = new KnownNode(id, nodes.size() + 1);
             nodes.add(node);
             return node;
         }

@@ -24,7 +24,7 @@ public record ClusterStatus(
      * Table levels of the nodes.
      *
      * @param table present level of the lock table
-     * @param nodes highest known level by node name
+     * @param nodes highest known level by member id
      */
     public record Levels(int table, Map<String, Integer> nodes) {
         public Levels {

@@ -96,7 +96,7 @@ final class CommandReplicator {
     void onLeader(boolean leads, long term) {
         synchronized (this) {
             if (leads) {
-                batcher.begin(term, clock.monotonicMicros());
+                batcher.begin(term, clock.monotonicMicros(), log.recoveredTerm());
             } else {
                 batcher.end();
             }

@@ -26,9 +26,12 @@ final class EntryBatcher {
     private long term;
     private long zeroMicros;
     private boolean started;
+    private long recoveredTerm;
 
-    void begin(long newTerm, long monotonicMicros) {
+    /** @param recovered see {@link ReplicatedLog#recoveredTerm} */
+    void begin(long newTerm, long monotonicMicros, long recovered) {
         end();
+        recoveredTerm = recovered;
         leads = true;
         term = newTerm;
         zeroMicros = monotonicMicros;
@@ -78,7 +81,7 @@ final class EntryBatcher {
         return leads && (!started || !messages.isEmpty() || expirations.length > 0);
     }
 
-    /** Writes the next entry. The first one of a term has only its settings. */
+    /** Writes the next entry. The first one of a term has only its settings, and reports a recovery. */
     void write(SnapshotWriter out, long monotonicMicros, long wallMicros, TermStart start, PendingCommands own) {
         long elapsedMicros = elapsedMicros(monotonicMicros);
         EntryCodec.writeHead(
@@ -95,6 +98,8 @@ final class EntryBatcher {
             if (own.hasUnsent()) {
                 own.send(out, monotonicMicros);
             }
+        } else if (recoveredTerm > 0) {
+            EntryOperations.writeRecover(out, recoveredTerm);
         }
     }
 }

@@ -19,6 +19,9 @@ final class EntryOperations {
     private static final int DIGEST = 8;
     private static final int BAR_NODE = 9;
 
+    /** Occurs only in a recovered cluster, which no earlier release can join. */
+    private static final int RECOVER = 10;
+
     private EntryOperations() {}
 
     /** Handles operations. By default, refuses those that only the leader makes. */
@@ -31,7 +34,7 @@ final class EntryOperations {
          * @param sentMicros time of the request, by the node's monotonic clock
          * @param level highest table level that the node knows and allows
          */
-        void onOpenNode(String name, long epoch, long process, long sentMicros, int level);
+        void onOpenNode(String id, long epoch, long process, long sentMicros, int level);
 
         void onRenew(int node, long epoch, long sentMicros);
 
@@ -72,18 +75,27 @@ final class EntryOperations {
         void onDigest(int node, long check, long digest);
 
         /**
-         * Removes a node, which may then have no clients.
+         * Bars a member that is being removed from having clients.
          *
-         * @param why who removes it and the reason; empty to allow clients again
+         * @param why who removes it and the reason; empty if a leader of an earlier release lifts the bar
          */
-        default void onBarNode(String name, String why) {
+        default void onBarNode(String id, String why) {
             throw new IllegalArgumentException("only the leader removes nodes");
+        }
+
+        /**
+         * Tells the table that entries may be lost, in the first entry of a term.
+         *
+         * @param lastTerm see {@link ReplicatedLog#recoveredTerm}
+         */
+        default void onRecover(long lastTerm) {
+            throw new IllegalArgumentException("only the leader recovers the cluster");
         }
     }
 
-    static void writeOpenNode(SnapshotWriter out, String name, long epoch, long process, long sentMicros, int level) {
+    static void writeOpenNode(SnapshotWriter out, String id, long epoch, long process, long sentMicros, int level) {
         out.writeByte(OPEN_NODE);
-        out.writeText(name);
+        out.writeText(id);
         out.writeLong(epoch);
         out.writeLong(process);
         out.writeLong(sentMicros);
@@ -139,10 +151,15 @@ final class EntryOperations {
         out.writeLong(digest);
     }
 
-    static void writeBarNode(SnapshotWriter out, String name, String why) {
+    static void writeBarNode(SnapshotWriter out, String id, String why) {
         out.writeByte(BAR_NODE);
-        out.writeText(name);
+        out.writeText(id);
         out.writeText(why);
+    }
+
+    static void writeRecover(SnapshotWriter out, long lastTerm) {
+        out.writeByte(RECOVER);
+        out.writeLong(lastTerm);
     }
 
     /**
@@ -168,6 +185,7 @@ final class EntryOperations {
                 case CHECK -> handler.onCheck(in.readLong());
                 case DIGEST -> handler.onDigest(in.readInt(), in.readLong(), in.readLong());
                 case BAR_NODE -> handler.onBarNode(in.readText(), in.readText());
+                case RECOVER -> handler.onRecover(in.readLong());
                 default -> throw in.damaged("no part of an entry has kind " + kind);
             }
         }

@@ -3,9 +3,10 @@ package io.flomd.cluster;
 import io.flomd.lock.SnapshotReader;
 import io.flomd.lock.SnapshotWriter;
 
-/** Record of a node that has or had clients. */
+/** Record of a member that has or had clients. A node that was replaced has one for each of its disks. */
 final class KnownNode {
-    final String name;
+    /** See {@link MemberIds}. */
+    final String id;
     /** Node part of its sessions' ids, from 1. */
     final int number;
     /** Number of times that the node has started to serve clients. Each epoch begins without clients. */
@@ -25,8 +26,8 @@ final class KnownNode {
     /** Who removed the node from the cluster, and why; empty if it was not removed. */
     String removal = "";
 
-    KnownNode(String name, int number) {
-        this.name = name;
+    KnownNode(String id, int number) {
+        this.id = id;
         this.number = number;
     }
 
@@ -36,7 +37,7 @@ final class KnownNode {
     }
 
     void write(SnapshotWriter out) {
-        out.writeText(name);
+        out.writeText(id);
         out.writeLong(epoch);
         out.writeLong(process);
         out.writeBoolean(open);

@@ -110,7 +110,7 @@ final class LeaderMaintenance {
         List<LogStatus.Member> members = log.status().members();
         return !members.isEmpty()
                 && members.stream().allMatch(member -> {
-                    KnownNode node = table.node(member.name());
+                    KnownNode node = table.node(member.id());
                     return node != null && node.level >= level;
                 });
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * What a node knows of the replicated log and its members.
  *
  * @param term term of the leader that it follows, or of its candidacy
- * @param leader null if unknown
+ * @param leader name of the leader; null if unknown
  * @param committedIndex last entry that is known to be on a majority of disks
  * @param appliedIndex last entry that this node has applied
  * @param members in order of their names
@@ -20,8 +20,8 @@ public record LogStatus(
         members = List.copyOf(members);
     }
 
-    Set<String> names() {
-        return members.stream().map(Member::name).collect(Collectors.toSet());
+    Set<String> ids() {
+        return members.stream().map(Member::id).collect(Collectors.toSet());
     }
 
     public enum Role {
@@ -35,6 +35,7 @@ public record LogStatus(
     /**
      * Member of the cluster.
      *
+     * @param id see {@link MemberIds}
      * @param address host and port of the member's log
      * @param votes whether it counts towards a majority
      * @param answers whether it answers the leader; null if unknown
@@ -42,9 +43,14 @@ public record LogStatus(
      *     null if unknown
      */
     public record Member(
-            String name,
+            String id,
             String address,
             boolean votes,
             @Nullable Boolean answers,
-            @Nullable Long entriesBehind) {}
+            @Nullable Long entriesBehind) {
+
+        public String name() {
+            return MemberIds.nameOf(id);
+        }
+    }
 }

@@ -24,7 +24,7 @@ final class MessageValidator implements EntryOperations.Handler {
     }
 
     @Override
-    public void onOpenNode(String name, long epoch, long process, long sentMicros, int level) {
+    public void onOpenNode(String id, long epoch, long process, long sentMicros, int level) {
         urgent = true;
     }
 
@@ -37,8 +37,11 @@ final class MessageValidator implements EntryOperations.Handler {
     public void onCommands(int node, long epoch, long first, int count, SnapshotReader commands) {
         urgent = true;
         for (int i = 0; i < count; i++) {
-            if (CommandCodec.read(commands, 0) instanceof LockCommand.RaiseLevel) {
+            LockCommand command = CommandCodec.read(commands, 0);
+            if (command instanceof LockCommand.RaiseLevel) {
                 throw new IllegalArgumentException("only the leader raises the level");
+            } else if (command instanceof LockCommand.Recover) {
+                throw new IllegalArgumentException("only the leader recovers the cluster");
             }
         }
     }

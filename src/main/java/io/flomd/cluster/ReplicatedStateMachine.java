@@ -25,26 +25,33 @@ public interface ReplicatedStateMachine {
 
     /**
      * Returns the present state. Another thread takes the segments, which are made one by one, while entries are
-     * applied. One snapshot is made at a time.
+     * applied. One snapshot is made at a time. The iterator throws an {@link IllegalStateException} if the snapshot is
+     * given up.
      */
     Iterator<byte[]> segments();
 
     /** Table level, on which nodes of different releases agree. */
     int level();
 
-    /** See {@link ClusterAdmin#remove}; empty if the node was not removed. */
-    String removal(String node);
+    /** See {@link ClusterAdmin#remove}; empty if the member with this id is not barred. */
+    String removal(String id);
 
     /**
-     * Bars a node from having clients, as soon as it has none that rely on their locks. Works only on the leader, does
-     * not block, and may fail: {@link #removal} shows the result.
+     * Bars a member for good from having clients, as soon as it has none that rely on their locks. Works only on the
+     * leader, does not block, and may fail: {@link #removal} shows the result.
      *
-     * @param why who removes the node and the reason, cut after 255 characters; empty to allow clients again
+     * @param why who removes the node and the reason, cut after 255 characters
      */
-    void setRemoval(String node, String why);
+    void setRemoval(String id, String why);
 
-    /** Returns the time that this node would use as leader, in microseconds since the epoch. */
+    /**
+     * Returns the time that this node would use as leader, in microseconds since the epoch. This includes a jump that
+     * waits for {@link #confirmTime}.
+     */
     long nowMicros();
+
+    /** Reports that a majority of the members has just agreed with this result of {@link #nowMicros}. */
+    void confirmTime(long micros);
 
     /** Called in order when this node becomes leader, or ceases to be. */
     void onLeader(boolean leads, long term);

@@ -102,7 +102,7 @@ final class ClusterNode implements AutoCloseable {
                     fatalErrors);
             control = log;
             engine = new ReplicatedEngine(
-                    settings,
+                    settings.ofMember(log.disk().id()),
                     new MeteredLog(log, meters, leaseEnds),
                     clock,
                     timer,
@@ -136,6 +136,7 @@ final class ClusterNode implements AutoCloseable {
                 cluster.node(),
                 cluster.addresses(),
                 Path.of(cluster.dataDirectory()),
+                cluster.bootstrap(),
                 cluster.listenAddress().isEmpty() ? own.host() : cluster.listenAddress(),
                 own.port(),
                 cluster.electionTimeout(),

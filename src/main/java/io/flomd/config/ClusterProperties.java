@@ -19,9 +19,11 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * Cluster of several nodes with one lock table. Without members there is a single server, which keeps its locks only in
  * memory.
  *
- * @param members Nodes of the cluster: 1, 3, 5 or 7, the same list on each.
+ * @param members Nodes of the cluster, at most 7, the same list on each. A new cluster needs an odd number.
  * @param node Name of this node in members.
  * @param dataDirectory Directory of this node for the log of the cluster, on a persistent disk.
+ * @param bootstrap Whether this node may form a new cluster while its directory is empty. Set it to false once the
+ *     cluster runs.
  * @param port Port for other nodes, unless a member has its own.
  * @param listenAddress Address that the port for other nodes is bound to; empty for this node's address in members.
  * @param secret Secret that authenticates nodes, the same on each. Needed beyond loopback, unless there is a bundle.
@@ -43,6 +45,7 @@ public record ClusterProperties(
         @DefaultValue({}) @AllowedText(TextRule.MEMBER) List<String> members,
         @DefaultValue("") @AllowedText(TextRule.NODE) String node,
         @DefaultValue("") @AllowedText(TextRule.FILE) String dataDirectory,
+        @DefaultValue("true") boolean bootstrap,
         @DefaultValue("28016") @Range(min = 1, max = 65_535) int port,
 
         @DefaultValue("") @AllowedText(TextRule.HOST_OR_EMPTY)
@@ -130,9 +133,9 @@ public record ClusterProperties(
     private void checkNode() {
         List<NodeAddress> all = addresses();
         own();
-        if (all.size() % 2 == 0 || all.size() > MAX_MEMBERS) {
-            throw new StartException("flom.cluster.members has " + all.size()
-                    + " nodes; allowed are 1, 3, 5 or 7: one more than an odd number survives no more failures");
+        if (all.size() > MAX_MEMBERS) {
+            throw new StartException(
+                    "flom.cluster.members has " + all.size() + " nodes; allowed are at most " + MAX_MEMBERS);
         }
         Set<String> names = new HashSet<>();
         Set<String> places = new HashSet<>();

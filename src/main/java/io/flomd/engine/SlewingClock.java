@@ -9,7 +9,8 @@ import java.util.function.LongSupplier;
  * wall clock is set.
  *
  * <p>It jumps only if the wall clock is ahead by more than {@link #STEP} for {@link #CONFIRM_TIME}: the host slept or
- * started with a wrong time, and slewing would take days. Thread-safe.
+ * started with a wrong time, and slewing would take days. In a cluster the other members must also confirm the new
+ * time, because a jump cannot be undone. Thread-safe.
  */
 public class SlewingClock implements EngineClock {
     /** The speed differs from that of the monotonic clock by at most one part in this number. */
@@ -20,6 +21,9 @@ public class SlewingClock implements EngineClock {
     public static final Duration CONFIRM_TIME = Duration.ofMinutes(1);
 
     private static final long STEP_MICROS = STEP.toMillis() * 1_000;
+    /** Largest difference between a confirmed time and the wall clock, which covers the round trip. */
+    private static final long CONFIRMATION_MICROS = 5_000_000;
+
     private static final long MICRO_NANOS = 1_000;
     /** Minimum time between two readings of the wall clock, because a reading at each call would double the cost. */
     private static final long READ_INTERVAL_NANOS = 1_000_000;
@@ -38,6 +42,7 @@ public class SlewingClock implements EngineClock {
 
     private boolean farAhead;
     private long farAheadSinceNanos;
+    private boolean needsConfirmation;
 
     /** @param monotonic nanoseconds that never go back, as of {@link System#nanoTime()} */
     public SlewingClock(EngineClock wall, LongSupplier monotonic) {
@@ -81,11 +86,42 @@ public class SlewingClock implements EngineClock {
 
     private void readWallClock() {
         long behindMicros = wall.nowMicros() - micros;
-        if (isProvedFarAhead(behindMicros > STEP_MICROS)) {
+        boolean isFarAhead = behindMicros > STEP_MICROS;
+        if (isFarAhead && !farAhead) {
+            farAheadSinceNanos = seenNanos;
+        }
+        farAhead = isFarAhead;
+        if (isFarAhead && needsConfirmation) {
+            // Slewing would also approach a time that is not confirmed.
+            behindMicros = 0;
+        } else if (isJumpDue()) {
             micros += behindMicros;
             behindMicros = 0;
         }
         behindNanos = behindMicros * MICRO_NANOS;
+    }
+
+    private boolean isJumpDue() {
+        return farAhead && seenNanos - farAheadSinceNanos >= CONFIRM_TIME.toNanos();
+    }
+
+    /** Makes this clock wait for {@link #confirm} before each jump. */
+    public synchronized void jumpOnlyWhenConfirmed() {
+        needsConfirmation = true;
+    }
+
+    /** Returns the time to which this clock is about to jump, or else its current time. */
+    public synchronized long afterJumpMicros() {
+        long now = nowMicros();
+        return farAhead ? Math.max(now, wall.nowMicros()) : now;
+    }
+
+    /** Jumps if a jump is due, and the wall clock has not been set since it showed the confirmed time. */
+    public synchronized void confirm(long confirmedMicros) {
+        long wallMicros = afterJumpMicros();
+        if (isJumpDue() && Math.abs(wallMicros - confirmedMicros) <= CONFIRMATION_MICROS) {
+            micros = wallMicros;
+        }
     }
 
     /** Advances to this time if it is later, because clients have seen it. */
@@ -97,14 +133,6 @@ public class SlewingClock implements EngineClock {
     public synchronized long differenceMicros() {
         long now = nowMicros();
         return wall.nowMicros() - now;
-    }
-
-    private boolean isProvedFarAhead(boolean isFarAhead) {
-        if (isFarAhead && !farAhead) {
-            farAheadSinceNanos = seenNanos;
-        }
-        farAhead = isFarAhead;
-        return isFarAhead && seenNanos - farAheadSinceNanos >= CONFIRM_TIME.toNanos();
     }
 
     private void advance(long nanos) {

@@ -212,6 +212,13 @@ final class CommandApplier implements LockCommand.Handler {
     }
 
     @Override
+    public void onRecover(LockCommand.Recover command) {
+        table.begin(command);
+        state.nextToken = Math.max(state.nextToken, context.nowMicros);
+        table.leases.revokeAll();
+    }
+
+    @Override
     public void onTick(LockCommand.Tick command) {
         table.begin(command);
         // Deadlines of resources have already taken effect, as before every command.

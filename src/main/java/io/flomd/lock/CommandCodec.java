@@ -50,6 +50,8 @@ public final class CommandCodec {
     /** Options of the lock request in the command that follows; after {@link #OF_TASK}. */
     private static final int WITH_OPTIONS = 28;
 
+    private static final int RECOVER = 29;
+
     private CommandCodec() {}
 
     public static byte[] write(LockCommand command) {
@@ -130,6 +132,7 @@ public final class CommandCodec {
             case CONFIGURE, CONFIGURE_6, CONFIGURE_7, CONFIGURE_8 ->
                 new LockCommand.Configure(in.readLong(), readTime(in, time), readLimits(in, kind), in.readZone());
             case RAISE_LEVEL -> new LockCommand.RaiseLevel(in.readLevel(), readTime(in, time));
+            case RECOVER -> new LockCommand.Recover(readTime(in, time));
             case TICK -> new LockCommand.Tick(readTime(in, time));
             case MONOTONIC_TICK -> new LockCommand.Tick(readTime(in, time), in.readLong(), in.readBoolean());
             case OPEN_LEASE -> new LeaseCommand.Open(in.readKey(), readTime(in, time), in.readInfo(), in.readLong());
@@ -275,6 +278,12 @@ public final class CommandCodec {
         public void onRaiseLevel(LockCommand.RaiseLevel command) {
             begin(RAISE_LEVEL);
             out.writeInt(command.level());
+            out.writeLong(command.nowMicros());
+        }
+
+        @Override
+        public void onRecover(LockCommand.Recover command) {
+            begin(RECOVER);
             out.writeLong(command.nowMicros());
         }
 

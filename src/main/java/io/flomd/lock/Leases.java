@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * the end of its minimum hold time.
  */
 final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
+    private static final String RECOVERED = "the cluster was recovered, and may have lost locks of this lease";
+
     private final LockTable table;
     /** Leases, and requests with a timeout, by monotonic time. */
     final DeadlineQueue<DeadlineQueue.Item> deadlines = new DeadlineQueue<>();
@@ -220,7 +222,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     public LockEffect.LeaseReply onEnd(LeaseCommand.End command) {
         Lease lease = find(command.key());
         if (lease != null) {
-            end(lease, SessionEnd.CLOSED);
+            end(lease, SessionEnd.CLOSED, null);
         }
         return noLease(command.key(), 0);
     }
@@ -254,7 +256,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     private int runDeadline(DeadlineQueue.Item due) {
         if (due instanceof Lease lease) {
             int work = 1 + lease.session.locks();
-            end(lease, lease.key == null ? SessionEnd.KEPT_LONG_ENOUGH : SessionEnd.EXPIRED);
+            end(lease, lease.key == null ? SessionEnd.KEPT_LONG_ENOUGH : SessionEnd.EXPIRED, null);
             return work;
         }
         Lease.Request request = (Lease.Request) due;
@@ -270,13 +272,23 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         return 1;
     }
 
-    private void end(Lease lease, SessionEnd end) {
+    /** Implements {@link LockCommand.Recover}. */
+    void revokeAll() {
+        for (Lease lease : List.copyOf(byId.values())) {
+            for (Lease.Request request : lease.requests.values()) {
+                request.keptUntilMicros = Math.max(request.keptUntilMicros, fromNow(lease.ttlMicros));
+            }
+            end(lease, SessionEnd.REVOKED, RECOVERED);
+        }
+    }
+
+    private void end(Lease lease, SessionEnd end, @Nullable String reason) {
         for (Lease.Request request : List.copyOf(lease.requests.values())) {
             if (mustBeKept(request)) {
                 keep(lease, request);
             }
         }
-        table.sessionCleanup.end(lease.session, end, null, null);
+        table.sessionCleanup.end(lease.session, end, null, reason);
     }
 
     private void release(Lease lease, Lease.Request request, boolean rollback) {

@@ -17,6 +17,7 @@ public sealed interface LockCommand
                 LockCommand.LoseNode,
                 LockCommand.Configure,
                 LockCommand.RaiseLevel,
+                LockCommand.Recover,
                 LockCommand.Tick,
                 LeaseCommand {
     /**
@@ -205,6 +206,21 @@ public sealed interface LockCommand
     }
 
     /**
+     * Continues from a log whose last entries may be lost, after a cluster was recovered or restored. Fencing tokens
+     * continue above the current time. Every lease is revoked, because its client may hold locks that the table does
+     * not know. The locks that the table does know are kept for one more time to live, in which their clients learn of
+     * the revocation.
+     *
+     * <p>This command is valid at every table level, because no earlier release can join a recovered cluster.
+     */
+    record Recover(long nowMicros) implements LockCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onRecover(this);
+        }
+    }
+
+    /**
      * Advances the time, so that due deadlines take effect.
      *
      * @param monotonicMicros monotonic time for leases; 0 if unknown
@@ -246,6 +262,8 @@ public sealed interface LockCommand
         void onConfigure(Configure command);
 
         void onRaiseLevel(RaiseLevel command);
+
+        void onRecover(Recover command);
 
         void onTick(Tick command);
 

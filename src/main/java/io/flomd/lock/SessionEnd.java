@@ -3,7 +3,7 @@ package io.flomd.lock;
 public enum SessionEnd {
     /** The client disconnected or ended the session. */
     CLOSED,
-    /** An operator ended the session. */
+    /** An operator ended the session, or recovered the cluster of its lease. */
     REVOKED,
     /** The client's node lost contact with the other nodes. */
     NODE_LOST,

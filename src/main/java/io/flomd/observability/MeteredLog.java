@@ -67,6 +67,11 @@ public final class MeteredLog implements ReplicatedLog {
     }
 
     @Override
+    public long recoveredTerm() {
+        return log.recoveredTerm();
+    }
+
+    @Override
     public int maxEntryBytes() {
         return log.maxEntryBytes();
     }
@@ -157,18 +162,23 @@ public final class MeteredLog implements ReplicatedLog {
         }
 
         @Override
-        public String removal(String node) {
-            return machine.removal(node);
+        public String removal(String id) {
+            return machine.removal(id);
         }
 
         @Override
-        public void setRemoval(String node, String why) {
-            machine.setRemoval(node, why);
+        public void setRemoval(String id, String why) {
+            machine.setRemoval(id, why);
         }
 
         @Override
         public long nowMicros() {
             return machine.nowMicros();
+        }
+
+        @Override
+        public void confirmTime(long micros) {
+            machine.confirmTime(micros);
         }
 
         @Override

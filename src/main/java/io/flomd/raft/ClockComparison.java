@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Clock differences between this node and the other members.
  *
  * @param members number of all members
- * @param differences microseconds by which each member that answered is ahead of this node
+ * @param differences microseconds by which each member that answered is ahead of this node, by member id
  */
 record ClockComparison(int members, Map<String, Long> differences) {
     static final ClockComparison NONE = new ClockComparison(Integer.MAX_VALUE, Map.of());
@@ -29,10 +29,26 @@ record ClockComparison(int members, Map<String, Long> differences) {
 
     /** @param isComplete whether no more members will answer */
     Decision decide(Duration tolerance, boolean isComplete) {
-        if (isRight(tolerance) || (isComplete && !isWrong(0, tolerance))) {
+        if (isRight(tolerance) || (isComplete && successors(tolerance).isEmpty())) {
             return Decision.LEAD;
         }
         return isComplete ? Decision.HAND_OVER : Decision.WAIT;
+    }
+
+    /**
+     * Returns the members that should lead instead of this node, best first. If no majority decides who is right, those
+     * with an earlier time should: the time of the lock table never goes back, so only a clock that is ahead does
+     * lasting harm.
+     */
+    List<String> successors(Duration tolerance) {
+        if (isWrong(0, tolerance)) {
+            return closestToMedian();
+        }
+        return differences.entrySet().stream()
+                .filter(other -> other.getValue() < -micros(tolerance) && !isWrong(other.getValue(), tolerance))
+                .sorted(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** Whether this node is close to the median of all members, whatever the missing answers say. */
@@ -74,7 +90,7 @@ record ClockComparison(int members, Map<String, Long> differences) {
         return -medianMicros();
     }
 
-    /** Returns the names of the other members, closest to the median first. */
+    /** Returns the ids of the other members, closest to the median first. */
     List<String> closestToMedian() {
         long median = medianMicros();
         return differences.entrySet().stream()

@@ -1,50 +1,108 @@
 package io.flomd.raft;
 
 import io.flomd.raft.NodeRecord.State;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Rules by which nodes with empty disks form one cluster. The first node by name is the founder. It chooses the cluster
- * id when all nodes are reachable, empty and list the same members. When all have stored the id, it creates its log,
- * and the others follow.
+ * Rules by which handshakes decide to which cluster a node belongs.
  *
- * <p>A node that returns with an empty disk does not regain its vote; an administrator must add it.
+ * <p>Nodes with empty disks form a cluster in two phases. The first node by name is the founder. It proposes a cluster
+ * id and the ids of all members when every listed node answers, may bootstrap, and has the same list. When all have
+ * stored the proposal, the founder creates its log, and the others follow.
+ *
+ * <p>A node without a log that hears from an existing cluster records that, and never takes part in a bootstrap. A
+ * member that hears from a cluster that was recovered from its own leaves for good.
  *
  * <p>Pure. The caller must store the returned record before other nodes see it.
  */
 final class ClusterBootstrap {
+
+    static final String EXISTS =
+            "the cluster exists, and the disk of this node is empty; an administrator has to add it";
+
     private ClusterBootstrap() {}
 
-    /** Updates this node's record after it received that of another node. */
-    static NodeRecord merge(NodeRecord own, NodeRecord other) {
+    /** Updates this node's record after a handshake with another node. */
+    static NodeRecord merge(NodeHandshake self, NodeHandshake peer) {
+        NodeRecord own = self.record();
+        NodeRecord other = peer.record();
         UUID cluster = other.cluster();
-        if (own.hasLog() || cluster == null || !own.members().equals(other.members())) {
+        if (cluster == null) {
             return own;
         }
-        if (other.state() == State.MEMBER) {
-            return cluster.equals(own.cluster()) ? own.with(State.MEMBER, cluster) : own;
+        if (own.hasLog()) {
+            boolean isSuperseded = own.state() == State.MEMBER
+                    && other.lineage().predecessors().contains(own.cluster());
+            return isSuperseded
+                    ? own.removed("a recovery without this node, after which the cluster is " + cluster)
+                    : own;
         }
-        // Only a prepared founder counts: a removed one knows the id of an existing cluster.
-        return other.state() == State.PREPARED && isFounder(other) ? own.with(State.PREPARED, cluster) : own;
+        if (other.hasLog()) {
+            return cluster.equals(own.cluster()) ? own.member() : own.withClusterMet();
+        }
+        boolean isInvited = isFounder(peer)
+                && other.founders().stream().anyMatch(member -> member.name().equals(own.id()));
+        return isInvited && obstacle(self, List.of(peer)) == null ? own.prepared(cluster, other.founders()) : own;
     }
 
-    /** Updates this node's record after it received those of all other nodes. */
-    static NodeRecord conclude(NodeRecord own, Collection<NodeRecord> others, Supplier<UUID> ids) {
-        if (own.hasLog() || !isFounder(own) || others.size() < own.members().size() - 1) {
+    /** Updates this node's record after it has called all other nodes of its list. */
+    static NodeRecord conclude(NodeHandshake self, Collection<NodeHandshake> answers, Supplier<UUID> ids) {
+        NodeRecord own = self.record();
+        if (own.hasLog() || !isFounder(self) || obstacle(self, answers) != null) {
             return own;
         }
-        if (others.stream().anyMatch(other -> other.hasLog() || !other.members().equals(own.members()))) {
+        List<NodeRecord> all = new ArrayList<>(List.of(own));
+        answers.forEach(answer -> all.add(answer.record()));
+        List<NodeAddress> founders = self.settings().stream()
+                .flatMap(listed -> all.stream()
+                        .filter(node -> node.node().equals(listed.name()))
+                        .limit(1)
+                        .map(node -> new NodeAddress(node.id(), listed.address())))
+                .toList();
+        if (founders.size() < self.settings().size()) {
             return own;
         }
-        UUID cluster = own.cluster();
-        if (cluster == null) {
-            return own.with(State.PREPARED, ids.get());
+        if (own.state() == State.NEW || !founders.equals(own.founders())) {
+            return own.prepared(ids.get(), founders);
         }
-        return others.stream().allMatch(other -> cluster.equals(other.cluster()))
-                ? own.with(State.MEMBER, cluster)
-                : own;
+        return all.stream().allMatch(node -> Objects.equals(node.cluster(), own.cluster())) ? own.member() : own;
+    }
+
+    /** Returns why this node, which has no log, cannot bootstrap a cluster with these others; null if it can. */
+    static @Nullable String obstacle(NodeHandshake self, Collection<NodeHandshake> answers) {
+        if (self.record().hasMetCluster()
+                || answers.stream().anyMatch(answer -> answer.record().hasLog())) {
+            return EXISTS;
+        }
+        if (!self.bootstrap()) {
+            return "the disk of this node is empty, and flom.cluster.bootstrap is false; an administrator has to add it";
+        }
+        if (self.settings().size() % 2 == 0) {
+            return "flom.cluster.members has " + self.settings().size()
+                    + " nodes, and a new cluster needs 1, 3, 5 or 7,"
+                    + " because one more than an odd number survives no more failures";
+        }
+        for (NodeHandshake answer : answers) {
+            String name = answer.record().node();
+            if (!answer.knowsMemberIds()) {
+                return name + " is of flomd " + answer.release().name()
+                        + "; start all nodes of a new cluster with flomd "
+                        + self.release().name();
+            } else if (answer.record().hasMetCluster()) {
+                return name + " has heard from an existing cluster; to form a new one, empty its data directory again";
+            } else if (!answer.bootstrap()) {
+                return "flom.cluster.bootstrap is false at " + name;
+            } else if (!answer.settings().equals(self.settings())) {
+                return "flom.cluster.members is " + self.settings() + " here, and " + answer.settings() + " at " + name;
+            }
+        }
+        return null;
     }
 
     /**
@@ -55,17 +113,17 @@ final class ClusterBootstrap {
      * @param members number of nodes in the cluster
      */
     static NodeRecord continueEarlierLog(NodeRecord own, Collection<NodeRecord> others, int members) {
-        UUID cluster = own.cluster();
-        if (own.state() != State.EARLIER || cluster == null) {
+        if (own.state() != State.EARLIER) {
             return own;
         }
         long there = others.stream()
-                .filter(other -> other.hasLog() && cluster.equals(other.cluster()))
+                .filter(other -> other.hasLog() && Objects.equals(own.cluster(), other.cluster()))
                 .count();
-        return 1 + there > members / 2 ? own.with(State.MEMBER, cluster) : own;
+        return 1 + there > members / 2 ? own.member() : own;
     }
 
-    private static boolean isFounder(NodeRecord record) {
-        return !record.members().isEmpty() && record.members().get(0).name().equals(record.node());
+    private static boolean isFounder(NodeHandshake node) {
+        return !node.settings().isEmpty()
+                && node.settings().get(0).name().equals(node.record().node());
     }
 }

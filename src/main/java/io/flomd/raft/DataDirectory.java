@@ -1,5 +1,6 @@
 package io.flomd.raft;
 
+import io.flomd.cluster.MemberIds;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -8,18 +9,23 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Data directory of a node. It is locked while open, so that no two processes act as the same node. Not thread-safe.
  */
 final class DataDirectory implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+
     private static final String LOCK = "lock";
     private static final String RECORD = "node";
-    private static final String LOG = "raft";
+    private static final String RAFT = "raft";
     /** Log of releases without table levels. */
     private static final String EARLIER_LOG = "log";
     /** File with the reason why this directory must not be used again. */
@@ -27,22 +33,27 @@ final class DataDirectory implements AutoCloseable {
     /** Log of a removed node. Ratis would open it under its usual name. */
     private static final String REMOVED_LOG = "removed";
 
+    /** File with which an operator asks for a recovery. */
+    static final String RECOVERY_REQUEST = "continue-alone";
+
     private static final List<String> FOREIGN = List.of("lost+found");
 
     private final Path root;
     private final FileChannel lockFile;
+    private final boolean isRecoveryRequested;
     private volatile NodeRecord record;
 
-    private DataDirectory(Path root, FileChannel lockFile, NodeRecord record) {
+    private DataDirectory(Path root, FileChannel lockFile, NodeRecord record, boolean isRecoveryRequested) {
+        this.isRecoveryRequested = isRecoveryRequested;
         this.root = root;
         this.lockFile = lockFile;
         this.record = record;
     }
 
     /**
-     * Opens or creates the directory.
+     * Opens or creates the directory. A request for a recovery is used up, whether or not this start succeeds.
      *
-     * @throws StartRefusedException if it is in use, or belongs to another node or program
+     * @throws StartRefusedException if it is in use, is incomplete, or belongs to another node or program
      * @throws DamagedFileException if the log is damaged
      */
     static DataDirectory open(NodeSettings settings) throws IOException {
@@ -50,21 +61,28 @@ final class DataDirectory implements AutoCloseable {
         Files.createDirectories(root);
         FileChannel lockFile = lock(root);
         try {
+            boolean isRecoveryRequested = Files.deleteIfExists(root.resolve(RECOVERY_REQUEST));
+            if (isRecoveryRequested) {
+                DurableFiles.force(root);
+                LOG.warn(
+                        "{} asks this node to recover the cluster. The file is deleted, so it counts for this start only",
+                        RECOVERY_REQUEST);
+            }
             if (Files.exists(root.resolve(CONDEMNED))) {
                 throw new StartRefusedException("flom.cluster.data-directory = " + root + ": "
                         + Files.readString(root.resolve(CONDEMNED)).strip()
                         + "; empty the directory, start this node, and add it to the cluster again");
             }
             NodeRecord record = read(root, settings);
-            DataDirectory directory = new DataDirectory(root, lockFile, record);
-            if (record.cluster() != null) {
-                directory.takeEarlierLog();
-                directory.putAwayRemovedLog();
-                Path log = record.state() == NodeRecord.State.EARLIER
-                        ? root.resolve(EARLIER_LOG).resolve(record.cluster().toString())
-                        : directory.logOf(record.cluster());
-                LogRecovery.check(log.resolve("current"));
+            // A backup of any node can be restored under any name, because the recovery makes a new member of it.
+            if (!record.node().equals(settings.node()) && !isRecoveryRequested) {
+                throw new StartRefusedException("flom.cluster.data-directory = " + root + ": it is of the node "
+                        + record.node() + ", and this is " + settings.node() + " (flom.cluster.node). To restore a"
+                        + " backup, give it to one node only, with an empty file " + RECOVERY_REQUEST + " in it");
             }
+            DataDirectory directory = new DataDirectory(root, lockFile, record, isRecoveryRequested);
+            directory.checkLog();
+            directory.storeId();
             return directory;
         } catch (IOException | RuntimeException e) {
             lockFile.close();
@@ -100,37 +118,69 @@ final class DataDirectory implements AutoCloseable {
                             + ", which are not of flomd; allowed is an empty directory, or that of this node");
                 }
             }
-            return NodeRecord.empty(settings.node(), settings.members());
+            return NodeRecord.empty(newId(settings.node()));
         }
-        NodeRecord record;
         try {
-            record = NodeRecord.of(Files.readAllBytes(file));
+            return NodeRecord.of(Files.readAllBytes(file));
         } catch (NodeRecord.LaterFormatException e) {
             throw new StartRefusedException(
                     "flom.cluster.data-directory = " + root + ": of the file " + RECORD + ", " + e.getMessage());
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new DamagedFileException(file, 0, "it does not say who this node is: " + e.getMessage());
         }
-        if (!record.node().equals(settings.node())) {
-            throw new StartRefusedException("flom.cluster.data-directory = " + root + ": it is of the node "
-                    + record.node() + ", and this is " + settings.node() + " (flom.cluster.node)");
+    }
+
+    /** Returns a member id that no other directory has. */
+    static String newId(String name) {
+        return MemberIds.of(name, new SecureRandom().nextLong());
+    }
+
+    /** Completes what a crash has interrupted, and checks that the log is what the record says. */
+    private void checkLog() throws IOException {
+        ClusterRecovery.settle(this);
+        takeEarlierLog();
+        putAwayRemovedLog();
+        UUID cluster = record.cluster();
+        if (cluster == null || !record.hasLog()) {
+            LogFolder.deleteUnused(log());
+        } else if (record.state() == NodeRecord.State.EARLIER) {
+            new LogFolder(root.resolve(EARLIER_LOG).resolve(cluster.toString())).check();
+        } else if (record.state() == NodeRecord.State.MEMBER) {
+            new LogFolder(logOf(cluster)).check();
         }
-        return record.hasLog()
-                ? record
-                // This node has no cluster yet, so its settings may have changed.
-                : new NodeRecord(record.node(), record.state(), record.cluster(), settings.members());
+    }
+
+    /**
+     * Stores the member id of a new directory, or of a member that joined under an earlier release. From then on a copy
+     * cannot pass for another node by a change of the name in it.
+     */
+    private void storeId() throws IOException {
+        Path file = root.resolve(RECORD);
+        boolean isStored = Files.exists(file) && Arrays.equals(Files.readAllBytes(file), record.bytes());
+        if (!isStored && record.state() != NodeRecord.State.EARLIER) {
+            DurableFiles.write(file, record.bytes());
+        }
     }
 
     NodeRecord record() {
         return record;
     }
 
+    /** Whether an operator has asked this start to continue as the only member. */
+    boolean isRecoveryRequested() {
+        return isRecoveryRequested;
+    }
+
+    /** Stores the record. A new member gets its empty log first, so that a missing log always means lost files. */
     void keep(NodeRecord next) throws IOException {
-        if (!next.equals(record)) {
-            DurableFiles.write(root.resolve(RECORD), next.bytes());
-            record = next;
-            takeEarlierLog();
+        UUID cluster = next.cluster();
+        if (cluster != null && next.hasLog() && !record.hasLog()) {
+            new LogFolder(logOf(cluster)).create();
+            DurableFiles.forceAll(log());
         }
+        DurableFiles.write(root.resolve(RECORD), next.bytes());
+        record = next;
+        takeEarlierLog();
     }
 
     /** Marks the directory as unusable until an operator empties it. */
@@ -158,8 +208,12 @@ final class DataDirectory implements AutoCloseable {
         }
     }
 
+    Path root() {
+        return root;
+    }
+
     Path log() {
-        return root.resolve(LOG);
+        return root.resolve(RAFT);
     }
 
     Path logOf(UUID cluster) {

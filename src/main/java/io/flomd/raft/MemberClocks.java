@@ -1,6 +1,8 @@
 package io.flomd.raft;
 
 import io.flomd.cluster.ClusterAdmin;
+import io.flomd.cluster.MemberIds;
+import io.flomd.cluster.ReplicatedStateMachine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,9 +13,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.util.Daemon;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,12 +23,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares the clock of this node with those of the other members. A node with a wrong clock must not lead, because the
- * lock table uses the leader's time. Thread-safe.
+ * lock table uses the leader's time. For the same reason, a node's time jumps only when a majority agrees. Thread-safe.
  */
 final class MemberClocks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberClocks.class);
     private static final Duration INTERVAL = Duration.ofSeconds(5);
-    /** If no majority answers within this time, a node leads although its clock may be wrong. */
+    /** Time after which a comparison is concluded without the members that have not answered. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Duration RETRY = Duration.ofMillis(500);
@@ -35,7 +37,7 @@ final class MemberClocks implements AutoCloseable {
 
     private final RatisNode node;
     private final NodeLinks links;
-    private final LongSupplier nowMicros;
+    private final ReplicatedStateMachine machine;
     private final Duration tolerance;
     private final Runnable lead;
     private Consumer<List<String>> handOver = members -> {};
@@ -44,16 +46,17 @@ final class MemberClocks implements AutoCloseable {
 
     private volatile ClockComparison last = ClockComparison.NONE;
     private boolean isWrong;
+    private boolean isRetryScheduled;
 
     /**
-     * @param nowMicros time that this node would use as leader, in microseconds since the epoch
+     * @param machine has the time that this node would use as leader
      * @param tolerance largest difference from the median with which a node may lead
      * @param lead makes this node lead if it is elected and does not lead yet
      */
-    MemberClocks(RatisNode node, NodeLinks links, LongSupplier nowMicros, Duration tolerance, Runnable lead) {
+    MemberClocks(RatisNode node, NodeLinks links, ReplicatedStateMachine machine, Duration tolerance, Runnable lead) {
         this.node = node;
         this.links = links;
-        this.nowMicros = nowMicros;
+        this.machine = machine;
         this.tolerance = tolerance;
         this.lead = lead;
     }
@@ -78,12 +81,12 @@ final class MemberClocks implements AutoCloseable {
         return new ClusterAdmin.Clock(latest.aheadMicros(), latest.problem("this node", 0, tolerance));
     }
 
-    /** Returns why that member must not lead, or null if it may. */
+    /** Returns why the member with this id must not lead, or null if it may. */
     @Nullable
     String problem(String member) {
         ClockComparison latest = last;
         Long difference = latest.differences().get(member);
-        return difference == null ? null : latest.problem(member, difference, tolerance);
+        return difference == null ? null : latest.problem(MemberIds.nameOf(member), difference, tolerance);
     }
 
     private void compare() {
@@ -99,8 +102,15 @@ final class MemberClocks implements AutoCloseable {
 
     @SuppressWarnings("FutureReturnValueIgnored") // failures are logged
     private void again() {
-        if (!thread.isShutdown()) {
-            thread.schedule(this::compare, RETRY.toMillis(), TimeUnit.MILLISECONDS);
+        if (!thread.isShutdown() && !isRetryScheduled) {
+            isRetryScheduled = true;
+            thread.schedule(
+                    () -> {
+                        isRetryScheduled = false;
+                        compare();
+                    },
+                    RETRY.toMillis(),
+                    TimeUnit.MILLISECONDS);
         }
     }
 
@@ -112,7 +122,8 @@ final class MemberClocks implements AutoCloseable {
         }
     }
 
-    private void conclude(ClockComparison comparison, boolean isComplete) {
+    /** @param hasMajority whether more than half of the members have answered, including this node */
+    private void conclude(ClockComparison comparison, boolean isComplete, boolean hasMajority) {
         if (isComplete) {
             last = comparison;
             String problem = comparison.problem("this node", 0, tolerance);
@@ -126,13 +137,20 @@ final class MemberClocks implements AutoCloseable {
         if (node.leading() == null) {
             return;
         }
+        if (!hasMajority) {
+            // The majority that elected this node can be reached, so its answers are worth waiting for.
+            if (isComplete) {
+                again();
+            }
+            return;
+        }
         switch (comparison.decide(tolerance, isComplete)) {
             case LEAD -> lead.run();
             case WAIT -> {
                 // The next answer or timeout decides.
             }
             case HAND_OVER -> {
-                handOver.accept(comparison.closestToMedian());
+                handOver.accept(comparison.successors(tolerance));
                 // The transfer may fail because the other members lack part of the log.
                 again();
             }
@@ -148,7 +166,9 @@ final class MemberClocks implements AutoCloseable {
     private final class Round {
         private final List<RaftPeer> others = new ArrayList<>();
         private final Map<String, Long> differences = new HashMap<>();
-        private int answers;
+        private final long begunMicros = machine.nowMicros();
+        private int finished;
+        private int answered;
 
         Round(RaftServer.Division current) {
             others.addAll(current.getRaftConf().getCurrentPeers());
@@ -157,26 +177,38 @@ final class MemberClocks implements AutoCloseable {
 
         void begin() {
             if (others.isEmpty()) {
-                conclude(new ClockComparison(1, Map.of()), true);
+                evaluate();
             }
             for (RaftPeer other : others) {
-                long askedMicros = nowMicros.getAsLong();
+                long askedMicros = machine.nowMicros();
                 links.to(node.addresses().of(other))
                         .askLater(NodeMessages.CLOCK, NOTHING, ANSWER_TIMEOUT)
                         .whenComplete((answer, failure) -> {
-                            long meanMicros = (askedMicros + nowMicros.getAsLong()) / 2;
-                            execute(() -> take(other, answer, meanMicros));
+                            long meanMicros = (askedMicros + machine.nowMicros()) / 2;
+                            execute(() -> take(other, answer, failure, meanMicros));
                         });
             }
         }
 
-        private void take(RaftPeer other, byte @Nullable [] answer, long meanMicros) {
-            answers++;
-            // Members of earlier releases do not send their time.
+        private void take(RaftPeer other, byte @Nullable [] answer, @Nullable Throwable failure, long meanMicros) {
+            finished++;
             if (answer != null) {
+                answered++;
                 differences.put(other.getId().toString(), Long.parseLong(Texts.of(answer)) - meanMicros);
+            } else if (failure != null && Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED) {
+                // Members of release 3db6ca8 do not send their time.
+                answered++;
             }
-            conclude(new ClockComparison(others.size() + 1, differences), answers == others.size());
+            evaluate();
+        }
+
+        private void evaluate() {
+            int members = others.size() + 1;
+            ClockComparison comparison = new ClockComparison(members, differences);
+            if (comparison.isRight(tolerance)) {
+                machine.confirmTime(begunMicros);
+            }
+            conclude(comparison, finished == others.size(), 1 + answered > members / 2);
         }
     }
 }

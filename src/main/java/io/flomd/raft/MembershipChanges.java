@@ -1,25 +1,33 @@
 package io.flomd.raft;
 
 import io.flomd.cluster.ClusterAdmin;
+import io.flomd.cluster.MemberIds;
 import io.flomd.cluster.RefusedChangeException;
 import io.flomd.cluster.ReplicatedStateMachine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
-import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Adds and removes members and transfers leadership, one change at a time. Only the leader makes changes; other nodes
  * forward them.
+ *
+ * <p>Each configuration differs from the one before by at most one voter, so a replacement is a removal and then an
+ * addition. A leader of Ratis 3.3.0 that is elected during a change skips the joint configuration, which is safe only
+ * if the old and the new majorities overlap.
  */
 final class MembershipChanges {
     static final String NOT_LEADING = "this node does not lead";
@@ -30,22 +38,27 @@ final class MembershipChanges {
     private static final Duration TRANSFER = Duration.ofSeconds(5);
 
     private static final Duration HAND_OVER = Duration.ofMillis(500);
-    /** Time for a node to learn of its removal, which usually takes far less. */
-    private static final Duration LEARNING = Duration.ofSeconds(30);
+    /** Shortest wait for a voter to answer the leader. A busy host may be silent for seconds. */
+    private static final Duration MIN_ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Duration PAUSE = Duration.ofMillis(100);
+    /** Time after which a node that is catching up counts as lost if it answers no handshake. */
+    private static final Duration LEARNER_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final long LEARNER_CHECK_MILLIS = 1_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(MembershipChanges.class);
 
     private final RatisNode node;
     private final NodeLinks links;
     private final MembershipManager membership;
     private final ReplicatedStateMachine machine;
-    private final ChangeChecks checks;
+    private final QuorumCheck quorum;
     private final NodeDecommission decommission;
     private final MemberClocks clocks;
     private final ReentrantLock lock = new ReentrantLock();
 
     MembershipChanges(
+            Duration electionTimeout,
             RatisNode node,
             NodeLinks links,
             MembershipManager membership,
@@ -55,7 +68,8 @@ final class MembershipChanges {
         this.links = links;
         this.membership = membership;
         this.machine = machine;
-        this.checks = new ChangeChecks(node.addresses(), links, membership);
+        this.quorum =
+                new QuorumCheck(node.followers, links, Collections.max(List.of(MIN_ANSWER_TIMEOUT, electionTimeout)));
         this.clocks = clocks;
         this.decommission =
                 new NodeDecommission(machine, links, () -> node.leading() != null, ClusterAdmin.CHANGE_LIMIT);
@@ -79,7 +93,7 @@ final class MembershipChanges {
             }
             switch (change.get(0)) {
                 case ADD -> add(division, new NodeAddress(name, change.get(2)));
-                case REMOVE -> takeAway(division, member(division, name), change.get(2));
+                case REMOVE -> remove(division, member(division, name), change.get(2));
                 case LEAD -> lead(division, member(division, name));
                 default -> throw new RefusedChangeException("the node that leads does not know this change: " + change);
             }
@@ -89,110 +103,171 @@ final class MembershipChanges {
     }
 
     /**
-     * Adds a node, or readmits one that is being removed. If another disk has the vote of that name, removes that vote
-     * first.
+     * Makes the disk at this address a voter, or commits the new address of a voter. If another disk has the vote of
+     * that name, removes that one first.
      */
     private void add(RaftServer.Division division, NodeAddress added) throws IOException, RefusedChangeException {
         NodeHandshake own = membership.ownHandshake();
-        NodeHandshake answer;
+        NodeHandshake found = meet(added);
+        checkNode(added, found, own);
+        String id = found.record().id();
+        RaftPeer voter = division.getRaftConf().getPeer(RaftPeerId.valueOf(id));
+        String removal = Stream.of(found.record().removal(), machine.removal(id), found.leaving())
+                .filter(why -> !why.isEmpty())
+                .findFirst()
+                .orElse(null);
+        if (removal != null) {
+            if (voter != null) {
+                // The node has drained its clients for good, so the interrupted removal can only be completed.
+                remove(division, voter, removal);
+            }
+            throw new RefusedChangeException(
+                    added.name() + " was removed by " + removal + "; its data directory has to be empty");
+        }
+        if (voter != null) {
+            checkMove(voter, added);
+        } else {
+            checkGrowth(own);
+            RaftPeer predecessor = find(division, added.name());
+            if (predecessor != null) {
+                remove(division, predecessor, "its successor at " + added.address());
+            }
+            // Waits long, because the disk may be slow. The link detects a lost node earlier.
+            byte[] joined = links.to(added.address()).ask(NodeMessages.JOIN, own.bytes(), ClusterAdmin.CHANGE_LIMIT);
+            if (!membership.isFrom(id, NodeHandshake.of(joined))) {
+                throw new RefusedChangeException(added + " has another data directory by now; ask again");
+            }
+        }
+        List<RaftPeer> voters = others(division, RaftPeerId.valueOf(id));
+        voters.add(RatisNode.peer(new NodeAddress(id, added.address())));
+        awaitVote(division, id, added, node.setVoters(division, voters));
+    }
+
+    private NodeHandshake meet(NodeAddress added) throws RefusedChangeException {
         try {
-            answer = ask(added, NodeMessages.MEET, own);
-        } catch (StatusRuntimeException e) {
+            return membership.meet(added.address()).join();
+        } catch (CompletionException e) {
             throw new RefusedChangeException(added + " does not answer: " + NodeLink.reason(e));
         }
-        checkNode(added, answer, own);
-        List<RaftPeer> others = others(division, added.name());
-        checks.checkSettings(others, answer);
-        RaftPeer voter = division.getRaftConf().getPeer(RaftPeerId.valueOf(added.name()));
-        boolean hasLog = answer.record().hasLog();
-        if (voter != null) {
-            if (!voter.getAddress().equals(added.address())) {
-                checks.checkReleases(others, added);
-            }
-            if (hasLog) {
-                checkMove(voter, added);
-            } else {
-                takeAway(division, voter, "its successor at " + added.address());
-            }
-        }
-        decommission.readmit(added.name());
-        if (!hasLog) {
-            ask(added, NodeMessages.JOIN, own);
-        }
-        others.add(RatisNode.peer(added));
-        node.setVoters(division, others);
     }
 
     private static void checkNode(NodeAddress added, NodeHandshake answer, NodeHandshake own)
             throws RefusedChangeException {
-        if (answer.knows() < own.level()) {
-            throw new RefusedChangeException(added + " is of flomd " + answer.release() + ", which knows levels up to "
-                    + answer.knows() + ", and the cluster is at level " + own.level() + "; start it with flomd "
-                    + own.release());
+        NodeSettings.Release release = answer.release();
+        if (release.level() < own.level()) {
+            throw new RefusedChangeException(added + " is of flomd " + release.name() + ", which knows levels up to "
+                    + release.level() + ", and the cluster is at level " + own.level() + "; start it with flomd "
+                    + own.release().name());
         }
         NodeRecord found = answer.record();
         if (!found.node().equals(added.name())) {
             throw new RefusedChangeException("the node at " + added.address() + " is " + found.node());
         }
-        if (found.state() == NodeRecord.State.REMOVED) {
-            throw new RefusedChangeException(
-                    added.name() + " was removed by " + found.removal() + "; its data directory has to be empty");
+        if (!found.hasLog() && MemberIds.isBareName(found.id())) {
+            throw new RefusedChangeException(added + " has no member id of its own; start it with flomd "
+                    + own.release().name() + " and an empty data directory");
         }
-        if (found.hasLog() && !Objects.equals(found.cluster(), own.record().cluster())) {
+        if (found.state() != NodeRecord.State.REMOVED && found.hasLog() && !answer.isMemberWith(own.record())) {
             throw new RefusedChangeException(
                     added.name() + " belongs to another cluster; its data directory has to be empty");
+        }
+    }
+
+    /** Refuses to grow while this node, after the loss of its disk, could bootstrap a cluster without asking anyone. */
+    private static void checkGrowth(NodeHandshake own) throws RefusedChangeException {
+        if (own.bootstrap() && own.settings().size() == 1) {
+            throw new RefusedChangeException(
+                    "flom.cluster.members of " + own.record().node()
+                            + " names only that node, so with an empty disk it could bootstrap a second cluster;"
+                            + " give it the new list, restart it, and ask again");
         }
     }
 
     /** Checks that a voter, which still has its disk, can move to this address, and needs to. */
     private void checkMove(RaftPeer voter, NodeAddress found) throws RefusedChangeException {
         if (!node.addresses().of(voter).equals(found.address())) {
-            if (checks.takesPart(voter)) {
+            if (isAtAddress(voter)) {
                 throw new RefusedChangeException(
                         found.name() + " runs at " + voter.getAddress() + ", too; stop it there first");
             }
-        } else if (voter.getAddress().equals(found.address())
-                && machine.removal(found.name()).isEmpty()) {
+        } else if (voter.getAddress().equals(found.address())) {
             throw new RefusedChangeException(found.name() + " is a member already");
         }
     }
 
+    private boolean isAtAddress(RaftPeer voter) {
+        return membership.isFrom(
+                voter.getId().toString(), membership.tryMeet(node.addresses().of(voter)));
+    }
+
+    /**
+     * Waits until the new node has caught up and votes. If its disk is gone, this node steps down, because Ratis has no
+     * other way to cancel a change and would refuse further ones for minutes.
+     */
+    private void awaitVote(RaftServer.Division division, String id, NodeAddress added, CompletableFuture<Void> change)
+            throws IOException, RefusedChangeException {
+        long seenNanos = System.nanoTime();
+        while (!isDone(change)) {
+            NodeHandshake answer = membership.tryMeet(added.address());
+            if (membership.isFrom(id, answer)) {
+                seenNanos = System.nanoTime();
+            } else if (answer != null || System.nanoTime() - seenNanos > LEARNER_TIMEOUT.toNanos()) {
+                if (!change.isDone()) {
+                    node.stepDown(division, TRANSFER.toMillis());
+                    throw new RefusedChangeException(
+                            added + " was lost while it received the log; start it, and ask again");
+                }
+            }
+        }
+        change.join();
+    }
+
+    private static boolean isDone(CompletableFuture<Void> change) {
+        return change.handle((done, failure) -> true)
+                .completeOnTimeout(false, LEARNER_CHECK_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    /** Returns the voter with this name or member id, or null. */
+    private static @Nullable RaftPeer find(RaftServer.Division division, String name) {
+        return division.getRaftConf().getCurrentPeers().stream()
+                .filter(peer ->
+                        peer.getId().toString().equals(name) || nameOf(peer).equals(name))
+                .findFirst()
+                .orElse(null);
+    }
+
     private static RaftPeer member(RaftServer.Division division, String name) throws RefusedChangeException {
-        RaftPeer member = division.getRaftConf().getPeer(RaftPeerId.valueOf(name));
+        RaftPeer member = find(division, name);
         if (member == null) {
             throw new RefusedChangeException(name + " is not a member");
         }
         return member;
     }
 
-    /** Removes a node after its clients have finished. */
-    private void takeAway(RaftServer.Division division, RaftPeer voter, String why)
-            throws IOException, RefusedChangeException {
-        String name = voter.getId().toString();
-        if (voter.getId().equals(division.getId())) {
-            throw new RefusedChangeException(name + " leads; have another node lead first");
-        }
-        List<RaftPeer> others = others(division, name);
-        checks.checkMajority(name, others);
-        String address = checks.takesPart(voter) ? node.addresses().of(voter) : null;
-        decommission.drain(name, address, why);
-        // Check again, because draining may have taken minutes.
-        checks.checkMajority(name, others);
-        node.setVoters(division, others);
-        if (address != null) {
-            awaitEnd(voter);
-        }
+    private static String nameOf(RaftPeer peer) {
+        return MemberIds.nameOf(peer.getId().toString());
     }
 
-    /**
-     * Waits until a running node knows of its removal. A successor may use its name later, and the others could then no
-     * longer tell it.
-     */
-    private void awaitEnd(RaftPeer removed) {
-        long end = System.nanoTime() + LEARNING.toNanos();
-        while (checks.takesPart(removed) && System.nanoTime() - end < 0 && !links.awaitEnd(PAUSE)) {
-            // The removed node asks the others when it no longer hears from them.
+    /** Removes a voter after its clients have finished. */
+    private void remove(RaftServer.Division division, RaftPeer voter, String why)
+            throws IOException, RefusedChangeException {
+        String name = nameOf(voter);
+        List<RaftPeer> remaining = others(division, voter.getId());
+        if (voter.getId().equals(division.getId())) {
+            if (membership.leaving().isEmpty()) {
+                throw new RefusedChangeException(name + " leads; have another node lead first");
+            }
+            // This node was elected after its removal was interrupted. The next leader completes the removal.
+            handOver(ids(quorum.await(division, remaining, 1)));
+            throw new RefusedChangeException(NOT_LEADING);
         }
+        quorum.requireMajority(division, name, remaining);
+        decommission.drain(voter.getId().toString(), node.addresses().of(voter), () -> isAtAddress(voter), why);
+        // Check again, because draining may have taken minutes.
+        remaining = others(division, voter.getId());
+        quorum.requireMajority(division, name, remaining);
+        node.setVoters(division, remaining).join();
     }
 
     private void lead(RaftServer.Division division, RaftPeer next) throws IOException, RefusedChangeException {
@@ -200,9 +275,9 @@ final class MembershipChanges {
         if (problem != null) {
             throw new RefusedChangeException(problem);
         }
-        if (!checks.takesPart(next)) {
+        if (quorum.await(division, List.of(next), 1).isEmpty()) {
             // If the call fails at once, Ratis 3.3.0 refuses all entries until another node leads.
-            throw new RefusedChangeException(next.getId() + " does not answer");
+            throw new RefusedChangeException(nameOf(next) + " does not follow the leader");
         }
         node.transfer(division, next.getId(), TRANSFER.toMillis());
     }
@@ -214,13 +289,11 @@ final class MembershipChanges {
     void handOver() {
         RaftServer.Division division = node.leading();
         if (division != null) {
-            handOver(others(division, division.getId().toString()).stream()
-                    .map(other -> other.getId().toString())
-                    .toList());
+            handOver(ids(others(division, division.getId())));
         }
     }
 
-    /** Like {@link #handOver()}, but tries only these members, in this order. */
+    /** Like {@link #handOver()}, but tries only the members with these ids, in this order. */
     void handOver(List<String> members) {
         RaftServer.Division division = node.leading();
         if (division == null || !lock.tryLock()) {
@@ -240,16 +313,15 @@ final class MembershipChanges {
         }
     }
 
-    /** Waits long, because the disk may be slow. The link detects a lost node earlier. */
-    private NodeHandshake ask(NodeAddress node, MethodDescriptor<byte[], byte[]> what, NodeHandshake own) {
-        return NodeHandshake.of(links.to(node.address()).ask(what, own.bytes(), ClusterAdmin.CHANGE_LIMIT));
+    private static List<String> ids(List<RaftPeer> peers) {
+        return peers.stream().map(peer -> peer.getId().toString()).toList();
     }
 
     /** Returns the other voters with their current addresses. */
-    private List<RaftPeer> others(RaftServer.Division division, String except) {
+    private List<RaftPeer> others(RaftServer.Division division, RaftPeerId except) {
         List<RaftPeer> others = new ArrayList<>();
         for (RaftPeer peer : division.getRaftConf().getCurrentPeers()) {
-            if (!peer.getId().toString().equals(except)) {
+            if (!peer.getId().equals(except)) {
                 others.add(RaftPeer.newBuilder(peer)
                         .setAddress(node.addresses().of(peer))
                         .build());

@@ -3,7 +3,7 @@ package io.flomd.raft;
 /**
  * Name and address of a node.
  *
- * @param name unique in the cluster
+ * @param name name of the node, or its member id
  * @param address host and port; the host is resolved for each new connection and cached for up to a second
  */
 public record NodeAddress(String name, String address) implements Comparable<NodeAddress> {

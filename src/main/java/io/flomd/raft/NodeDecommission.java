@@ -1,11 +1,11 @@
 package io.flomd.raft;
 
+import io.flomd.cluster.MemberIds;
 import io.flomd.cluster.RefusedChangeException;
 import io.flomd.cluster.ReplicatedStateMachine;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Disconnects the clients of a node before its removal. If the node does not answer, its locks are freed when its lease
@@ -19,28 +19,19 @@ record NodeDecommission(ReplicatedStateMachine machine, NodeLinks links, Boolean
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
     /**
-     * Waits until a node has no clients and accepts no new ones.
+     * Waits until a member has no clients, and the log bars it from accepting new ones.
      *
-     * @param address null if the node is lost
+     * @param isAtAddress whether the member answers at its address, where its successor may listen instead
      * @param why who removes the node, and why
      */
-    void drain(String name, @Nullable String address, String why) throws RefusedChangeException {
+    void drain(String id, String address, BooleanSupplier isAtAddress, String why) throws RefusedChangeException {
         long begun = System.nanoTime();
-        do {
-            String state = address == null ? "" : ask(address, why);
+        while (machine.removal(id).isEmpty()) {
+            String state = isAtAddress.getAsBoolean() ? ask(address, why) : "";
             if (state.isEmpty()) {
-                machine.setRemoval(name, why);
+                machine.setRemoval(id, why);
             }
-            pause(begun, name + " stays: " + (state.isEmpty() ? "it does not end its clients" : state));
-        } while (machine.removal(name).isEmpty());
-    }
-
-    /** Lets a node accept clients again. */
-    void readmit(String name) throws RefusedChangeException {
-        long begun = System.nanoTime();
-        while (!machine.removal(name).isEmpty()) {
-            machine.setRemoval(name, "");
-            pause(begun, name + " cannot be admitted again");
+            pause(begun, MemberIds.nameOf(id) + " stays: " + (state.isEmpty() ? "it does not end its clients" : state));
         }
     }
 

@@ -13,6 +13,7 @@ import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.Status.Code;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
@@ -182,8 +183,7 @@ final class NodeLink implements AutoCloseable {
 
     /** Returns the innermost cause of a failed call, since gRPC's own message only says where it failed. */
     static String reason(Throwable failure) {
-        if (failure instanceof StatusRuntimeException status
-                && status.getStatus().getCode() == Code.DEADLINE_EXCEEDED) {
+        if (Status.fromThrowable(failure).getCode() == Code.DEADLINE_EXCEEDED) {
             return "the call timed out";
         }
         Throwable innermost = failure;

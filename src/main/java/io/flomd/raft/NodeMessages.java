@@ -25,7 +25,7 @@ final class NodeMessages {
 
     /** Asks a node to drain its clients before its removal. Returns what it waits for, or an empty text. */
     static final MethodDescriptor<byte[], byte[]> LEAVE = method("Leave", MethodType.UNARY);
-    /** Asks who removed a node, and why. Returns an empty text if it was not removed. */
+    /** Asks who removed the member with an id, and why. Returns an empty text if it was not removed. */
     static final MethodDescriptor<byte[], byte[]> REMOVAL = method("Removal", MethodType.UNARY);
 
     /** Asks for the time of a node, in microseconds since the epoch. */

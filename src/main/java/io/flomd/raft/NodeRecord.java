@@ -1,5 +1,6 @@
 package io.flomd.raft;
 
+import io.flomd.cluster.MemberIds;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
@@ -9,29 +10,55 @@ import java.util.List;
 import java.util.Properties;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Membership of a node, stored in its data directory and sent to other nodes.
  *
+ * @param id member id of the data directory, which Ratis uses as the peer id
  * @param cluster id of the cluster; null for {@link State#NEW}
- * @param members members that form the cluster, sorted by name; empty for a node that joined later
+ * @param founders ids and addresses of the first members, sorted; empty for a node that joined later
+ * @param hasMetCluster whether this node has heard from an existing cluster while it had no log
  * @param removal who removed the node, and why, in one line; empty unless {@link State#REMOVED}
  */
-record NodeRecord(String node, State state, @Nullable UUID cluster, List<NodeAddress> members, String removal) {
-    private static final String FORMAT = "2";
+record NodeRecord(
+        String id,
+        State state,
+        @Nullable UUID cluster,
+        List<NodeAddress> founders,
+        boolean hasMetCluster,
+        Lineage lineage,
+        String removal) {
+
+    /** Format of a record that earlier releases would misread, because they take the name for the member id. */
+    private static final String FORMAT = "3";
+
+    /** Format of all handshakes, and of members that joined under an earlier release and may return to it. */
+    private static final String FORMAT_2 = "2";
+
     /** Format of releases without table levels; only read. */
     private static final String FORMAT_1 = "1";
 
     NodeRecord {
-        members = List.copyOf(members);
+        founders = List.copyOf(founders);
         if ((state == State.NEW) != (cluster == null)) {
             throw new IllegalArgumentException(state + " with the cluster " + cluster);
         }
     }
 
-    NodeRecord(String node, State state, @Nullable UUID cluster, List<NodeAddress> members) {
-        this(node, state, cluster, members, "");
+    /**
+     * Recoveries that led to a cluster.
+     *
+     * @param predecessors ids of the clusters from which it was recovered, oldest first
+     * @param recoveredTerm last term before the recovery if this node was the survivor; otherwise 0
+     */
+    record Lineage(List<UUID> predecessors, long recoveredTerm) {
+        static final Lineage NONE = new Lineage(List.of(), 0);
+
+        Lineage {
+            predecessors = List.copyOf(predecessors);
+        }
     }
 
     /** Thrown for data in a format of a later release. */
@@ -45,9 +72,9 @@ record NodeRecord(String node, State state, @Nullable UUID cluster, List<NodeAdd
     }
 
     enum State {
-        /** The disk is empty. */
+        /** The node has no log. */
         NEW,
-        /** The node has stored the cluster id but has no log yet. */
+        /** The node has agreed to bootstrap this cluster, but has no log yet. */
         PREPARED,
         /**
          * The log is from a release without table levels, which cannot share it with this release. The disk stays
@@ -64,25 +91,58 @@ record NodeRecord(String node, State state, @Nullable UUID cluster, List<NodeAdd
         return state == State.MEMBER || state == State.EARLIER || state == State.REMOVED;
     }
 
+    /** Returns the name of the node. */
+    String node() {
+        return MemberIds.nameOf(id);
+    }
+
     /**
      * Returns the log's id in Ratis. Releases without table levels use another one, so that neither side accepts the
      * other's messages.
      */
     static UUID logOf(UUID cluster) {
-        return UUID.nameUUIDFromBytes(Texts.bytes(cluster + "/" + FORMAT));
+        return UUID.nameUUIDFromBytes(Texts.bytes(cluster + "/" + FORMAT_2));
     }
 
-    static NodeRecord empty(String node, List<NodeAddress> members) {
-        return new NodeRecord(node, State.NEW, null, members);
+    static NodeRecord empty(String id) {
+        return new NodeRecord(id, State.NEW, null, List.of(), false, Lineage.NONE, "");
     }
 
-    NodeRecord with(State next, UUID ofCluster) {
-        return new NodeRecord(node, next, ofCluster, members);
+    NodeRecord withClusterMet() {
+        return new NodeRecord(id, state, cluster, founders, true, lineage, removal);
+    }
+
+    NodeRecord prepared(UUID newCluster, List<NodeAddress> newFounders) {
+        return new NodeRecord(id, State.PREPARED, newCluster, newFounders, hasMetCluster, lineage, "");
+    }
+
+    /** Returns the record of a member of the cluster that this record already names. */
+    NodeRecord member() {
+        return new NodeRecord(id, State.MEMBER, cluster, founders, false, lineage, "");
+    }
+
+    /** Returns the record of a node that an administrator adds to the cluster of this leader. */
+    NodeRecord joined(NodeRecord leader) {
+        Lineage inherited = new Lineage(leader.lineage.predecessors, 0);
+        return new NodeRecord(id, State.MEMBER, leader.cluster, List.of(), false, inherited, "");
+    }
+
+    /**
+     * Returns the record of the only member of a new cluster that continues with this node's log.
+     *
+     * @param survivor new member id and address of this node
+     * @param lastTerm last term that this node has seen
+     */
+    NodeRecord recovered(NodeAddress survivor, UUID newCluster, long lastTerm) {
+        List<UUID> predecessors = Stream.concat(lineage.predecessors.stream(), Stream.ofNullable(cluster))
+                .toList();
+        Lineage next = new Lineage(predecessors, lastTerm);
+        return new NodeRecord(survivor.name(), State.MEMBER, newCluster, List.of(survivor), false, next, "");
     }
 
     /** @param why who removed the node, and why */
     NodeRecord removed(String why) {
-        return new NodeRecord(node, State.REMOVED, cluster, members, why.strip());
+        return new NodeRecord(id, State.REMOVED, cluster, founders, false, lineage, why.strip());
     }
 
     /**
@@ -106,7 +166,7 @@ record NodeRecord(String node, State state, @Nullable UUID cluster, List<NodeAdd
 
     static NodeRecord of(Properties values) {
         String format = values.getProperty("format", "");
-        if (!format.equals(FORMAT) && !format.equals(FORMAT_1)) {
+        if (!List.of(FORMAT, FORMAT_2, FORMAT_1).contains(format)) {
             throw format.matches("[1-9]\\d{0,8}")
                     ? new LaterFormatException(format)
                     : new IllegalArgumentException("it has no format");
@@ -114,11 +174,18 @@ record NodeRecord(String node, State state, @Nullable UUID cluster, List<NodeAdd
         State state = State.valueOf(values.getProperty("state", ""));
         boolean isEarlier = format.equals(FORMAT_1) && state == State.MEMBER;
         String cluster = values.getProperty("cluster", "");
+        List<UUID> predecessors = Arrays.stream(
+                        values.getProperty("predecessors", "").split(",", -1))
+                .filter(text -> !text.isEmpty())
+                .map(UUID::fromString)
+                .toList();
         return new NodeRecord(
-                values.getProperty("node", ""),
+                values.getProperty("id", values.getProperty("node", "")),
                 isEarlier ? State.EARLIER : state,
                 cluster.isEmpty() ? null : UUID.fromString(cluster),
                 members(values.getProperty("members", "")),
+                Boolean.parseBoolean(values.getProperty("met-cluster")),
+                new Lineage(predecessors, Long.parseLong(values.getProperty("recovered-term", "0"))),
                 values.getProperty("removal", ""));
     }
 
@@ -146,18 +213,32 @@ record NodeRecord(String node, State state, @Nullable UUID cluster, List<NodeAdd
     }
 
     /** Escapes the text for {@link Properties}. */
-    private static String escaped(String text) {
+    static String escaped(String text) {
         return text.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r");
     }
 
+    /** Returns the content of the file {@code node}. */
     byte[] bytes() {
-        String text = "format=" + FORMAT
-                + "\nnode=" + node
+        return Texts.bytes(properties(MemberIds.isBareName(id) ? FORMAT_2 : FORMAT));
+    }
+
+    /** Returns the record as part of a handshake. Earlier releases ignore the properties that they do not know. */
+    String forHandshake() {
+        return properties(FORMAT_2);
+    }
+
+    private String properties(String format) {
+        return "format=" + format
+                + "\nnode=" + node()
+                + "\nid=" + id
                 + "\nstate=" + state
                 + "\ncluster=" + (cluster == null ? "" : cluster)
-                + "\nmembers=" + text(members)
+                + "\nmembers=" + text(founders)
+                + "\nmet-cluster=" + hasMetCluster
+                + "\npredecessors="
+                + lineage.predecessors.stream().map(UUID::toString).collect(Collectors.joining(","))
+                + "\nrecovered-term=" + lineage.recoveredTerm
                 + "\nremoval=" + escaped(removal)
                 + "\n";
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -2,6 +2,7 @@ package io.flomd.raft;
 
 import io.flomd.cluster.ClusterAdmin;
 import io.flomd.cluster.LogStatus;
+import io.flomd.cluster.MemberIds;
 import io.flomd.cluster.RefusedChangeException;
 import io.flomd.cluster.ReplicatedLog;
 import io.flomd.cluster.ReplicatedStateMachine;
@@ -12,16 +13,13 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
@@ -29,6 +27,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +38,11 @@ import org.jspecify.annotations.Nullable;
 public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     /** Longer than the leader's limit, so that the leader can report what took too long. */
     private static final Duration CHANGE_TIMEOUT = CHANGE_LIMIT.plusMinutes(1);
+
+    /** Time for which a change is repeated while leadership moves from one node to another. */
+    private static final Duration LEADER_CHANGE_TIMEOUT = Duration.ofSeconds(15);
+
+    private static final Duration LEADER_CHANGE_PAUSE = Duration.ofMillis(100);
 
     private static final String SEPARATOR = " ";
     /** Kind of change, name of the node, and its address or the reason. Only the last may contain blanks. */
@@ -52,13 +56,19 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     private final FatalErrorHandler fatalErrors;
     private final DataDirectory directory;
     private final NodeLinks links;
+    private final @Nullable ClusterRecovery recovery;
+    private final String id;
     private volatile @Nullable Running running;
+
+    /** Whether Ratis has closed the log by itself, which may happen before {@link #running} is set. */
+    private volatile boolean isClosedByRatis;
 
     private record Running(
             RatisNode node,
             ReplicatedStateMachine machine,
             SnapshotManager snapshots,
             MembershipManager membership,
+            MembershipProbe probe,
             MembershipChanges changes,
             StaleConnectionMonitor silent,
             MemberClocks clocks) {}
@@ -88,6 +98,13 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         } catch (IOException e) {
             throw StartRefusedException.of(settings.directory(), e);
         }
+        try {
+            this.recovery = directory.isRecoveryRequested() ? new ClusterRecovery(settings, directory) : null;
+        } catch (IOException | RuntimeException e) {
+            directory.close();
+            throw StartRefusedException.of(settings.directory(), e);
+        }
+        this.id = recovery == null ? directory.record().id() : recovery.id();
         this.links = new NodeLinks(identity);
     }
 
@@ -97,32 +114,44 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         SnapshotManager snapshots = new SnapshotManager(machine, settings.snapshotBytes(), fatalErrors);
         try {
             tryPort();
-            new LastMember(settings, directory, links).continueIfAsked();
+            NodeRecord record = directory.record();
+            if (recovery != null) {
+                recovery.prepare();
+            }
             RatisMachine applying = new RatisMachine(machine, snapshots, fatalErrors, this::onElected, this::onEnded);
             RatisNode node = new RatisNode(
                     settings,
                     identity,
-                    directory.record(),
+                    id,
+                    recovery == null && record.state() == NodeRecord.State.MEMBER ? record : null,
                     directory.log(),
                     applying,
                     service(),
                     this::onOldCopy,
+                    this::onPredecessorCalled,
                     fatalErrors);
             MembershipManager membership =
-                    new MembershipManager(settings, directory, links, node, machine::level, fatalErrors);
+                    new MembershipManager(settings, directory, links, node, machine, fatalErrors);
+            MembershipProbe probe = new MembershipProbe(settings, links, node, membership, fatalErrors);
             StaleConnectionMonitor silent =
                     new StaleConnectionMonitor(node, links, membership, settings.electionTimeout());
-            MemberClocks clocks =
-                    new MemberClocks(node, links, machine::nowMicros, settings.maxClockDifference(), applying::lead);
-            MembershipChanges changes = new MembershipChanges(node, links, membership, machine, clocks);
-            running = new Running(node, machine, snapshots, membership, changes, silent, clocks);
-            membership.start();
+            MemberClocks clocks = new MemberClocks(node, links, machine, settings.maxClockDifference(), () -> {
+                if (probe.hasAsked()) {
+                    applying.lead();
+                }
+            });
+            MembershipChanges changes =
+                    new MembershipChanges(settings.electionTimeout(), node, links, membership, machine, clocks);
+            running = new Running(node, machine, snapshots, membership, probe, changes, silent, clocks);
+            if (recovery != null) {
+                recovery.complete(membership, node);
+            }
+            if (isClosedByRatis) {
+                probe.onLogClosed();
+            }
             silent.start();
             clocks.start(changes::handOver);
-            RaftServer.Division division = node.division();
-            if (division != null && isExcluded(division)) {
-                LogClosureHandler.start(closureHandler(running, division));
-            }
+            probe.start(clocks::onElected);
         } catch (IOException e) {
             snapshots.close();
             close();
@@ -144,35 +173,20 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         }
     }
 
-    private void onEnded() {
+    /** Called when Ratis has closed the log by itself. */
+    void onEnded() {
+        isClosedByRatis = true;
         Running current = running;
-        RaftServer.Division division = current == null ? null : current.node.division();
-        if (current == null || division == null) {
-            fatalErrors.onFatalError("the log", new IllegalStateException("Ratis has closed it as it was opened"));
-            return;
+        if (current != null) {
+            current.probe.onLogClosed();
         }
-        closureHandler(current, division).explain(fatalErrors);
     }
 
-    private LogClosureHandler closureHandler(Running current, RaftServer.Division division) {
-        Set<String> others = Stream.concat(
-                        settings.members().stream(),
-                        division.getRaftConf().getAllPeers().stream()
-                                .map(peer -> new NodeAddress(peer.getId().toString(), peer.getAddress())))
-                .filter(member -> !member.name().equals(settings.node()))
-                .map(NodeAddress::address)
-                .collect(Collectors.toSet());
-        return new LogClosureHandler(settings.node(), others, links, () -> isExcluded(division), why -> {
-            current.node.forget();
-            current.membership.onRemoved(why);
-        });
-    }
-
-    /** Returns whether the log lists members, but not this node. */
-    private static boolean isExcluded(RaftServer.Division division) {
-        Collection<RaftPeer> members = division.getRaftConf().getCurrentPeers();
-        return !members.isEmpty()
-                && members.stream().noneMatch(peer -> peer.getId().equals(division.getId()));
+    private void onPredecessorCalled() {
+        Running current = running;
+        if (current != null) {
+            current.membership.onPredecessorCalled();
+        }
     }
 
     /** Checks that the port is free. Ratis would report a failure in 200 lines and exit the process. */
@@ -237,7 +251,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         return new LogStatus(
                 LogStatus.Role.valueOf(info.getCurrentRole().name()),
                 info.getCurrentTerm(),
-                leader == null ? null : leader.toString(),
+                leader == null ? null : MemberIds.nameOf(leader.toString()),
                 division.getRaftLog().getLastCommittedIndex(),
                 info.getLastAppliedIndex(),
                 Stream.concat(
@@ -275,7 +289,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
 
     @Override
     public @Nullable String problem() {
-        String problem = begun().membership.problem();
+        String problem = begun().probe.problem();
         return problem == null && status().leader() == null
                 ? "no node leads: more than half of the members have to run, and to reach each other"
                 : problem;
@@ -297,6 +311,22 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
                 settings.directory().toFile().getUsableSpace(),
                 snapshots.lastBytes,
                 snapshots.lastMillis);
+    }
+
+    @Override
+    public Disk disk() {
+        Running current = running;
+        TermIndex last = current == null ? null : current.node.lastEntry();
+        return new Disk(
+                id,
+                directory.record().cluster(),
+                last == null ? 0 : last.getTerm(),
+                last == null ? -1 : last.getIndex());
+    }
+
+    @Override
+    public long recoveredTerm() {
+        return directory.record().lineage().recoveredTerm();
     }
 
     @Override
@@ -325,22 +355,35 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     private void change(String kind, String name, String more) throws RefusedChangeException {
         checkWord(name);
         String what = String.join(SEPARATOR, kind, name, more);
+        if (begun().node.leader() == null) {
+            throw new RefusedChangeException("no node leads, so nothing can be changed");
+        }
+        long endNanos = System.nanoTime() + LEADER_CHANGE_TIMEOUT.toNanos();
+        String problem;
+        do {
+            problem = askLeader(what);
+        } while (problem.equals(MembershipChanges.NOT_LEADING)
+                && System.nanoTime() - endNanos < 0
+                && !links.awaitEnd(LEADER_CHANGE_PAUSE));
+        if (!problem.isEmpty()) {
+            throw new RefusedChangeException(problem);
+        }
+    }
+
+    /** Passes a change to the leader. Returns the reason for a refusal, or an empty text. */
+    private String askLeader(String what) {
         RatisNode node = begun().node;
         RaftPeer leader = node.leader();
         if (leader == null) {
-            throw new RefusedChangeException("no node leads, so nothing can be changed");
+            return MembershipChanges.NOT_LEADING;
         }
-        String problem;
         try {
-            problem = isSelf(leader)
+            return isSelf(leader)
                     ? makeChange(what)
                     : Texts.of(links.to(node.addresses().of(leader))
                             .ask(NodeMessages.CHANGE, Texts.bytes(what), CHANGE_TIMEOUT));
         } catch (RuntimeException e) {
-            throw new RefusedChangeException("it failed: " + NodeLink.reason(e));
-        }
-        if (!problem.isEmpty()) {
-            throw new RefusedChangeException(problem);
+            return "it failed: " + NodeLink.reason(e);
         }
     }
 
@@ -357,7 +400,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     }
 
     private boolean isSelf(RaftPeer peer) {
-        return peer.getId().toString().equals(settings.node());
+        return peer.getId().toString().equals(id);
     }
 
     @Override
@@ -408,7 +451,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
                 Map.of(
                         NodeMessages.MEET,
                         question -> begun().membership
-                                .handshake(NodeHandshake.of(question))
+                                .merge(NodeHandshake.of(question))
                                 .bytes(),
                         NodeMessages.JOIN,
                         question -> begun().membership
@@ -417,7 +460,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
                         NodeMessages.CHANGE,
                         NodeService.ofText(this::makeChange),
                         NodeMessages.LEAVE,
-                        NodeService.ofText(why -> clients.test(why) ? "" : "its clients have not finished"),
+                        NodeService.ofText(this::leave),
                         NodeMessages.REMOVAL,
                         NodeService.ofText(this::removal),
                         NodeMessages.CLOCK,
@@ -435,6 +478,12 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         return true;
     }
 
+    /** Drains the clients of this node. Returns what it waits for, or an empty text. */
+    private String leave(String why) {
+        return !begun().membership.onLeaving(why) || clients.test(why) ? "" : "its clients have not finished";
+    }
+
+    /** Returns who removed the member with this id, and why; empty unless the removal is committed. */
     private String removal(String member) {
         Running current = begun();
         return current.node.isMember(member) ? "" : current.machine.removal(member);

@@ -30,7 +30,9 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.util.ExitUtils;
@@ -54,40 +56,44 @@ final class RatisNode implements AutoCloseable {
     /**
      * Binds the port.
      *
-     * @param record a member continues with its log
+     * @param id member id of this node
+     * @param member record of the member whose log is opened at once; null to start without a log
      * @param log directory for the files of Ratis
      * @param service answers other nodes on the same port
      * @param onOldCopy receives the problem if the log is an old copy
+     * @param onPredecessorCalled called for each request that is meant for an earlier disk of this node
      */
     RatisNode(
             NodeSettings settings,
             @Nullable NodeIdentity identity,
-            NodeRecord record,
+            String id,
+            @Nullable NodeRecord member,
             Path log,
             RatisMachine machine,
             ServerServiceDefinition service,
             Consumer<String> onOldCopy,
+            Runnable onPredecessorCalled,
             FatalErrorHandler fatalErrors)
             throws IOException {
         this.machine = machine;
         preventExit();
         RaftServer.Builder builder = RaftServer.newBuilder()
-                .setServerId(RaftPeerId.valueOf(settings.node()))
+                .setServerId(RaftPeerId.valueOf(id))
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setStateMachine(machine)
                 .setThreadGroup(new Threads(fatalErrors))
                 .setProperties(RatisSettings.of(settings, log))
-                .setParameters(
-                        parameters(identity, service, new RequestCheck(settings.node(), this::division, onOldCopy)));
-        if (record.state() == NodeRecord.State.MEMBER) {
-            builder.setGroup(group(record));
+                .setParameters(parameters(
+                        identity, service, new RequestCheck(id, this::division, onOldCopy, onPredecessorCalled)));
+        if (member != null) {
+            builder.setGroup(group(member));
         }
         server = builder.build();
         addresses = new PeerAddresses(server);
         try {
             server.start();
-            if (record.cluster() != null && record.state() == NodeRecord.State.MEMBER) {
-                setDivision(server.getDivision(id(record.cluster())));
+            if (member != null) {
+                setDivision(server.getDivision(group(member).getGroupId()));
             }
         } catch (IOException | RuntimeException e) {
             // Close Ratis, because its threads would keep the process alive.
@@ -124,29 +130,22 @@ final class RatisNode implements AutoCloseable {
                 .build();
     }
 
-    private static RaftGroupId id(UUID cluster) {
-        return RaftGroupId.valueOf(NodeRecord.logOf(cluster));
-    }
-
     private static RaftGroup group(NodeRecord record) {
         UUID cluster = record.cluster();
         if (cluster == null) {
             throw new IllegalArgumentException(record + " belongs to no cluster");
         }
-        List<RaftPeer> founders = record.members().stream().map(RatisNode::peer).toList();
-        return RaftGroup.valueOf(id(cluster), founders);
+        List<RaftPeer> founders =
+                record.founders().stream().map(RatisNode::peer).toList();
+        return RaftGroup.valueOf(RaftGroupId.valueOf(NodeRecord.logOf(cluster)), founders);
     }
 
-    /**
-     * Opens the log of a node that has become a member, unless it is open.
-     *
-     * @param isNew whether the disk has no log yet
-     */
-    synchronized void begin(NodeRecord record, boolean isNew) throws IOException {
+    /** Opens the log of a node that has become a member, unless it is open. The log's folder must exist. */
+    synchronized void begin(NodeRecord record) throws IOException {
         if (division == null) {
             RaftGroup group = group(record);
             check(server.groupManagement(
-                    GroupManagementRequest.newAdd(self, server.getId(), calls.incrementAndGet(), group, isNew)));
+                    GroupManagementRequest.newAdd(self, server.getId(), calls.incrementAndGet(), group, false)));
             setDivision(server.getDivision(group.getGroupId()));
         }
     }
@@ -161,8 +160,14 @@ final class RatisNode implements AutoCloseable {
         return addresses;
     }
 
-    void forget() {
+    /** Closes the log of a node that was removed. The port stays open for handshakes. */
+    void leave() {
+        RaftServer.Division current = division;
         division = null;
+        if (current != null) {
+            machine.onClosing();
+            closeWithin(CLOSE_LIMIT, current);
+        }
     }
 
     RaftServer.@Nullable Division division() {
@@ -183,14 +188,32 @@ final class RatisNode implements AutoCloseable {
         return current == null || leader == null ? null : current.getRaftConf().getPeer(leader);
     }
 
-    /** Returns whether the node is a member, or may be one because a change is not committed. */
-    boolean isMember(String name) {
+    /** Returns whether the last configuration in the log gives this node a vote. */
+    boolean isVoter() {
+        RaftServer.Division current = division;
+        return current != null && current.getRaftConf().getPeer(current.getId()) != null;
+    }
+
+    /** Returns the last entry on this node's disk, or null if there is none. */
+    @Nullable
+    TermIndex lastEntry() {
+        RaftServer.Division current = division;
+        if (current == null || !current.getRaftLog().isOpened()) {
+            return null;
+        }
+        TermIndex last = current.getRaftLog().getLastEntryTermIndex();
+        SnapshotInfo snapshot = machine.getLatestSnapshot();
+        return last == null && snapshot != null ? snapshot.getTermIndex() : last;
+    }
+
+    /** Returns whether this id belongs to a member, or may belong to one because a change is not committed. */
+    boolean isMember(String id) {
         RaftServer.Division current = division;
         return current != null
                 && (current.getRaftConf().getLogEntryIndex()
                                 > current.getRaftLog().getLastCommittedIndex()
                         || current.getRaftConf().getAllPeers().stream()
-                                .anyMatch(peer -> peer.getId().toString().equals(name)));
+                                .anyMatch(peer -> peer.getId().toString().equals(id)));
     }
 
     /**
@@ -230,12 +253,17 @@ final class RatisNode implements AutoCloseable {
         }
     }
 
-    /** Changes the voters and their addresses, and waits for the commit. A new node receives the log first. */
-    void setVoters(RaftServer.Division of, List<RaftPeer> voters) throws IOException {
+    /**
+     * Changes the voters and their addresses. Ratis gives a new node its vote only when that node has caught up.
+     *
+     * @return completed when the change is committed
+     */
+    CompletableFuture<Void> setVoters(RaftServer.Division of, List<RaftPeer> voters) throws IOException {
         List<RaftPeer> next = AddressChanges.makeVisible(of.getRaftConf(), voters);
         addresses.follow(next);
-        check(server.setConfiguration(
-                change(of, SetConfigurationRequest.Arguments.newBuilder().setServersInNewConf(next))));
+        return server.setConfigurationAsync(change(
+                        of, SetConfigurationRequest.Arguments.newBuilder().setServersInNewConf(next)))
+                .thenAccept(RatisNode::complete);
     }
 
     /**
@@ -262,7 +290,12 @@ final class RatisNode implements AutoCloseable {
                 self, server.getId(), of.getMemberId().getGroupId(), calls.incrementAndGet(), arguments.build());
     }
 
-    void transfer(RaftServer.Division of, RaftPeerId to, long timeoutMillis) throws IOException {
+    /** Gives up leadership without naming a successor, which cancels a change that has not reached the log. */
+    void stepDown(RaftServer.Division of, long timeoutMillis) throws IOException {
+        transfer(of, null, timeoutMillis);
+    }
+
+    void transfer(RaftServer.Division of, @Nullable RaftPeerId to, long timeoutMillis) throws IOException {
         check(server.transferLeadership(new TransferLeadershipRequest(
                 self, server.getId(), of.getMemberId().getGroupId(), calls.incrementAndGet(), to, timeoutMillis)));
     }

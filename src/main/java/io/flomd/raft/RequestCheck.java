@@ -1,5 +1,6 @@
 package io.flomd.raft;
 
+import io.flomd.cluster.MemberIds;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -22,15 +23,21 @@ import org.jspecify.annotations.Nullable;
  * Rejects requests that Ratis must not process.
  *
  * <ul>
- *   <li>Requests for another node, whose former address this node has. Ratis would count this node's disk twice.
+ *   <li>Requests for another member, whose former address this node has. Ratis would count this node's disk twice.
  *   <li>Requests of a leader that knows more of this node's log than its disk contains. The disk is then an old copy,
  *       for example of a virtual machine. Leaders report how far each node has committed the log, and all nodes
  *       remember it.
  * </ul>
  *
+ * @param node member id of this node
  * @param onOldCopy receives the problem with the disk; called by any thread, perhaps repeatedly
+ * @param onPredecessorCalled called for each request that is meant for another disk with the name of this node
  */
-record RequestCheck(String node, Supplier<RaftServer.@Nullable Division> division, Consumer<String> onOldCopy)
+record RequestCheck(
+        String node,
+        Supplier<RaftServer.@Nullable Division> division,
+        Consumer<String> onOldCopy,
+        Runnable onPredecessorCalled)
         implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
@@ -63,7 +70,11 @@ record RequestCheck(String node, Supplier<RaftServer.@Nullable Division> divisio
     String problem(Object message) {
         RaftRpcRequestProto head = head(message);
         if (head != null && !head.getReplyId().toStringUtf8().equals(node)) {
-            return "this is the node " + node + ", not " + head.getReplyId().toStringUtf8();
+            String addressee = head.getReplyId().toStringUtf8();
+            if (MemberIds.nameOf(addressee).equals(MemberIds.nameOf(node))) {
+                onPredecessorCalled.run();
+            }
+            return "this is the node " + node + ", not " + addressee;
         }
         RaftServer.Division current = division.get();
         // While a node is being added, other nodes may remember its previous disk.

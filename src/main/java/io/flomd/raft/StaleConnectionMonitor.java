@@ -39,7 +39,6 @@ final class StaleConnectionMonitor implements AutoCloseable {
     /** Silence before a probe, in election timeouts. An election takes one, and often two. */
     private static final int ELECTION_TIMEOUTS = 3;
 
-    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
     /** Longest pause between two reconnects, as a multiple of {@link #silence}, to give slow connections time. */
     private static final int MAX_PAUSES = 16;
 
@@ -159,6 +158,7 @@ final class StaleConnectionMonitor implements AutoCloseable {
         private long pauses = 1;
         private long nextProbeNanos = System.nanoTime();
 
+        @SuppressWarnings("FutureReturnValueIgnored") // onAnswer handles failures
         void check(RaftPeer node) {
             if (!isProbing && System.nanoTime() - nextProbeNanos >= 0) {
                 isProbing = true;
@@ -168,21 +168,22 @@ final class StaleConnectionMonitor implements AutoCloseable {
                         .distinct()
                         .toList();
                 String address = addresses.get(probes++ % addresses.size());
-                links.to(address)
-                        .askLater(NodeMessages.MEET, membership.ownHandshake().bytes(), ANSWER_TIMEOUT)
-                        .whenComplete((answer, failure) -> onAnswer(node, address, answer, failure));
+                membership.meet(address).whenComplete((answer, failure) -> onAnswer(node, address, answer, failure));
             }
         }
 
-        private void onAnswer(RaftPeer node, String address, byte @Nullable [] answer, @Nullable Throwable failure) {
+        private void onAnswer(
+                RaftPeer node, String address, @Nullable NodeHandshake answer, @Nullable Throwable failure) {
             try {
                 watch.execute(() -> {
                     isProbing = false;
+                    if (answer != null) {
+                        membership.merge(answer);
+                    }
                     update();
-                    // A node with an empty disk waits for an administrator and sends nothing.
-                    if (answer != null
-                            && silences.get(node.getId()) == this
-                            && membership.isOf(node.getId().toString(), NodeHandshake.of(answer))) {
+                    // Another disk of that node is another member, even at the same address.
+                    if (silences.get(node.getId()) == this
+                            && membership.isFrom(node.getId().toString(), answer)) {
                         connect(node, address);
                     } else if (failure != null
                             && Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED) {
@@ -196,7 +197,7 @@ final class StaleConnectionMonitor implements AutoCloseable {
         }
 
         private void connect(RaftPeer node, String address) {
-            if (!membership.record().node().equals(node.getId().toString())) {
+            if (!membership.record().id().equals(node.getId().toString())) {
                 LOG.info("{} answers at {}, and Ratis hears nothing from it: connecting again", node.getId(), address);
             }
             nextProbeNanos = System.nanoTime() + pauses * silence.toNanos();

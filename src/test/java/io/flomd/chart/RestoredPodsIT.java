@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.flomd.network.Host;
 import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,6 +25,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("release")
 class RestoredPodsIT {
     private static final String LEASE = "http://127.0.0.1:8080/api/v1/lease";
+
+    /** Secrets of a lease from before the restore, and of one from after it. */
+    private static final String BEFORE = "3f0c6c52-7f0a-4a52-9d70-5f5c6a0b7f11";
+
+    private static final String AFTER = "3f0c6c52-7f0a-4a52-9d70-5f5c6a0b7f12";
+
     private static final Path PAGE = Path.of("src/docs/cluster.md");
 
     @Test
@@ -34,19 +41,14 @@ class RestoredPodsIT {
         Map<String, Map<String, String>> secrets = new HashMap<>();
         try (PodsOnHosts pods = new PodsOnHosts(chart, root, secrets)) {
             Host first = pods.anyHost();
-            lease(first, "PUT", "/locks/1", "-dttl=1h", "-dresource=/kept");
+            assertThat(lease(first, BEFORE, "PUT", "/locks/1", "-dttl=1h", "-dresource=/kept"))
+                    .contains("held");
 
             long start = System.nanoTime();
             pods.stop("flomd-2");
             run("rm", "-r", pods.volume("flomd-2").toString());
             pods.start("flomd-2");
-            pods.await("an administrator has to add it", "flomd-2");
-            String functions = PageBlocks.with("add() {", PAGE).replaceFirst("(?s).*?\n(?=change\\(\\))", "");
-            first.run(
-                    "sh",
-                    "-ec",
-                    functions.replace(".locks.", "." + Chart.NAMESPACE + ".") + "\nTOKEN="
-                            + pods.secret("flomd-tokens").get("operator-token") + "\nadd flomd-2 new+disk");
+            add(pods, "flomd-2");
             pods.awaitClients();
             print("A lost volume is replaced", start);
 
@@ -60,21 +62,28 @@ class RestoredPodsIT {
 
             start = System.nanoTime();
             pods.names().forEach(pods::stop);
-            Container ownName = chart.pods().getSpec().getInitContainers().get(0);
             for (String pod : pods.names()) {
                 run("rm", "-r", pods.volume(pod).toString());
-                run("cp", "-a", backup.toString(), pods.volume(pod).toString());
-                String command = ownName.getCommand()
+            }
+            run("cp", "-a", backup.toString(), pods.volume("flomd-0").toString());
+            Files.createFile(pods.volume("flomd-0").resolve("node/continue-alone"));
+            Container waiting = chart.pods().getSpec().getInitContainers().get(0);
+            for (String pod : pods.names()) {
+                String command = waiting.getCommand()
                         .get(2)
                         .replace("/var/lib/flomd", pods.volume(pod).toString());
-                run("env", "HOSTNAME=" + pod, "sh", "-ec", command);
-            }
-            for (String pod : pods.names()) {
+                run("env", "HOSTNAME=" + pod, "timeout", "60", "sh", "-ec", command);
                 pods.start(pod);
             }
+            add(pods, "flomd-1");
+            add(pods, "flomd-2");
             pods.awaitClients();
             print("The cluster is restored", start);
-            assertThat(lease(first, "GET", "")).contains("/kept").contains("held");
+            assertThat(lease(first, BEFORE, "PUT", "")).contains("lease-over");
+            assertThat(lease(first, AFTER, "PUT", "/locks/1", "-dttl=1h", "-dresource=/kept"))
+                    .contains("busy");
+            assertThat(lease(first, AFTER, "PUT", "/locks/2", "-dresource=/later"))
+                    .contains("held");
 
             secrets.put("flomd-nodes", Map.of("secret", "another-secret-of-the-nodes"));
             pods.stop("flomd-2");
@@ -89,13 +98,25 @@ class RestoredPodsIT {
             }
             pods.awaitClients();
             print("All nodes have another secret", start);
-            assertThat(lease(first, "GET", "")).contains("/kept").contains("held");
+            assertThat(lease(first, AFTER, "GET", "")).contains("/later").contains("held");
         }
     }
 
-    private static String lease(Host host, String method, String path, String... parameters) {
-        List<String> command = new ArrayList<>(List.of(
-                "curl", "-sf", "-X", method, "-HFlom-Lease: 3f0c6c52-7f0a-4a52-9d70-5f5c6a0b7f11", LEASE + path));
+    /** Adds a pod with an empty volume, with the shell functions of the page. */
+    private static void add(PodsOnHosts pods, String pod) {
+        pods.await("an administrator has to add it", pod);
+        String functions = PageBlocks.with("add() {", PAGE).replaceFirst("(?s).*?\n(?=change\\(\\))", "");
+        pods.anyHost()
+                .run(
+                        "sh",
+                        "-ec",
+                        functions.replace(".locks.", "." + Chart.NAMESPACE + ".") + "\nTOKEN="
+                                + pods.secret("flomd-tokens").get("operator-token") + "\nadd " + pod + " new+disk");
+    }
+
+    private static String lease(Host host, String secret, String method, String path, String... parameters) {
+        List<String> command =
+                new ArrayList<>(List.of("curl", "-s", "-X", method, "-HFlom-Lease: " + secret, LEASE + path));
         command.addAll(List.of(parameters));
         return host.run(command.toArray(String[]::new));
     }

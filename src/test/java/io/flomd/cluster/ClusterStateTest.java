@@ -19,6 +19,7 @@ import io.flomd.lock.LockEffect;
 import io.flomd.lock.LockTable;
 import io.flomd.lock.LockView;
 import io.flomd.lock.SessionEnd;
+import io.flomd.lock.SnapshotWriter;
 import io.flomd.lock.WholeTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +70,27 @@ class ClusterStateTest {
         table.apply(3, start(3, LEASE, WALL + 7_000));
         table.apply(3, entry(3, 1, commands(1, 1, 5, all.subList(4, 5))));
         assertThat(tokens()).containsExactly(WALL, WALL + 1, WALL + 6_000, WALL + 7_000);
+    }
+
+    /** Returns the first entry of a term whose leader has recovered the cluster after term 1. */
+    private static byte[] recoveryStart(long term, long wallMicros) {
+        SnapshotWriter out = new SnapshotWriter();
+        out.append(start(term, LEASE, wallMicros));
+        EntryOperations.writeRecover(out, 1);
+        return out.toBytes();
+    }
+
+    /** At table level 2, the start of a term does not raise the token by itself. */
+    @Test
+    void aRecoveryRaisesTheNextTokenOnceAtEveryTableLevel() {
+        begin();
+        List<LockCommand> all = locks(1, 1, "r", "s", "t");
+        table.apply(1, entry(1, 1, commands(1, 1, 1, all.subList(0, 2))));
+        table.apply(2, recoveryStart(2, WALL + 5_000));
+        table.apply(2, recoveryStart(2, WALL + 6_000));
+        table.apply(3, recoveryStart(3, WALL + 7_000));
+        table.apply(3, entry(3, 1, commands(1, 1, 3, all.subList(2, 4))));
+        assertThat(tokens()).containsExactly(WALL, WALL + 5_000, WALL + 5_001);
     }
 
     private List<Long> tokens() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,10 +23,15 @@ class ClusterPropertiesTest {
 
     /** The one node of a cluster without a secret. */
     static ClusterProperties node(String host, String listenAddress, String bundle) {
+        return node(List.of("n1=" + host), listenAddress, bundle);
+    }
+
+    private static ClusterProperties node(List<String> members, String listenAddress, String bundle) {
         return new ClusterProperties(
-                List.of("n1=" + host),
+                members,
                 "n1",
                 "/data",
+                true,
                 28_016,
                 listenAddress,
                 "",
@@ -37,6 +43,24 @@ class ClusterPropertiesTest {
                 new AutoLimit(null),
                 Duration.ZERO,
                 1 << 24);
+    }
+
+    /** A cluster has an even number of nodes while it grows or shrinks. */
+    @Test
+    void aListMayHaveAnyNumberOfMembersUpToSeven() {
+        for (int count = 1; count <= 7; count++) {
+            assertThatCode(onLoopback(count)::check).doesNotThrowAnyException();
+        }
+        assertThatThrownBy(onLoopback(8)::check).hasMessage("flom.cluster.members has 8 nodes; allowed are at most 7");
+    }
+
+    private static ClusterProperties onLoopback(int count) {
+        return node(
+                IntStream.rangeClosed(1, count)
+                        .mapToObj(i -> "n" + i + "=127.0.0." + i)
+                        .toList(),
+                "",
+                "");
     }
 
     @Test
@@ -112,6 +136,7 @@ class ClusterPropertiesTest {
                 List.of(),
                 node,
                 dataDirectory,
+                true,
                 28_017,
                 "0.0.0.0",
                 secret,

@@ -54,6 +54,7 @@ class CommandCodecTest {
                 new LockCommand.Configure(5, 13, TestLimits.of(1, 0, 1, -1, 1, 2, 3), zone),
                 new LockCommand.Configure(5, 13, TestLimits.of(1, 0, 1, -1, 1, 2, 3, Integer.MAX_VALUE), zone),
                 new LockCommand.RaiseLevel(LockTable.NEWEST_LEVEL, 14),
+                new LockCommand.Recover(14),
                 new LockCommand.Tick(0),
                 new LockCommand.Tick(0, Long.MAX_VALUE, false),
                 new LockCommand.Tick(0, 0, true),

@@ -41,6 +41,11 @@ class LockTableModelTest {
     }
 
     @Test
+    void agreesWithTheReferenceWhenTheClusterIsRecovered() {
+        Seeds.check(TRACES_WITH_LEASES, LeaseTraces::withRecoveries, LockTableModelTest::agreesWithReference);
+    }
+
+    @Test
     void agreesWithTheReferenceWhenNodesAreLost() {
         Seeds.check(TRACES_PER_TYPE, Traces::mixed, trace -> {
             LockTable table = trace.newTable();

@@ -33,6 +33,11 @@ class LockTableReplicaTest {
     }
 
     @Test
+    void aRestoredTableBehavesLikeTheOriginalAfterARecovery() {
+        Seeds.check(TRACES_WITH_LEASES, LeaseTraces::withRecoveries, LockTableReplicaTest::survivesRestoring);
+    }
+
+    @Test
     void aRestoredTableGoesOnAsTheOriginalOnTracesWithOptions() {
         Seeds.check(TRACES_WITH_OPTIONS, LeaseTraces::withOptions, LockTableReplicaTest::survivesRestoring);
     }

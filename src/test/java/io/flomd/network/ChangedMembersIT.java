@@ -4,66 +4,75 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.flomd.lock.LockTable;
+import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.Seeds;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
 /**
- * What operators do to a cluster, in any order, while clients lock: no lock ever has two holders, and in the end the
- * cluster takes clients and changes. {@code -Dseeds} says how often; {@code -Dseed=7} runs seed 7 only.
+ * Clusters with real Ratis go through random {@link ClusterIncidents}. Throughout, {@link CheckingClients} find no lock
+ * with two holders and no token or sequence that goes back, and the documented commands always lead to a working
+ * cluster.
+ *
+ * <p>{@code -Dseeds=300} runs more seeds, and {@code -Dseed=7} runs seed 7 only. A seed fixes the choices but not the
+ * timing, so a failure prints everything that happened.
  */
 @Tag("system")
-@Tag("release")
+@Tag("together")
+@MostlyWaits
 class ChangedMembersIT {
-    private static final int ROUNDS = 3;
-    private static final int MAX_CHANGES = 4;
 
-    @TempDir
-    private Path root;
+    private static final int SEEDS = 3;
+    private static final int INCIDENTS = 6;
 
-    private int round;
+    /** Lowest value of {@code flom.cluster.max-level}. */
+    private static final int LOWEST_LEVEL = 2;
 
-    @Test
-    void aClusterOutlivesWhatOperatorsDoToIt() {
-        if (LoggerFactory.getLogger("org.apache.ratis") instanceof Logger log) {
-            log.setLevel(Level.OFF);
-        }
-        Seeds.checkEach(ROUNDS, random -> {
-            try {
-                change(random);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
+    /** gRPC reports every broken connection here. The reference keeps the level from being collected. */
+    private static final java.util.logging.Logger GRPC =
+            java.util.logging.Logger.getLogger("org.apache.ratis.thirdparty");
+
+    @BeforeAll
+    static void quietenTheLog() {
+        GRPC.setLevel(java.util.logging.Level.OFF);
+        for (String name : List.of("org.apache.ratis", "io.flomd.raft", "io.flomd.cluster")) {
+            if (LoggerFactory.getLogger(name) instanceof Logger log) {
+                log.setLevel(Level.toLevel(System.getProperty("log"), Level.OFF));
             }
-        });
+        }
     }
 
-    private void change(Random random) throws IOException {
-        List<String> done = new ArrayList<>();
-        try (ClusterOperator operator =
-                new ClusterOperator(root.resolve("round " + round++), random.nextBoolean() ? 3 : 5, done)) {
-            LockLoad load = new LockLoad(random.nextLong(), operator::running);
-            try {
-                int changes = 1 + random.nextInt(MAX_CHANGES);
-                for (int i = 0; i < changes; i++) {
-                    operator.change(random);
-                }
-                operator.repair();
-                int before = load.granted();
-                operator.await("clients to get locks", () -> load.granted() > before + 10);
-                operator.replaceOne();
-            } finally {
-                load.close();
+    static LongStream seeds() {
+        long first = Long.getLong("seed", 0);
+        return LongStream.range(first, first + Seeds.runs(SEEDS));
+    }
+
+    @ParameterizedTest(name = "-Dseed={0}")
+    @MethodSource("seeds")
+    void aClusterNeverSplitsAndCanAlwaysBeRepaired(long seed, @TempDir Path root) throws InterruptedException {
+        SplittableRandom source = new SplittableRandom(seed);
+        int maxLevel = source.nextInt(4) == 0 ? LOWEST_LEVEL : LockTable.NEWEST_LEVEL;
+        try (ClusterOperator operator = new ClusterOperator(root, maxLevel, source.split())) {
+            operator.note("-Dseed=" + seed + ", max-level=" + maxLevel);
+            ClusterIncidents incidents = new ClusterIncidents(operator, new Random(source.nextLong()), root);
+            incidents.bootstrap();
+            for (int i = 0; i < INCIDENTS; i++) {
+                incidents.next();
             }
-            assertThat(load.faults()).as("%s", done).isEmpty();
-            System.out.println(done + ", " + load.granted() + " locks");
+            incidents.finish();
+            assertThat(operator.faults()).as(operator::history).isEmpty();
+            System.out.println(
+                    operator.history() + "\n" + operator.clients.grants() + " values of the sequence were checked");
         }
     }
 }

@@ -1,345 +1,292 @@
 package io.flomd.network;
 
+import io.flomd.cluster.ClusterAdmin;
 import io.flomd.cluster.LogStatus;
 import io.flomd.cluster.RefusedChangeException;
 import io.flomd.raft.NodeAddress;
-import io.flomd.testing.FreePorts;
-import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
-import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.springframework.util.FileSystemUtils;
+import org.jspecify.annotations.Nullable;
 
-/** Changes the members of a cluster of {@link EngineNode}s as cluster.md says, and sometimes not quite so. */
+/**
+ * Runs a cluster of {@link ClusterHost}s with the commands of cluster.md, while {@link CheckingClients} use it. One
+ * thread operates it.
+ */
 final class ClusterOperator implements AutoCloseable {
-    private static final long PATIENCE_SECONDS = 240;
-    private static final int FEWEST_MEMBERS = 3;
-    private static final int MAX_MEMBERS = 5;
-    private static final String DONE = "done";
-    /** The answer that names a node whose settings lack too many members. */
-    private static final Pattern UNLISTED = Pattern.compile("flom.cluster.members of (\\S+) names only");
 
-    private static final long DAY_MICROS = TimeUnit.DAYS.toMicros(1);
+    static final String DONE = "done";
+
+    private static final Duration PATIENCE = Duration.ofSeconds(Integer.getInteger("patience", 240));
+    private static final long PAUSE_NANOS = 100_000_000;
+    private static final int MAX_FAULTS = 10;
+
+    final SplitNetwork network = new SplitNetwork();
+    final CheckingClients clients;
+
+    /** Every host that has not been scrapped, including those that were replaced or removed. */
+    final List<ClusterHost> hosts = new CopyOnWriteArrayList<>();
+
+    /** The hosts that should be the members, by node name. */
+    final Map<String, ClusterHost> members = new TreeMap<>();
 
     private final Path root;
-    /** What was done, for the report of a failure. */
-    private final List<String> done;
+    private final int maxLevel;
+    private final long startNanos = System.nanoTime();
+    private final List<String> history = new CopyOnWriteArrayList<>();
+    private final List<String> faults = new CopyOnWriteArrayList<>();
+    private final List<CompletableFuture<String>> changes = new ArrayList<>();
+    private int lastHost;
 
-    private final List<NodeAddress> founders;
-    /** The present list of members, which belongs into the settings of every node. */
-    private final Map<String, NodeAddress> members = new TreeMap<>();
+    interface Change {
+        void make(ClusterAdmin admin) throws RefusedChangeException;
+    }
 
-    private final Map<String, EngineNode> nodes = new ConcurrentSkipListMap<>();
-    /** Nodes that run on though they were removed, or others have their names. */
-    private final List<EngineNode> replaced = new ArrayList<>();
-
-    private final Map<String, Integer> disks = new HashMap<>();
-
-    ClusterOperator(Path root, int count, List<String> done) throws IOException {
+    ClusterOperator(Path root, int maxLevel, SplittableRandom random) {
         this.root = root;
-        this.done = done;
-        done.add(count + " nodes");
-        for (int i = 1; i <= count; i++) {
-            members.put("n" + i, elsewhere("n" + i));
-        }
-        founders = List.copyOf(members.values());
-        for (NodeAddress founder : founders) {
-            start(founder.name(), founders, 0);
-        }
-        await("all to take clients", () -> nodes.values().stream().allMatch(EngineNode::isReady));
+        this.maxLevel = maxLevel;
+        this.clients = new CheckingClients(random, () -> hosts, this::fault);
     }
 
-    private static NodeAddress elsewhere(String name) {
-        return new NodeAddress(name, "127.0.0.1:" + FreePorts.one());
-    }
-
-    Collection<EngineNode> running() {
-        return nodes.values();
-    }
-
-    private void start(String name, List<NodeAddress> list, long wallMicros) throws IOException {
-        Path disk = root.resolve(name + "-" + disks.computeIfAbsent(name, any -> 0));
-        nodes.put(name, new EngineNode(name, list, disk, wallMicros));
-    }
-
-    private void start(String name) throws IOException {
-        start(name, List.copyOf(members.values()), 0);
-    }
-
-    private void stop(String name) {
-        EngineNode node = nodes.remove(name);
-        if (node != null) {
-            node.close();
+    /** Adds a line to the history, which a failure prints. */
+    void note(String event) {
+        String line = String.format("%6.1f %s", (System.nanoTime() - startNanos) / 1e9, event);
+        if (history.isEmpty() || !history.get(history.size() - 1).endsWith(" " + event)) {
+            history.add(line);
         }
     }
 
-    private void loseDisk(String name) {
-        disks.merge(name, 1, Integer::sum);
-    }
-
-    /** Makes one change that leaves a majority of the voters with their disks. */
-    void change(Random random) throws IOException {
-        if (spare().isEmpty()) {
-            done.add("repair");
-            repair();
-        }
-        List<String> others = spare();
-        if (others.isEmpty()) {
-            addOne();
-            return;
-        }
-        String one = others.get(random.nextInt(others.size()));
-        switch (random.nextInt(members.size() < MAX_MEMBERS ? 9 : 8)) {
-            case 8 -> addOne();
-            case 0 -> {
-                done.add("remove " + one);
-                if (delete(one)) {
-                    members.remove(one);
-                    // It runs on without clients.
-                    replaced.add(nodes.remove(one));
-                }
-            }
-            case 1 -> {
-                done.add("replace " + one);
-                stop(one);
-                loseDisk(one);
-                start(one);
-                put(one);
-            }
-            case 2 -> {
-                done.add("replace " + one + " elsewhere");
-                stop(one);
-                moveEmpty(one);
-            }
-            case 3 -> {
-                done.add("replace " + one + " elsewhere while it runs");
-                replaced.add(nodes.remove(one));
-                moveEmpty(one);
-            }
-            case 4 -> {
-                done.add("move " + one + " with its disk");
-                stop(one);
-                members.put(one, elsewhere(one));
-                start(one);
-            }
-            case 5 -> {
-                done.add(one + " loses its disk and starts with the first list");
-                stop(one);
-                loseDisk(one);
-                boolean isFounder =
-                        founders.stream().anyMatch(founder -> founder.name().equals(one));
-                start(one, isFounder ? withAddress(founders, members.get(one)) : List.copyOf(members.values()), 0);
-            }
-            case 6 -> {
-                done.add(one + " is dead");
-                stop(one);
-                if (random.nextBoolean() && delete(one)) {
-                    members.remove(one);
-                }
-            }
-            default -> {
-                done.add("the clock of " + one + " is a day ahead");
-                stop(one);
-                start(one, List.copyOf(members.values()), DAY_MICROS);
-            }
+    void fault(String fault) {
+        if (faults.size() < MAX_FAULTS) {
+            faults.add(fault);
+            note("FAULT: " + fault);
         }
     }
 
-    /** Returns the nodes without which the others have a majority. The leader is not among them. */
-    private List<String> spare() {
-        await("a leader", () -> leader() != null);
-        Set<String> voters = voters();
-        long running = nodes.values().stream()
-                .filter(node -> voters.contains(node.name) && node.isReady())
-                .count();
-        String leader = leader();
-        return 2 * (running - 1) <= voters.size()
+    List<String> faults() {
+        return faults;
+    }
+
+    String history() {
+        return String.join("\n", history);
+    }
+
+    /** Provides a host with an empty disk for this member. An earlier host of that name stays as it is. */
+    ClusterHost provide(String name) {
+        ClusterHost host = new ClusterHost("h" + ++lastHost, name, root, network, maxLevel);
+        hosts.add(host);
+        members.put(name, host);
+        return host;
+    }
+
+    List<NodeAddress> list() {
+        return members.values().stream().map(host -> host.address).toList();
+    }
+
+    /** Starts the host with the settings that it has. */
+    void start(ClusterHost host) {
+        String refusal = host.start();
+        if (refusal != null) {
+            note(host + " does not start: " + refusal);
+        }
+    }
+
+    /** Restarts the host with the current list of members. */
+    void reconfigure(ClusterHost host) {
+        host.stop();
+        host.configure(list());
+        start(host);
+    }
+
+    /** Returns a host that leads and has just granted a lock, or null. */
+    @Nullable
+    ClusterHost leader() {
+        for (ClusterHost host : hosts) {
+            EngineNode node = host.node();
+            if (node != null && node.log.status().role() == LogStatus.Role.LEADER && clients.visit(host)) {
+                return host;
+            }
+        }
+        return null;
+    }
+
+    static List<String> voters(ClusterHost at) {
+        EngineNode node = at.node();
+        return node == null
                 ? List.of()
-                : nodes.keySet().stream()
-                        .filter(name -> !name.equals(leader) && voters.contains(name))
+                : node.log.status().members().stream()
+                        .map(LogStatus.Member::name)
                         .toList();
     }
 
-    private static List<NodeAddress> withAddress(List<NodeAddress> list, NodeAddress own) {
-        return list.stream()
-                .map(member -> member.name().equals(own.name()) ? own : member)
-                .toList();
+    CompletableFuture<String> put(ClusterHost at, ClusterHost added) {
+        String address = added.address.address();
+        return begin(at, "PUT " + added, admin -> admin.add(added.name, address));
     }
 
-    private void addOne() throws IOException {
-        String added = "n"
-                + (1
-                        + members.keySet().stream()
-                                .mapToInt(name -> Integer.parseInt(name.substring(1)))
-                                .max()
-                                .orElse(0));
-        done.add("add " + added);
-        if (disks.containsKey(added)) {
-            // A removed node had that name.
-            loseDisk(added);
-        }
-        members.put(added, elsewhere(added));
-        start(added);
-        put(added);
+    CompletableFuture<String> delete(ClusterHost at, String name) {
+        return begin(at, "DELETE " + name, admin -> admin.remove(name, "operator: a test"));
     }
 
-    private void moveEmpty(String name) throws IOException {
-        loseDisk(name);
-        members.put(name, elsewhere(name));
-        start(name);
-        put(name);
+    CompletableFuture<String> lead(ClusterHost at, String name) {
+        return begin(at, "PUT leader " + name, admin -> admin.lead(name));
     }
 
-    /** Does what an operator has to do until every node of the list takes clients. */
-    void repair() throws IOException {
-        for (String name : List.copyOf(members.keySet())) {
-            if (!nodes.containsKey(name)) {
-                start(name);
-            }
-        }
-        for (String name : List.copyOf(members.keySet())) {
-            await(name + " to take clients", () -> {
-                EngineNode node = nodes.get(name);
-                if (node.broken() != null) {
-                    restart(name);
-                } else if (String.valueOf(node.log.problem()).contains("an administrator has to add it")) {
-                    put(name);
-                }
-                return nodes.get(name).isReady();
-            });
-        }
+    /** Asks a node for a change. The result is {@link #DONE}, or the reason for a refusal. */
+    private CompletableFuture<String> begin(ClusterHost at, String what, Change change) {
+        EngineNode node = at.node();
+        CompletableFuture<String> answer = CompletableFuture.supplyAsync(
+                () -> {
+                    String result = node == null ? "the node is down" : make(change, node);
+                    note(what + " at " + at + ": " + result);
+                    return result;
+                },
+                task -> new Thread(task, what).start());
+        changes.add(answer);
+        return answer;
     }
 
-    private void restart(String name) {
-        done.add(name + " restarts, broken: " + nodes.get(name).broken());
-        stop(name);
+    private static String make(Change change, EngineNode node) {
         try {
-            start(name);
-        } catch (IOException e) {
-            throw new AssertionError(done + ": " + name + " does not start again", e);
-        }
-    }
-
-    /** Replaces a node that does not lead, which takes both kinds of change. Of two nodes none can be spared. */
-    void replaceOne() throws IOException {
-        while (members.size() < FEWEST_MEMBERS) {
-            addOne();
-        }
-        await("a leader", () -> leader() != null);
-        String leader = leader();
-        String one = members.keySet().stream()
-                .filter(name -> !name.equals(leader))
-                .findFirst()
-                .orElseThrow();
-        done.add("at last replace " + one);
-        stop(one);
-        loseDisk(one);
-        start(one);
-        put(one);
-        await(one + " to take clients again", nodes.get(one)::isReady);
-    }
-
-    private String leader() {
-        return nodes.values().stream()
-                .filter(node -> node.isReady() && node.log.status().role() == LogStatus.Role.LEADER)
-                .map(node -> node.name)
-                .findFirst()
-                .orElse(null);
-    }
-
-    private Set<String> voters() {
-        String leader = leader();
-        return leader == null
-                ? Set.of()
-                : nodes.get(leader).log.status().members().stream()
-                        .map(LogStatus.Member::name)
-                        .collect(Collectors.toSet());
-    }
-
-    private interface Change {
-        void make(EngineNode asked) throws RefusedChangeException;
-    }
-
-    private void put(String name) {
-        make("PUT " + name, asked -> asked.log.add(name, members.get(name).address()), "is a member already");
-    }
-
-    private boolean delete(String name) {
-        return make("DELETE " + name, asked -> asked.log.remove(name, "ada: a test"), "stays");
-    }
-
-    /** Asks for a change until it is made, or refused for good. @return whether it is made */
-    private boolean make(String what, Change change, String refusal) {
-        List<String> answers = new ArrayList<>();
-        List<CompletableFuture<String>> asked = new ArrayList<>();
-        await(what, () -> {
-            // A service manager does so.
-            nodes.values().stream().filter(node -> node.broken() != null).forEach(node -> restart(node.name));
-            String leader = leader();
-            if (asked.isEmpty() && leader != null) {
-                EngineNode node = nodes.get(leader);
-                asked.add(CompletableFuture.supplyAsync(() -> answer(change, node)));
-            }
-            if (asked.isEmpty() || !asked.get(0).isDone()) {
-                return false;
-            }
-            String answer = asked.remove(0).join();
-            if (!answers.contains(answer)) {
-                answers.add(answer);
-                done.add(what + ": " + answer);
-            }
-            Matcher unlisted = UNLISTED.matcher(answer);
-            if (unlisted.find()) {
-                restart(unlisted.group(1));
-            }
-            return answer.equals(DONE) || answer.contains(refusal);
-        });
-        return answers.contains(DONE);
-    }
-
-    private static String answer(Change change, EngineNode asked) {
-        try {
-            change.make(asked);
+            change.make(node.log);
             return DONE;
         } catch (RefusedChangeException e) {
             return String.valueOf(e.getMessage());
         }
     }
 
-    /** Waits for a condition, for a limited time. */
-    void await(String what, BooleanSupplier condition) {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - end > 0) {
-                throw new AssertionError("waiting for " + what + " after " + done + "; "
-                        + nodes.values().stream()
-                                .map(node ->
-                                        node.name + " " + node.engine.status().unready() + " " + node.log.problem()
-                                                + " " + node.broken() + " " + node.log.status())
-                                .toList());
+    boolean isChanging() {
+        return !changes.stream().allMatch(CompletableFuture::isDone);
+    }
+
+    String await(CompletableFuture<String> change) {
+        await("the answer to a change", change::isDone);
+        return change.join();
+    }
+
+    /**
+     * Brings the cluster into the wanted state with the documented commands. It never recovers the cluster, because a
+     * majority of the voters always has its disks.
+     */
+    void repair() {
+        note("repair");
+        network.heal();
+        correctClocks();
+        for (ClusterHost host : hosts) {
+            if (host.node() == null
+                    || !host.list.containsAll(list().stream()
+                            .filter(member -> !member.name().equals(host.name))
+                            .toList())) {
+                reconfigure(host);
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+        }
+        await("pending changes", () -> !isChanging());
+        await("all members to serve clients", this::repairOneThing);
+    }
+
+    void correctClocks() {
+        for (ClusterHost host : hosts) {
+            if (host.clockErrorMicros != 0) {
+                note("the clock of " + host + " is corrected");
+                host.stop();
+                host.clockErrorMicros = 0;
+                start(host);
+            }
         }
     }
 
+    /** Does what the state of the cluster calls for next. Returns whether nothing is left to do. */
+    private boolean repairOneThing() {
+        hosts.forEach(this::start);
+        ClusterHost at = hosts.stream().filter(clients::visit).findFirst().orElse(null);
+        if (at == null) {
+            return false;
+        }
+        boolean isWhole = true;
+        for (ClusterHost member : members.values()) {
+            if (!member.wasAdded || member.problem().contains("removed")) {
+                isWhole = false;
+                follow(await(put(at, member)), at, member);
+            }
+        }
+        for (String voter : voters(at)) {
+            if (!members.containsKey(voter)) {
+                isWhole = false;
+                follow(await(delete(at, voter)), at, null);
+            }
+        }
+        return isWhole && members.values().stream().allMatch(clients::visit);
+    }
+
+    /** Acts on the answer to a change, as its text tells an operator to. */
+    void follow(String answer, ClusterHost at, @Nullable ClusterHost added) {
+        if (answer.endsWith("have another node lead first")) {
+            voters(at).stream()
+                    .filter(name -> !answer.startsWith(name + " "))
+                    .anyMatch(name -> await(lead(at, name)).equals(DONE));
+        } else if (answer.startsWith("flom.cluster.members of ")) {
+            hosts.stream()
+                    .filter(host -> answer.contains(" of " + host.name + " "))
+                    .forEach(this::reconfigure);
+        } else if (added != null && answer.endsWith("its data directory has to be empty")) {
+            added.loseDisk();
+            reconfigure(added);
+        } else if (added != null && (answer.equals(DONE) || answer.endsWith("is a member already"))) {
+            added.wasAdded = true;
+        }
+    }
+
+    /** Waits until a host that has lost its vote knows it. */
+    void awaitRemoved(ClusterHost host) {
+        await(host + " to learn of its removal", () -> host.problem().startsWith("removed from the cluster by "));
+    }
+
+    /** Lets time pass, in which the clients check the cluster. */
+    void pause(long millis) {
+        long endNanos = System.nanoTime() + Duration.ofMillis(millis).toNanos();
+        await("the end of a pause", () -> System.nanoTime() - endNanos >= 0);
+    }
+
+    /** Waits for a condition, and meanwhile reports processes that have exited. */
+    void await(String what, BooleanSupplier condition) {
+        long endNanos = System.nanoTime() + PATIENCE.toNanos();
+        while (!condition.getAsBoolean()) {
+            for (ClusterHost host : hosts) {
+                EngineNode node = host.node();
+                if (node != null && node.fatalError() != null) {
+                    fault(host + " has exited: " + node.fatalError());
+                    host.crash();
+                }
+            }
+            if (System.nanoTime() - endNanos > 0) {
+                throw new AssertionError("waited in vain for " + what + "\n" + history() + "\n" + state());
+            }
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
+    }
+
+    private String state() {
+        return hosts.stream()
+                .map(host -> {
+                    EngineNode node = host.node();
+                    return host + " at " + host.address.address() + ": " + host.problem()
+                            + (node == null ? "" : "; " + node.engine.status().unready() + "; " + node.log.status());
+                })
+                .collect(Collectors.joining("\n"));
+    }
+
     @Override
-    public void close() throws IOException {
-        replaced.forEach(EngineNode::close);
-        nodes.values().forEach(EngineNode::close);
-        FileSystemUtils.deleteRecursively(root);
+    public void close() throws InterruptedException {
+        clients.close();
+        hosts.forEach(ClusterHost::stop);
     }
 }

@@ -8,122 +8,118 @@ import io.flomd.engine.SlewingClock;
 import io.flomd.lock.LockLimits;
 import io.flomd.lock.LockTable;
 import io.flomd.lock.TableZone;
-import io.flomd.raft.NodeAddress;
+import io.flomd.raft.NodeIdentity;
 import io.flomd.raft.NodeSettings;
 import io.flomd.raft.RatisLog;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A node of a cluster in this process: engine, table, log and disk, without the front. */
+/** The process of a cluster node, run in this JVM: engine, table, log and disk, without the listeners for clients. */
 final class EngineNode implements AutoCloseable {
-    /**
-     * A node tells its clients of a loss a fifth of this before others get their locks, which has to be enough for a
-     * busy machine.
-     */
-    private static final Duration LEASE = Duration.ofSeconds(8);
 
-    private static final Duration RENEWAL = Duration.ofMillis(500);
-    private static final Duration ELECTION = Duration.ofMillis(1500);
+    private static final Duration LEASE = Duration.ofSeconds(3);
+    private static final Duration RENEWAL = Duration.ofMillis(300);
+    private static final Duration ELECTION = Duration.ofMillis(750);
     private static final Duration CLOCKS = Duration.ofSeconds(10);
-    private static final int SNAPSHOT_BYTES = 1 << 20;
+    private static final Duration TABLE_CHECKS = Duration.ofSeconds(3);
 
-    final String name;
+    /** Time that holders get before a removal, in which the removal can be interrupted. */
+    private static final long DRAIN_MILLIS = 500;
+
+    /** Small, so that new members receive snapshots. */
+    private static final int SNAPSHOT_BYTES = 64 * 1024;
+
+    private static final NodeSettings.Release RELEASE = new NodeSettings.Release("of the test", LockTable.NEWEST_LEVEL);
+
     final RatisLog log;
     final ReplicatedEngine engine;
     private final ExecutorService background = Executors.newSingleThreadExecutor();
-    /** Time at which the clients lost their connections; 0 while the node keeps them. */
-    private volatile long endedNanos;
-    /** Reason for which the process would have ended; null while it runs. */
-    private volatile @Nullable String broken;
+
+    private volatile @Nullable CompletableFuture<Void> drain;
+
+    /** Reason for which the process would have exited; null while it runs. */
+    private volatile @Nullable String fatalError;
 
     /**
-     * Starts a node.
+     * Starts a node with the settings of its host.
      *
-     * @param members as in its settings
-     * @param disk its data directory
-     * @param wallMicros how far its wall clock is ahead
+     * @throws IOException if the node refuses to start
      */
-    EngineNode(String name, List<NodeAddress> members, Path disk, long wallMicros) throws IOException {
-        this.name = name;
-        int port = members.stream()
-                .filter(member -> member.name().equals(name))
-                .findFirst()
-                .orElseThrow()
-                .port();
-        NodeSettings.Release release = new NodeSettings.Release("of the test", LockTable.NEWEST_LEVEL);
-        log = new RatisLog(
-                new NodeSettings(name, members, disk, "127.0.0.1", port, ELECTION, CLOCKS, SNAPSHOT_BYTES, release),
-                null,
-                this::endClients,
-                this::onBroken);
-        SlewingClock clock = new SlewingClock(() -> EngineClock.WALL.nowMicros() + wallMicros, System::nanoTime);
+    EngineNode(ClusterHost host, NodeIdentity identity, int maxLevel) throws IOException {
+        NodeSettings settings = new NodeSettings(
+                host.name,
+                host.list,
+                host.disk,
+                host.bootstrap,
+                "127.0.0.1",
+                host.address.port(),
+                ELECTION,
+                CLOCKS,
+                SNAPSHOT_BYTES,
+                RELEASE);
+        log = new RatisLog(settings, identity, this::drainClients, this::onFatalError);
+        SlewingClock clock =
+                new SlewingClock(() -> EngineClock.WALL.nowMicros() + host.clockErrorMicros, System::nanoTime);
         engine = new ReplicatedEngine(
                 new ClusterSettings(
-                        name,
+                        log.disk().id(),
                         LEASE,
                         RENEWAL,
                         LockLimits.INITIAL,
                         TableZone.UTC,
                         false,
-                        LockTable.NEWEST_LEVEL,
-                        Duration.ZERO,
-                        release.name()),
+                        maxLevel,
+                        TABLE_CHECKS,
+                        RELEASE.name()),
                 log,
                 clock,
                 new DeadlineTimer(clock),
                 background,
                 ThreadLocalRandom.current().nextLong(),
                 (command, effects) -> {},
-                this::onBroken);
-        engine.start();
-    }
-
-    private void onBroken(String where, Throwable cause) {
-        loseClients();
-        broken = where + ": " + cause;
-    }
-
-    /**
-     * Does what the service does with a drain timeout of 0: closes connections, and then has the others free the locks.
-     */
-    private synchronized boolean endClients(String why) {
-        if (endedNanos == 0) {
-            loseClients();
-            engine.stopServing();
+                this::onFatalError);
+        try {
+            engine.start();
+        } catch (UncheckedIOException e) {
+            close();
+            throw e.getCause();
         }
-        return engine.releaseSessions().isDone();
     }
 
-    private synchronized void loseClients() {
-        if (endedNanos == 0) {
-            endedNanos = System.nanoTime();
+    private void onFatalError(String where, Throwable cause) {
+        fatalError = where + ": " + cause;
+    }
+
+    /** Does what the service does: gives holders some time, disconnects them, and has the others free their locks. */
+    private synchronized boolean drainClients(String why) {
+        CompletableFuture<Void> current = drain;
+        if (current == null) {
+            current = CompletableFuture.runAsync(
+                            engine::stopServing, CompletableFuture.delayedExecutor(DRAIN_MILLIS, TimeUnit.MILLISECONDS))
+                    .thenCompose(stopped -> engine.releaseSessions().completeOnTimeout(null, 1, TimeUnit.SECONDS));
+            drain = current;
         }
+        return current.isDone();
     }
 
     boolean isReady() {
-        return endedNanos == 0 && engine.status().isReady();
-    }
-
-    /** Returns when the clients of this node lost their connections; 0 if they have them. */
-    long endedNanos() {
-        return endedNanos;
+        return drain == null && fatalError == null && engine.status().isReady();
     }
 
     @Nullable
-    String broken() {
-        return broken;
+    String fatalError() {
+        return fatalError;
     }
 
-    /** Ends the node as a killed process does: its clients lose their connections first. */
     @Override
     public void close() {
-        loseClients();
         engine.close();
         background.shutdown();
     }

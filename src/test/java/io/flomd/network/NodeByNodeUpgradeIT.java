@@ -6,8 +6,11 @@ import static org.awaitility.Awaitility.await;
 import io.flomd.cli.FlomCommand;
 import io.flomd.lock.LockTable;
 import io.flomd.testing.SystemRequirements;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -16,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.util.FileSystemUtils;
 
 /**
  * Three nodes under load get another release one by one. Only clients of the node that is restarted notice, and they
@@ -34,12 +38,18 @@ class NodeByNodeUpgradeIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     /** Of a process that is broken. */
     private static final int BROKEN = 70;
+
+    private static final String TOKEN = "operator-token-of-tests";
+
     /** Others run beside this test, so a node may stand still for a while. */
-    private static final String[] PATIENT = {"--flom.cluster.node-lease=20s", "--flom.cluster.election-timeout=5s"};
+    private static final String[] PATIENT = {
+        "--flom.cluster.node-lease=20s", "--flom.cluster.election-timeout=5s", "--flom.admin.operator-token=" + TOKEN
+    };
 
     private static final String HELD = "--flom.cluster.max-level=" + LockTable.NEWEST_LEVEL;
     private static final String SEQUENCE = "_s_orders[1]";
-    private static final String LAST_RELEASE = "3db6ca8";
+    private static final String RELEASE_OF_LEVEL_2 = "3db6ca8";
+    private static final String LAST_RELEASE = "a51e15c";
 
     @TempDir
     private Path root;
@@ -106,8 +116,8 @@ class NodeByNodeUpgradeIT {
     }
 
     @Test
-    void fromTheLastReleaseNobodyLosesWhatALeaseCovers() throws InterruptedException {
-        startNodes(OtherBuilds.earlier(LAST_RELEASE));
+    void leasesKeepTheirLocksWhileTheTableLevelRises() throws InterruptedException {
+        startNodes(OtherBuilds.earlier(RELEASE_OF_LEVEL_2));
         level = nodes.level("n1");
         assertThat(level).isLessThan(LockTable.NEWEST_LEVEL);
         List<RunningProcess> leased = nodes.names().stream()
@@ -115,7 +125,7 @@ class NodeByNodeUpgradeIT {
                 .toList();
         leased.forEach(client -> client.await("a lock", LIMIT, line -> line.startsWith("held 1")));
         for (String name : nodes.names()) {
-            restart("upgraded from the last release", name, present);
+            restart("upgraded from level 2", name, present);
             if (!name.equals("n3")) {
                 assertThat(commandWithPriority(name)).contains("an upgrade is under way");
             }
@@ -132,6 +142,97 @@ class NodeByNodeUpgradeIT {
             client.close();
         }
         assertThat(history.faults((earlier, later) -> false)).isEmpty();
+    }
+
+    @Test
+    void aClusterOfTheLastReleaseIsUpgradedAndThenChangesItsMembers() throws Exception {
+        List<String> last = OtherBuilds.earlier(LAST_RELEASE);
+        startNodes(last);
+        level = nodes.level("n1");
+        assertThat(askAsLease("n1", "before", "/locks/1", "-dttl=1h", "-dresource=/leased"))
+                .contains("held");
+        restart("upgraded from the last release", "n1", present);
+        restart("downgraded again", "n1", last);
+        for (String name : nodes.names()) {
+            restart("upgraded from the last release", name, present);
+        }
+        awaitLevel(LockTable.NEWEST_LEVEL);
+        assertThat(nodes.report("n1")).contains("\"id\":\"n1\"", "\"id\":\"n2\"", "\"id\":\"n3\"");
+
+        operate("n1", "PUT", "/leader?node=n1&reason=test");
+        steady.forget(List.of("n1"));
+        replace("n3");
+        assertThat(nodes.report("n1")).contains("\"id\":\"n2\"", "\"id\":\"n3@");
+        operate("n3", "DELETE", "/members/n2?reason=test");
+        await().atMost(LIMIT).until(() -> nodes.report("n2").contains("removed from the cluster by operator: test"));
+        requireUndisturbed(List.of("n1"));
+        assertThat(askAsLease("n3", "before", "")).contains("ttlMillis");
+        assertThat(history.faults((earlier, later) -> false)).isEmpty();
+
+        nodes.kill("n3");
+        nodes.kill("n1");
+        Files.createFile(nodes.directory("n1").resolve("continue-alone"));
+        nodes.start("n1");
+        nodes.awaitReady("n1");
+        nodes.start("n3");
+        await().atMost(LIMIT).until(() -> nodes.report("n3").contains("by a recovery without this node"));
+        replace("n2");
+        replace("n3");
+        assertThat(askAsLease("n2", "before", "")).contains("lease-over");
+        assertThat(askAsLease("n3", "after", "/locks/1", "-dttl=1h", "-dresource=/leased"))
+                .contains("busy");
+        assertThat(resources.take(nodes.socket("n3"), SEQUENCE)).isEqualTo(Integer.toString(orders + 1));
+    }
+
+    /** Members of the last release take the id of the new member for its name. */
+    @Test
+    void aNodeIsReplacedWhileAnotherStillRunsTheLastRelease() throws Exception {
+        startNodes(OtherBuilds.earlier(LAST_RELEASE));
+        level = nodes.level("n1");
+        restart("upgraded from the last release", "n1", present);
+        operate("n1", "PUT", "/leader?node=n1&reason=test");
+        install("n3", present);
+        replace("n3");
+
+        // The majority is now the new member and the node of the last release, with either as the leader.
+        nodes.stop("n1");
+        for (String leader : List.of("n3", "n2")) {
+            await().atMost(LIMIT)
+                    .until(() -> nodes.report("n3").contains("\"leader\":\"" + leader + '"')
+                            || change("n3", "PUT", "/leader?node=" + leader + "&reason=test")
+                                    .contains("\"members\""));
+            for (String name : List.of("n2", "n3")) {
+                nodes.awaitReady(name);
+                assertThat(resources.take(nodes.socket(name), SEQUENCE)).isEqualTo(Integer.toString(++orders));
+            }
+        }
+        assertThat(history.faults((earlier, later) -> false)).isEmpty();
+    }
+
+    /** Empties the directory of a node, and adds it at n1. */
+    private void replace(String name) throws IOException {
+        nodes.stop(name);
+        FileSystemUtils.deleteRecursively(nodes.directory(name));
+        nodes.start(name);
+        await().atMost(LIMIT).until(() -> nodes.report(name).contains("an administrator has to add it"));
+        operate("n1", "PUT", "/members/" + name + "?reason=test&address=" + ClusterNodes.logAddress(name));
+        nodes.awaitReady(name);
+    }
+
+    private void operate(String at, String method, String path) {
+        assertThat(change(at, method, path)).contains("\"members\"");
+    }
+
+    private String change(String at, String method, String path) {
+        return nodes.curl(at, "/api/v1/cluster" + path, "-X", method, "-HAuthorization: Bearer " + TOKEN);
+    }
+
+    /** Sends a PUT request for the lease with this name. */
+    private String askAsLease(String at, String lease, String path, String... parameters) {
+        List<String> options =
+                new ArrayList<>(List.of("-XPUT", "-HFlom-Lease: 3f0c6c52-7f0a-4a52-9d70-5f5c6a0b-" + lease));
+        options.addAll(List.of(parameters));
+        return nodes.curl(at, "/api/v1/lease" + path, options.toArray(String[]::new));
     }
 
     private void awaitLevel(int wanted) {
@@ -194,7 +295,7 @@ class NodeByNodeUpgradeIT {
         }
     }
 
-    /** Returns the output of a command whose request has an option that the last release does not know. */
+    /** Returns the output of a command whose request has an option that table level 2 does not know. */
     private String commandWithPriority(String node) {
         String[] command = {
             "-a", nodes.addresses(node), "-r", "urgent", "--priority=1", "--", "echo", "done before others"

@@ -2,6 +2,7 @@ package io.flomd.raft;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -46,6 +47,18 @@ final class AnsweringNode implements AutoCloseable {
                 Map.of(
                         NodeMessages.MEET,
                         question -> onMeet.apply(NodeHandshake.of(question)).bytes()));
+    }
+
+    /** Returns the handshake of a node of this release that lists only itself. */
+    static NodeHandshake handshake(NodeRecord record) {
+        NodeAddress own = new NodeAddress(record.node(), "127.0.0.1:1");
+        return new NodeHandshake(record, 0, new NodeSettings.Release("of the test", 2), List.of(own), true, -1, "");
+    }
+
+    /** Returns the handshake that a node of release a51e15c sends, whose first member is n1. */
+    static NodeHandshake earlierHandshake(String name, String state, String cluster) {
+        return NodeHandshake.of(Texts.bytes("format=2\nnode=" + name + "\nstate=" + state + "\ncluster=" + cluster
+                + "\nmembers=n1=host1:28016\nremoval=\nlevel=2\nknows=3\nrelease=a51e15c\nsettings=n1=host1:28016\n"));
     }
 
     int port() {

@@ -39,12 +39,23 @@ class ClockComparisonTest {
         assertThat(ofOneThatIsRight.problem("n2", 3, TOLERANCE)).isNull();
     }
 
-    /** Otherwise a cluster that has lost a node might have no leader. */
+    /** No majority can say who is right, and only a clock that is ahead does lasting harm. */
     @Test
-    void twoOfThreeThatDifferMayBothLeadWithoutTheThird() {
-        ClockComparison alone = new ClockComparison(3, Map.of("n2", DAY));
-        assertThat(alone.isRight(TOLERANCE)).isFalse();
-        assertThat(problem(alone)).isNull();
+    void theEarlierOfTwoClocksLeadsWhileTheThirdNodeIsDown() {
+        ClockComparison earlier = new ClockComparison(3, Map.of("n2", DAY));
+        assertThat(earlier.decide(TOLERANCE, true)).isEqualTo(ClockComparison.Decision.LEAD);
+        assertThat(problem(earlier)).isNull();
+
+        ClockComparison later = new ClockComparison(3, Map.of("n1", -DAY));
+        assertThat(later.decide(TOLERANCE, true)).isEqualTo(ClockComparison.Decision.HAND_OVER);
+        assertThat(later.successors(TOLERANCE)).containsExactly("n1");
+    }
+
+    /** That member would hand leadership back. */
+    @Test
+    void anEarlierClockThatAMajorityProvesWrongDoesNotLead() {
+        ClockComparison comparison = new ClockComparison(5, Map.of("n2", -DAY, "n3", 0L, "n4", DAY));
+        assertThat(comparison.decide(TOLERANCE, true)).isEqualTo(ClockComparison.Decision.LEAD);
     }
 
     @Test

@@ -1,22 +1,24 @@
 package io.flomd.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flomd.cluster.MemberIds;
 import io.flomd.raft.NodeRecord.State;
-import java.nio.charset.StandardCharsets;
+import io.flomd.testing.Seeds;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Nodes exchange handshakes in any order, and lose their disks at any time. */
 class ClusterBootstrapTest {
-    private static final int SEEDS = Integer.getInteger("seeds", 300);
+    private static final int SEEDS = 1_200;
+    private static final UUID CLUSTER = new UUID(1, 2);
 
     private static List<NodeAddress> members(int count) {
         return IntStream.rangeClosed(1, count)
@@ -24,72 +26,104 @@ class ClusterBootstrapTest {
                 .toList();
     }
 
-    @Test
-    void oneNodeFoundsAlone() {
-        NodeRecord node = NodeRecord.empty("n1", members(1));
-        node = ClusterBootstrap.conclude(node, List.of(), UUID::randomUUID);
-        node = ClusterBootstrap.conclude(node, List.of(), UUID::randomUUID);
-        assertThat(node.state()).isEqualTo(State.MEMBER);
+    private static NodeHandshake handshake(NodeRecord record, int listed) {
+        return new NodeHandshake(record, 0, new NodeSettings.Release("of the test", 2), members(listed), true, -1, "");
+    }
+
+    private static NodeRecord member(String id) {
+        return NodeRecord.empty(id).prepared(CLUSTER, List.of()).member();
     }
 
     @Test
-    void nodesThatMeetBecomeOneCluster() {
-        for (int seed = 0; seed < SEEDS; seed++) {
-            Nodes cluster = new Nodes(3, new Random(seed), 0);
+    void oneNodeBootstrapsAlone() {
+        Nodes cluster = new Nodes(1, new Random(1), 0);
+        cluster.steps(2);
+        assertThat(cluster.nodes.get(0).state()).isEqualTo(State.MEMBER);
+    }
+
+    @Test
+    void nodesThatMeetBecomeOneClusterWithTheirIdsAsFounders() {
+        Seeds.checkEach(SEEDS, random -> {
+            Nodes cluster = new Nodes(3, random, 0);
             cluster.steps(300);
-            assertThat(cluster.nodes).as("seed " + seed).allMatch(node -> node.state() == State.MEMBER);
-            assertThat(cluster.nodes)
-                    .extracting(NodeRecord::cluster)
-                    .as("seed " + seed)
-                    .containsOnly(cluster.nodes.get(0).cluster());
-        }
+            assertThat(cluster.nodes).allSatisfy(node -> {
+                assertThat(node.state()).isEqualTo(State.MEMBER);
+                assertThat(node.founders())
+                        .extracting(NodeAddress::name)
+                        .isEqualTo(cluster.nodes.stream().map(NodeRecord::id).toList());
+            });
+        });
     }
 
     @Test
     void aNodeThatLosesItsLogIsNeverAMemberAgainAndThereIsOnlyOneCluster() {
-        int lost = 0;
-        for (int seed = 0; seed < SEEDS; seed++) {
-            Nodes cluster = new Nodes(seed % 2 == 0 ? 3 : 5, new Random(seed), 0.02);
+        AtomicInteger lost = new AtomicInteger();
+        Seeds.checkEach(SEEDS, random -> {
+            Nodes cluster = new Nodes(random.nextBoolean() ? 3 : 5, random, 0.02);
             cluster.steps(300);
-            lost += cluster.lostLogs.size();
+            lost.addAndGet(cluster.lostLogs.size());
+        });
+        assertThat(lost).hasValueGreaterThan((int) Seeds.runs(SEEDS) / 20);
+    }
+
+    @Test
+    void aNodeThatHasHeardFromAClusterNeverBootstraps() {
+        for (NodeRecord witness : List.of(member("n2@02"), member("n2@02").removed("ada: old"))) {
+            NodeRecord heard = ClusterBootstrap.merge(handshake(NodeRecord.empty("n1@01"), 1), handshake(witness, 3));
+            NodeHandshake restarted = handshake(NodeRecord.of(heard.bytes()), 1);
+
+            assertThat(ClusterBootstrap.conclude(restarted, List.of(), UUID::randomUUID))
+                    .isEqualTo(heard);
+            assertThat(ClusterBootstrap.obstacle(restarted, List.of())).isEqualTo(ClusterBootstrap.EXISTS);
         }
-        assertThat(lost).isGreaterThan(SEEDS / 20);
-    }
-
-    /** A removed node still runs, and a node that has lost its disk may call it. */
-    @Test
-    void aFounderThatWasRemovedFoundsNothing() {
-        NodeRecord removed = NodeRecord.empty("n1", members(3))
-                .with(State.MEMBER, UUID.randomUUID())
-                .removed("ada: old");
-        NodeRecord lost = NodeRecord.empty("n2", members(3));
-        assertThat(ClusterBootstrap.merge(lost, removed)).isEqualTo(lost);
     }
 
     @Test
-    void noNodeBeginsWhileTheListsDiffer() {
-        Nodes cluster = new Nodes(3, new Random(1), 0);
-        cluster.nodes.set(1, NodeRecord.empty("n2", members(5)));
+    void noNodeBootstrapsWhileTheListsDiffer() {
+        NodeHandshake founder = handshake(NodeRecord.empty("n1@01"), 3);
+        List<NodeHandshake> others =
+                List.of(handshake(NodeRecord.empty("n2@02"), 5), handshake(NodeRecord.empty("n3@03"), 3));
+
+        assertThat(ClusterBootstrap.conclude(founder, others, UUID::randomUUID)).isEqualTo(founder.record());
+        assertThat(ClusterBootstrap.obstacle(founder, others))
+                .startsWith("flom.cluster.members is ")
+                .endsWith(" at n2");
+    }
+
+    @Test
+    void anEvenNumberOfNodesDoesNotBootstrap() {
+        Nodes cluster = new Nodes(2, new Random(1), 0);
         cluster.steps(300);
-        assertThat(cluster.nodes).noneMatch(node -> node.state() == State.MEMBER);
+
+        assertThat(cluster.nodes).allMatch(node -> node.state() == State.NEW);
+        assertThat(ClusterBootstrap.obstacle(handshake(cluster.nodes.get(0), 2), List.of()))
+                .startsWith("flom.cluster.members has 2 nodes, and a new cluster needs 1, 3, 5 or 7");
     }
 
     @Test
-    void aRecordIsReadAsItWasWritten() {
-        NodeRecord empty = NodeRecord.empty("n1", members(3));
-        NodeRecord member = empty.with(State.MEMBER, UUID.randomUUID());
-        assertThat(NodeRecord.of(empty.bytes())).isEqualTo(empty);
-        assertThat(NodeRecord.of(member.bytes())).isEqualTo(member);
-        NodeRecord removed = member.removed("ada: \\ C:\\new \nstate=MEMBER\r = #");
-        assertThat(NodeRecord.of(removed.bytes())).isEqualTo(removed);
+    void aNodeOfAnEarlierReleaseDoesNotTakePartInABootstrap() {
+        NodeHandshake earlier = AnsweringNode.earlierHandshake("n2", "NEW", "");
+        assertThat(ClusterBootstrap.obstacle(handshake(NodeRecord.empty("n1@01"), 3), List.of(earlier)))
+                .isEqualTo("n2 is of flomd a51e15c; start all nodes of a new cluster with flomd of the test");
     }
 
     @Test
-    void aRecordThatNamesAMemberWithoutItsAddressIsRefusedAsOthers() {
-        byte[] bytes = "format=1\nnode=n1\nstate=NEW\nmembers=n1,n2\n".getBytes(StandardCharsets.UTF_8);
-        assertThatThrownBy(() -> NodeRecord.of(bytes))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("n1");
+    void aMemberLeavesOnlyForAClusterThatWasRecoveredFromItsOwn() {
+        NodeRecord own = member("n1@01");
+        NodeAddress survivor = new NodeAddress("n2@22", "host2:28016");
+        NodeRecord twiceRecovered =
+                member("n2@02").recovered(survivor, new UUID(3, 4), 7).recovered(survivor, new UUID(5, 6), 9);
+        NodeRecord joined = NodeRecord.empty("n3@33").joined(twiceRecovered);
+        NodeRecord foreign =
+                NodeRecord.empty("n3@03").prepared(new UUID(7, 8), List.of()).member();
+
+        assertThat(ClusterBootstrap.merge(handshake(own, 3), handshake(joined, 3))
+                        .state())
+                .isEqualTo(State.REMOVED);
+        assertThat(ClusterBootstrap.merge(handshake(joined, 3), handshake(own, 3)))
+                .isEqualTo(joined);
+        assertThat(ClusterBootstrap.merge(handshake(own, 3), handshake(foreign, 3)))
+                .isEqualTo(own);
     }
 
     /** Some nodes, with one event at a time. */
@@ -102,7 +136,11 @@ class ClusterBootstrapTest {
         Nodes(int count, Random random, double lossRate) {
             this.random = random;
             this.lossRate = lossRate;
-            members(count).forEach(member -> nodes.add(NodeRecord.empty(member.name(), members(count))));
+            members(count).forEach(member -> nodes.add(empty(member.name())));
+        }
+
+        private NodeRecord empty(String name) {
+            return NodeRecord.empty(MemberIds.of(name, random.nextLong()));
         }
 
         void steps(int count) {
@@ -112,10 +150,7 @@ class ClusterBootstrapTest {
                     if (nodes.get(self).state() == State.MEMBER) {
                         lostLogs.add(self);
                     }
-                    nodes.set(
-                            self,
-                            NodeRecord.empty(
-                                    nodes.get(self).node(), nodes.get(self).members()));
+                    nodes.set(self, empty(nodes.get(self).node()));
                     if (nodes.stream().noneMatch(node -> node.state() == State.MEMBER)) {
                         // No node has a log, so the next cluster is a new one.
                         lostLogs.clear();
@@ -127,28 +162,32 @@ class ClusterBootstrapTest {
             }
         }
 
-        /** Calls all other nodes one after another, as the service does. Calls may fail, and answers may be lost. */
+        private NodeHandshake of(int node) {
+            return handshake(nodes.get(node), nodes.size());
+        }
+
+        /** Calls all other nodes, as the service does. Calls may fail, and answers may be lost. */
         private void round(int self) {
-            List<NodeRecord> answers = new ArrayList<>();
+            List<NodeHandshake> answers = new ArrayList<>();
             for (int other = 0; other < nodes.size(); other++) {
                 if (other != self && random.nextInt(10) > 0) {
-                    nodes.set(other, ClusterBootstrap.merge(nodes.get(other), nodes.get(self)));
+                    nodes.set(other, ClusterBootstrap.merge(of(other), of(self)));
                     if (random.nextInt(10) > 0) {
-                        answers.add(nodes.get(other));
-                        nodes.set(self, ClusterBootstrap.merge(nodes.get(self), nodes.get(other)));
+                        answers.add(of(other));
+                        nodes.set(self, ClusterBootstrap.merge(of(self), of(other)));
                     }
                 }
             }
-            nodes.set(self, ClusterBootstrap.conclude(nodes.get(self), answers, () -> new UUID(random.nextLong(), 1)));
+            nodes.set(self, ClusterBootstrap.conclude(of(self), answers, () -> new UUID(random.nextLong(), 1)));
         }
 
         private void check() {
-            assertThat(nodes.stream()
-                            .filter(node -> node.state() == State.MEMBER)
-                            .map(NodeRecord::cluster)
-                            .distinct()
-                            .count())
-                    .isLessThanOrEqualTo(1);
+            List<NodeRecord> members =
+                    nodes.stream().filter(node -> node.state() == State.MEMBER).toList();
+            assertThat(members.stream()
+                            .map(node -> List.of(node.cluster(), node.founders()))
+                            .distinct())
+                    .hasSizeLessThan(2);
             assertThat(lostLogs).noneMatch(node -> nodes.get(node).state() == State.MEMBER);
         }
     }

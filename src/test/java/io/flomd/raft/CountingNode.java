@@ -39,6 +39,7 @@ final class CountingNode implements ReplicatedStateMachine {
                 own.name(),
                 List.of(own),
                 Path.of(arguments[0]),
+                true,
                 "127.0.0.1",
                 Integer.parseInt(arguments[1]),
                 Duration.ofMillis(300),
@@ -129,6 +130,9 @@ final class CountingNode implements ReplicatedStateMachine {
     public long nowMicros() {
         return 0;
     }
+
+    @Override
+    public void confirmTime(long micros) {}
 
     @Override
     public void onLeader(boolean isLeader, long term) {

@@ -18,6 +18,8 @@ import java.util.stream.Stream;
 import org.apache.ratis.util.MD5FileUtil;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.util.FileSystemUtils;
 
 /** Nodes start with disks that were changed while they were stopped. */
@@ -87,6 +89,26 @@ class DamagedNodeTest {
                     .isInstanceOf(DamagedFileException.class)
                     .hasMessageContaining(log.toString())
                     .hasMessageContaining("offset " + HEADER_BYTES);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "current", "raft-meta", "log_.*"})
+    void aNodeDoesNotStartWithoutItsLog(String missing) throws Exception {
+        try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
+            nodes.commit("one");
+            nodes.stop("n1");
+            try (Stream<Path> files = Files.walk(root.resolve("n1"))) {
+                for (Path file : files.toList()) {
+                    if (file.getFileName().toString().matches(missing)) {
+                        FileSystemUtils.deleteRecursively(file);
+                    }
+                }
+            }
+
+            assertThatThrownBy(() -> nodes.start("n1"))
+                    .isInstanceOf(StartRefusedException.class)
+                    .hasMessageContaining("although this node has had a log: files are missing");
         }
     }
 

@@ -52,7 +52,7 @@ class DiskTest {
     void aDirectoryIsOfOneProcessAndOneNode() throws IOException {
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             try (DataDirectory open = DataDirectory.open(nodes.settings("n1"))) {
-                open.keep(open.record().with(NodeRecord.State.MEMBER, new UUID(1, 2)));
+                open.keep(open.record().prepared(new UUID(1, 2), List.of()).member());
                 assertThatThrownBy(() -> DataDirectory.open(nodes.settings("n1")))
                         .isInstanceOf(StartRefusedException.class)
                         .hasMessageContaining("another process uses it");
@@ -66,6 +66,55 @@ class DiskTest {
             assertThatThrownBy(() -> DataDirectory.open(nodes.settings("n3")))
                     .isInstanceOf(StartRefusedException.class)
                     .hasMessageContaining("letter.txt");
+        }
+    }
+
+    @Test
+    void aDirectoryKeepsItsMemberIdUntilItIsEmptied() throws IOException {
+        try (TestNodes nodes = new TestNodes(root, 3, null)) {
+            String first = idOf(nodes.settings("n1"));
+            assertThat(first).matches("n1@[0-9a-f]{16}");
+            assertThat(idOf(nodes.settings("n1"))).isEqualTo(first);
+            nodes.emptyDisk("n1");
+            assertThat(idOf(nodes.settings("n1"))).isNotEqualTo(first);
+        }
+    }
+
+    private static String idOf(NodeSettings settings) throws IOException {
+        try (DataDirectory open = DataDirectory.open(settings)) {
+            return open.record().id();
+        }
+    }
+
+    @Test
+    void aMemberFromAnEarlierReleaseKeepsItsIdAndItsFormat() throws IOException {
+        UUID cluster = new UUID(1, 2);
+        try (TestNodes nodes = new TestNodes(root, 3, null)) {
+            new LogFolder(root.resolve("n1/raft/" + NodeRecord.logOf(cluster))).create();
+            Path record = Files.writeString(
+                    root.resolve("n1/node"),
+                    "format=2\nnode=n1\nstate=MEMBER\ncluster=" + cluster + "\nmembers=\nremoval=\n");
+
+            assertThat(idOf(nodes.settings("n1"))).isEqualTo("n1");
+            assertThat(record).content().startsWith("format=2\n");
+
+            // From then on a copy cannot pass for another member.
+            Files.writeString(record, Files.readString(record).replace("node=n1", "node=n2"));
+            nodes.copyDisk("n1", "n2");
+            assertThatThrownBy(() -> idOf(nodes.settings("n2")))
+                    .hasMessageContaining("it is of the node n1, and this is n2")
+                    .hasMessageContaining("To restore a backup, give it to one node only");
+        }
+    }
+
+    @Test
+    void anEmptyLogThatACrashLeftBeforeTheNodeJoinedIsDeleted() throws IOException {
+        try (TestNodes nodes = new TestNodes(root, 3, null)) {
+            idOf(nodes.settings("n1"));
+            Path log = root.resolve("n1/raft/" + new UUID(1, 2));
+            new LogFolder(log).create();
+            idOf(nodes.settings("n1"));
+            assertThat(log).doesNotExist();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.flomd.raft;
 
+import io.flomd.cluster.MemberIds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -31,7 +32,8 @@ class ElectionTimeoutTest {
             CodeInjectionForTesting.put(REQUEST_VOTE, (voter, candidate, arguments) -> {
                 long term = (long) arguments[0];
                 // Votes before an election are not stored.
-                if (term > nodes.log(voter.toString()).status().term()) {
+                if (term
+                        > nodes.log(MemberIds.nameOf(voter.toString())).status().term()) {
                     LockSupport.parkNanos(DISK.toNanos());
                 }
                 return true;

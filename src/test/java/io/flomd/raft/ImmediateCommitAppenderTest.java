@@ -2,6 +2,7 @@ package io.flomd.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flomd.cluster.MemberIds;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -72,7 +73,7 @@ class ImmediateCommitAppenderTest {
                         && request.getServerRequest()
                                 .getReplyId()
                                 .toStringUtf8()
-                                .equals(stopped)) {
+                                .equals(nodes.id(stopped))) {
                     attempts.add(request.getServerRequest().getCallId());
                 }
                 return true;
@@ -94,7 +95,7 @@ class ImmediateCommitAppenderTest {
             });
             CodeInjectionForTesting.put(REQUEST_TAKEN, (follower, leader, arguments) -> {
                 if (hasEntries.get() && lost.add(follower.toString())) {
-                    nodes.relay(follower.toString()).breakConnections();
+                    nodes.relay(MemberIds.nameOf(follower.toString())).breakConnections();
                 }
                 return true;
             });

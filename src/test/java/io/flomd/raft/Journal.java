@@ -15,7 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class Journal implements ReplicatedStateMachine {
     final List<String> messages = new CopyOnWriteArrayList<>();
     final List<String> leaderships = new CopyOnWriteArrayList<>();
-    private final Map<String, String> removals = new ConcurrentHashMap<>();
+    private final Map<String, String> removals;
     private final Set<String> entries = new LinkedHashSet<>();
     private long lastIndex = -1;
     int restored;
@@ -23,6 +23,18 @@ final class Journal implements ReplicatedStateMachine {
     volatile long clockErrorMicros;
     /** Runs when this node becomes the leader. */
     volatile Runnable onLeading = () -> {};
+
+    /** The last time that the members have confirmed; 0 if there is none. */
+    volatile long confirmedMicros;
+
+    Journal() {
+        this(new ConcurrentHashMap<>());
+    }
+
+    /** @param removals shared by the nodes of a cluster, because the real state machine replicates them */
+    Journal(Map<String, String> removals) {
+        this.removals = removals;
+    }
 
     @Override
     public synchronized void apply(long term, long index, byte[] entry) {
@@ -66,6 +78,11 @@ final class Journal implements ReplicatedStateMachine {
     @Override
     public long nowMicros() {
         return EngineClock.WALL.nowMicros() + clockErrorMicros;
+    }
+
+    @Override
+    public void confirmTime(long micros) {
+        confirmedMicros = micros;
     }
 
     @Override

@@ -48,4 +48,34 @@ class MemberClocksTest {
             nodes.await("its clock to be right", () -> nodes.log(leader).clock().problem() == null);
         }
     }
+
+    @Test
+    void onlyATimeThatAMajorityHasIsConfirmed() throws Exception {
+        try (TestNodes nodes = new TestNodes(root, 3, null)) {
+            nodes.clockErrors.put("n3", DAY);
+            nodes.startAll();
+
+            nodes.await("a confirmation at n1", () -> nodes.journal("n1").confirmedMicros > 0);
+            nodes.await("a comparison at n3", () -> nodes.log("n3").clock().problem() != null);
+            assertThat(nodes.journal("n3").confirmedMicros).isZero();
+        }
+    }
+
+    @Test
+    void aClockThatIsAheadDoesNotLeadWhileTheThirdNodeIsDown() throws Exception {
+        try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
+            nodes.lead("n3");
+            nodes.stop("n1");
+            nodes.stop("n2");
+            // Only n3 has this entry, so only n3 can win the next election.
+            nodes.log("n3").propose(Texts.bytes("late"));
+            nodes.stop("n3");
+            nodes.clockErrors.put("n3", DAY);
+            nodes.start("n3");
+            nodes.start("n2");
+
+            assertThat(nodes.leader()).isEqualTo("n2");
+            assertThat(nodes.journal("n3").leaderships).isEmpty();
+        }
+    }
 }

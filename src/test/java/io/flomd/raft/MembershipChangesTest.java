@@ -8,12 +8,15 @@ import io.flomd.cluster.LogStatus;
 import io.flomd.cluster.RefusedChangeException;
 import io.flomd.testing.MostlyWaits;
 import java.nio.file.Path;
-import java.util.List;
+import java.time.Duration;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import org.apache.ratis.thirdparty.com.google.common.util.concurrent.Uninterruptibles;
 import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.junit.jupiter.api.Test;
@@ -72,7 +75,7 @@ class MembershipChangesTest {
     @Test
     void aNodeWithAnEmptyDiskHasMinutesToJoin() throws Exception {
         AtomicLong minutes = new AtomicLong();
-        NodeHandshake empty = new NodeHandshake(NodeRecord.empty("n4", List.of()), 0, 2, "of the test", List.of());
+        NodeHandshake empty = AnsweringNode.handshake(NodeRecord.empty("n4@04"));
         try (AnsweringNode slow = new AnsweringNode(
                         "127.0.0.1",
                         0,
@@ -86,6 +89,62 @@ class MembershipChangesTest {
                     .isInstanceOf(RefusedChangeException.class)
                     .hasMessageContaining("it has seen enough");
             assertThat(minutes).hasValue(ClusterAdmin.CHANGE_LIMIT.toMinutes() - 1);
+        }
+    }
+
+    /** Ratis would wait ten minutes for the node, and refuse other changes meanwhile. */
+    @Test
+    void anAdditionIsCancelledWhenTheNewDiskIsGone() throws Exception {
+        NodeHandshake empty = AnsweringNode.handshake(NodeRecord.empty("n4@04"));
+        AtomicReference<NodeHandshake> answer = new AtomicReference<>(empty);
+        UnaryOperator<byte[]> joinAndLoseDisk = leader -> {
+            answer.set(AnsweringNode.handshake(NodeRecord.empty("n4@05")));
+            return AnsweringNode.handshake(
+                            empty.record().joined(NodeHandshake.of(leader).record()))
+                    .bytes();
+        };
+        try (AnsweringNode lost = new AnsweringNode(
+                        "127.0.0.1",
+                        0,
+                        null,
+                        Map.of(
+                                NodeMessages.MEET,
+                                question -> answer.get().bytes(),
+                                NodeMessages.JOIN,
+                                joinAndLoseDisk));
+                TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
+            assertThatThrownBy(() -> nodes.log(nodes.leader()).add("n4", lost.address()))
+                    .hasMessage(
+                            "n4=" + lost.address() + " was lost while it received the log; start it, and ask again");
+
+            nodes.commit("after");
+            nodes.log(nodes.leader()).remove(nodes.follower(), "a test");
+            assertThat(nodes.log(nodes.leader()).status().members()).hasSize(2);
+        }
+    }
+
+    /** Its id would be its name, which an earlier disk may have had. */
+    @Test
+    void anEmptyNodeOfAnEarlierReleaseIsNotAdded() throws Exception {
+        try (AnsweringNode earlier = new AnsweringNode(0, other -> AnsweringNode.earlierHandshake("n3", "NEW", ""));
+                TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
+            assertThatThrownBy(() -> nodes.log(nodes.leader()).add("n3", earlier.address()))
+                    .hasMessageEndingWith(
+                            "has no member id of its own; start it with flomd of the test and an empty data directory");
+            assertThat(nodes.dismissed).isEmpty();
+        }
+    }
+
+    @Test
+    void aLeaderOfAnEarlierReleaseCannotAddAnEmptyNode() throws Exception {
+        NodeHandshake leader = AnsweringNode.earlierHandshake("n1", "MEMBER", new UUID(1, 2).toString());
+        try (TestNodes nodes = new TestNodes(root, 3, null);
+                NodeLinks links = new NodeLinks(null)) {
+            nodes.start("n2");
+            assertThatThrownBy(() ->
+                            links.to(nodes.address("n2")).ask(NodeMessages.JOIN, leader.bytes(), Duration.ofMinutes(1)))
+                    .hasMessageContaining("n1 leads with flomd a51e15c, which cannot add a node of flomd of the test");
+            assertThat(nodes.log("n2").disk().cluster()).isNull();
         }
     }
 }

@@ -54,8 +54,9 @@ class MembershipManagerTest {
             assertThatThrownBy(() -> nodes.log("n1").add("n2", nodes.address("n2")))
                     .isInstanceOf(RefusedChangeException.class)
                     .hasMessage(
-                            "flom.cluster.members of n1 names only [n1] of [n1, n2], so that node could found a second cluster;"
-                                    + " give it the same list as the others, restart it, and ask again");
+                            "flom.cluster.members of n1 names only that node, so with an empty disk it could bootstrap a second cluster;"
+                                    + " give it the new list, restart it, and ask again");
+
             grow(nodes);
             assertThat(nodes.log(nodes.leader()).status().members())
                     .extracting(LogStatus.Member::name)
@@ -75,6 +76,13 @@ class MembershipManagerTest {
             nodes.await(
                     "it to hear so",
                     () -> String.valueOf(nodes.log("n1").problem()).startsWith(EXISTS));
+            // The calls end with the removal, and a restart clears the memory. Only the disk remembers the cluster.
+            nodes.log(nodes.leader()).remove("n1", "a test");
+            restart(nodes, "n1");
+            assertThat(NodeRecord.of(Files.readAllBytes(nodes.disk("n1").resolve("node")))
+                            .hasMetCluster())
+                    .isTrue();
+            nodes.awaitProblem("n1", EXISTS);
             nodes.commit("meanwhile");
             assertThat(nodes.journal("n1").leaderships).isEmpty();
             nodes.lists.clear();
@@ -111,7 +119,9 @@ class MembershipManagerTest {
             assertThat(addressInTheLog(nodes, "n3")).isEqualTo(address);
             if (!isLost) {
                 assertThat(nodes.dismissed).containsExactly("n3: its successor at " + address);
-                assertThat(old.problem()).isEqualTo("removed from the cluster by its successor at " + address);
+                nodes.await(
+                        "the old node to learn of it",
+                        () -> ("removed from the cluster by its successor at " + address).equals(old.problem()));
             }
             // Restarted nodes know the address only from the log.
             restart(nodes, "n2");
@@ -141,24 +151,63 @@ class MembershipManagerTest {
         }
     }
 
-    /** Release 3db6ca8 does not send its settings, and keeps the first address of a node. */
+    /** n2 has the old address of n3 in its settings, and hears only from the old disk. */
     @Test
-    void aNodeHasNoNewAddressWhileAMemberWouldNotFindIt() throws Exception {
+    void aReplacedDiskThatReturnsHasNoVoteAndIsToldSo() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
-            nodes.stop("n2");
-            NodeRecord record =
-                    NodeRecord.of(Files.readAllBytes(root.resolve("n2").resolve("node")));
-            NodeHandshake earlier = new NodeHandshake(record, 2, 2, "of 3db6ca8", List.of());
-            try (AnsweringNode member = new AnsweringNode(nodes.members.get(1).port(), other -> earlier)) {
-                assertThat(member.address()).isEqualTo(nodes.address("n2"));
-                nodes.startSuccessor("n3", nodes.elsewhere("n3"));
-                String moved = nodes.lists.get("n3").get(2).address();
-                assertThatThrownBy(() -> nodes.log("n1").add("n3", moved))
-                        .hasMessage("n3 cannot have another address while n2 is of flomd of 3db6ca8, which would not"
-                                + " find it at " + moved + "; upgrade that node first");
+            nodes.stop("n3");
+            List<NodeAddress> list = nodes.elsewhere("n3");
+            nodes.startSuccessor("n3", list);
+            String address = list.get(2).address();
+            nodes.log("n1").add("n3", address);
+            nodes.commit("after");
+            nodes.awaitAll("before", "after");
+            List.of("n1", "n2", "n3").forEach(nodes::stop);
+
+            nodes.start("n2");
+            RatisLog old = nodes.startPredecessor("n3");
+            nodes.awaitProblem("n2", "no node leads");
+            assertThat(nodes.log("n2").status().members())
+                    .extracting(LogStatus.Member::id)
+                    .contains(nodes.id("n3"))
+                    .doesNotContain(old.disk().id());
+            assertThat(nodes.journal("n2").leaderships).isEmpty();
+
+            nodes.start("n1");
+            nodes.await(
+                    "the old disk to learn of it",
+                    () -> ("removed from the cluster by its successor at " + address).equals(old.problem()));
+            assertThat(addressInTheLog(nodes, "n3")).isEqualTo(address);
+            assertThatThrownBy(() -> nodes.log(nodes.leader()).add("n3", nodes.address("n3")))
+                    .hasMessageStartingWith("n3 was removed by its successor");
+        }
+    }
+
+    @Test
+    void aNodeThatMustNotBootstrapWaitsForAnAdministrator() throws Exception {
+        try (TestNodes nodes = new TestNodes(root, 3, null)) {
+            nodes.mustNotBootstrap.add("n2");
+            nodes.startAll();
+
+            nodes.awaitProblem("n2", "flom.cluster.bootstrap is false; an administrator has to add it");
+            nodes.awaitProblem("n1", "flom.cluster.bootstrap is false at n2");
+        }
+    }
+
+    @Test
+    void membersRestartWithAListOfTwo() throws Exception {
+        try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
+            nodes.commit("before");
+            nodes.lead("n1");
+            nodes.log("n1").remove("n3", "a test");
+            for (String name : List.of("n2", "n1")) {
+                nodes.lists.put(name, nodes.members.subList(0, 2));
+                restart(nodes, name);
             }
+            nodes.commit("after");
+            nodes.awaitEntries("n2", "before", "after");
         }
     }
 
@@ -196,45 +245,12 @@ class MembershipManagerTest {
         }
     }
 
-    @Test
-    void theLastOfThreeNodesContinuesAloneAndGrows() throws Exception {
-        try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
-            nodes.commit("before");
-            nodes.awaitAll("before");
-            nodes.stop("n1");
-            Path request = Files.createFile(root.resolve("n1").resolve("continue-alone"));
-            assertThatThrownBy(() -> nodes.start("n1"))
-                    .hasMessageContaining(request + " asks this node to continue alone, and n2=" + nodes.address("n2")
-                            + " still runs with the log of the cluster");
-            nodes.stop("n2");
-            nodes.stop("n3");
-            nodes.start("n1");
-            nodes.commit("alone");
-            assertThat(request).doesNotExist();
-            nodes.start("n2");
-            assertThatThrownBy(() -> nodes.log("n1").add("n2", nodes.address("n2")))
-                    .hasMessage("n2 belongs to another cluster; its data directory has to be empty");
-            nodes.stop("n2");
-            for (String lost : List.of("n2", "n3")) {
-                nodes.emptyDisk(lost);
-                nodes.start(lost);
-                nodes.log("n1").add(lost, nodes.address(lost));
-            }
-            nodes.commit("after");
-            nodes.awaitAll("before", "alone", "after");
-            restart(nodes, "n1");
-            nodes.commit("last");
-            nodes.awaitAll("before", "alone", "after", "last");
-            assertThat(nodes.broken).isEmpty();
-        }
-    }
-
     /** Waits until the other nodes call this absent one. */
     private static void awaitCall(NodeAddress away) throws Exception {
         CountDownLatch called = new CountDownLatch(1);
         try (AnsweringNode node = new AnsweringNode(away.port(), other -> {
             called.countDown();
-            return new NodeHandshake(NodeRecord.empty(away.name(), List.of(away)), 0, 0, "", List.of(away));
+            return AnsweringNode.handshake(NodeRecord.empty(away.name() + "@01"));
         })) {
             assertThat(called.await(1, TimeUnit.MINUTES)).as(node.address()).isTrue();
         }

@@ -44,8 +44,8 @@ final class PlayedLeader implements AutoCloseable, StreamObserver<AppendEntriesR
                         Files.readAllBytes(nodes.settings(follower).directory().resolve("node")))
                 .cluster());
         from = RaftRpcRequestProto.newBuilder()
-                .setRequestorId(ByteString.copyFromUtf8(leader))
-                .setReplyId(ByteString.copyFromUtf8(follower));
+                .setRequestorId(ByteString.copyFromUtf8(nodes.id(leader)))
+                .setReplyId(ByteString.copyFromUtf8(nodes.id(follower)));
         from.getRaftGroupIdBuilder()
                 .setId(RaftGroupId.valueOf(NodeRecord.logOf(cluster)).toByteString());
         channel = NettyChannelBuilder.forTarget(

@@ -78,7 +78,7 @@ class RatisLogTest {
                             .anyMatch(member -> member.name().equals(away)
                                     && Boolean.FALSE.equals(member.answers())
                                     && !Objects.equals(member.entriesBehind(), 0L)));
-            assertThatThrownBy(() -> nodes.log(leader).lead(away)).hasMessage(away + " does not answer");
+            assertThatThrownBy(() -> nodes.log(leader).lead(away)).hasMessage(away + " does not follow the leader");
         }
     }
 
@@ -158,21 +158,6 @@ class RatisLogTest {
             nodes.commit("two");
             nodes.start(gone);
             nodes.awaitEntries(gone, "one", "two");
-        }
-    }
-
-    @Test
-    void aCopyOfOneNodeRestoresAllOfThem() throws Exception {
-        try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
-            nodes.commit("kept");
-            nodes.await("the entry at n1", () -> nodes.journal("n1").entries().size() == 1);
-            List.of("n1", "n2", "n3").forEach(nodes::stop);
-            for (String lost : List.of("n2", "n3")) {
-                nodes.copyDisk("n1", lost);
-            }
-            nodes.startAll();
-            nodes.commit("new");
-            nodes.awaitEntries("n3", "kept", "new");
         }
     }
 

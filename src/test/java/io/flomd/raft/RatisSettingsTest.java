@@ -1,8 +1,8 @@
 package io.flomd.raft;
 
-import io.flomd.raft.workaround.ElectionTimeout;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flomd.raft.workaround.ElectionTimeout;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +19,7 @@ class RatisSettingsTest {
                     "n1",
                     List.of(new NodeAddress("n1", "127.0.0.1:28016")),
                     Path.of("data"),
+                    true,
                     null,
                     28_016,
                     Duration.ofMillis(600),

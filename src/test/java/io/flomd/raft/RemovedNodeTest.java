@@ -7,15 +7,17 @@ import static org.awaitility.Awaitility.await;
 import io.flomd.cluster.LogStatus;
 import io.flomd.cluster.RefusedChangeException;
 import io.flomd.testing.MostlyWaits;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** An administrator removes a node from its cluster. */
 @MostlyWaits
@@ -86,7 +88,6 @@ class RemovedNodeTest {
         nodes.commit("after");
         nodes.awaitEntries(removed, "before", "after");
         assertThat(nodes.log(removed).problem()).isNull();
-        assertThat(nodes.journal(nodes.leader()).removal(removed)).isEmpty();
     }
 
     @Test
@@ -118,7 +119,7 @@ class RemovedNodeTest {
             assertThatThrownBy(() -> nodes.log(leader).remove(needed, WHY))
                     .isInstanceOf(RefusedChangeException.class)
                     .hasMessage(needed + " stays: without it the others have no majority, because " + dead
-                            + " does not answer; start or remove that node first");
+                            + " does not follow the leader; start, replace or remove that node first");
             assertThat(nodes.dismissed).isEmpty();
             nodes.commit("after");
             nodes.log(leader).remove(dead, WHY);
@@ -128,36 +129,74 @@ class RemovedNodeTest {
     }
 
     @Test
-    void aNodeWhoseRemovalWasBrokenOffIsMadeWhole() throws Exception {
+    void aNodeWithAnEmptyDiskDoesNotCountTowardsTheMajority() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
-            RatisLog leader = nodes.log(nodes.leader());
-            Journal machine = nodes.journal(nodes.leader());
-            String barred = nodes.follower();
-            machine.setRemoval(barred, WHY);
-            leader.add(barred, nodes.address(barred));
-            assertThat(machine.removal(barred)).isEmpty();
-            assertThatThrownBy(() -> leader.add(barred, nodes.address(barred)))
-                    .isInstanceOf(RefusedChangeException.class)
-                    .hasMessage(barred + " is a member already");
+            nodes.lead("n1");
+            nodes.stop("n3");
+            nodes.emptyDisk("n3");
+            nodes.start("n3");
+            nodes.awaitProblem("n3", "an administrator has to add it");
+
+            assertThatThrownBy(() -> nodes.log("n1").remove("n2", WHY))
+                    .hasMessageStartingWith(
+                            "n2 stays: without it the others have no majority, because n3 does not follow");
+
+            assertThat(nodes.dismissed).isEmpty();
+            nodes.commit("after");
         }
     }
 
-    /** The node was removed, was told to join, and died before it received any entry. */
-    @Test
-    void aNodeThatDiedWhileItWasAddedIsMadeWhole() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"DELETE, n2", "DELETE, n3", "PUT, n2", "PUT, n3"})
+    void anInterruptedRemovalIsCompletedWhicheverNodeLeadsNext(String method, String nextLeader) throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
-            String name = nodes.leader();
-            String half = nodes.follower();
-            nodes.stop(half);
-            nodes.log(name).remove(half, WHY);
-            nodes.emptyDisk(half);
-            nodes.copyRecord(name, half);
-            nodes.start(half);
-            nodes.log(name).add(half, nodes.address(half));
-            assertThat(nodes.journal(name).removal(half)).isEmpty();
-            nodes.awaitEntries(half, "before");
+            nodes.lead("n1");
+            nodes.busy.add("n3");
+            CompletableFuture<Void> interrupted = remove(nodes.log("n1"), "n3");
+            nodes.await("n3 to drain", () -> !nodes.dismissed.isEmpty());
+            nodes.stop("n1");
+            assertThatThrownBy(interrupted::join).isNotNull();
+            nodes.start("n1");
+            nodes.busy.clear();
+            nodes.lead(nextLeader);
+            nodes.awaitProblem("n3", "is being removed by " + WHY + "; if that was interrupted, repeat the DELETE");
+
+            RatisLog asked = nodes.log(nextLeader);
+            if (method.equals("PUT")) {
+                assertThatThrownBy(() -> asked.add("n3", nodes.address("n3")))
+                        .hasMessage("n3 was removed by " + WHY + "; its data directory has to be empty");
+            } else {
+                asked.remove("n3", WHY);
+            }
+
+            awaitRemoved(nodes, "n3");
+            assertThat(members(nodes.log(nodes.leader()))).containsExactly("n1", "n2");
+        }
+    }
+
+    /** The node was told to join, and died before it received any entry. */
+    @Test
+    void aNodeThatDiedWhileItWasAddedIsAddedAgain() throws Exception {
+        try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
+            nodes.commit("before");
+            nodes.lead("n1");
+            nodes.stop("n3");
+            nodes.emptyDisk("n3");
+            NodeRecord leader =
+                    NodeRecord.of(Files.readAllBytes(nodes.disk("n1").resolve("node")));
+            try (DataDirectory directory = DataDirectory.open(nodes.settings("n3"))) {
+                directory.keep(directory.record().joined(leader));
+            }
+            nodes.start("n3");
+            nodes.awaitProblem("n3", "this node has no vote yet");
+
+            nodes.log("n1").add("n3", nodes.address("n3"));
+
+            nodes.awaitEntries("n3", "before");
+            assertThatThrownBy(() -> nodes.log("n1").add("n3", nodes.address("n3")))
+                    .hasMessage("n3 is a member already");
         }
     }
 
@@ -169,7 +208,7 @@ class RemovedNodeTest {
             nodes.commit("before");
             String leader = nodes.leader();
             String barred = nodes.follower();
-            nodes.journal(leader).setRemoval(barred, WHY);
+            nodes.journal(leader).setRemoval(nodes.id(barred), WHY);
             assertThat(removal(nodes, links, leader, barred)).isEmpty();
             nodes.log(leader).remove(barred, WHY);
             assertThat(removal(nodes, links, leader, barred)).isEqualTo(WHY);
@@ -177,8 +216,8 @@ class RemovedNodeTest {
     }
 
     private static String removal(TestNodes nodes, NodeLinks links, String asked, String about) {
-        return Texts.of(
-                links.to(nodes.address(asked)).ask(NodeMessages.REMOVAL, Texts.bytes(about), Duration.ofMinutes(1)));
+        return Texts.of(links.to(nodes.address(asked))
+                .ask(NodeMessages.REMOVAL, Texts.bytes(nodes.id(about)), Duration.ofMinutes(1)));
     }
 
     @Test
@@ -189,20 +228,23 @@ class RemovedNodeTest {
             Journal machine = nodes.journal("n1");
             nodes.busy.add("n1");
             NodeDecommission decommission = new NodeDecommission(machine, links, () -> true, Duration.ZERO);
-            assertThatThrownBy(() -> decommission.drain("n1", nodes.address("n1"), WHY))
+            assertThatThrownBy(() -> decommission.drain(nodes.id("n1"), nodes.address("n1"), () -> true, WHY))
                     .hasMessageStartingWith("n1 stays: its clients have not finished, after 0 s");
-            assertThat(machine.removal("n1")).isEmpty();
+            assertThat(machine.removal(nodes.id("n1"))).isEmpty();
         }
     }
 
     @Test
-    void aLogThatEndsForAnotherReasonEndsTheProcess() {
-        StringBuffer broken = new StringBuffer();
-        try (NodeLinks links = new NodeLinks(null)) {
-            new LogClosureHandler("n1", Set.of(), links, () -> false, why -> broken.append("removed"))
-                    .explain((where, cause) -> broken.append(where).append(": ").append(cause.getMessage()));
-            await().until(() -> !broken.isEmpty());
+    void aLogThatEndsForAnotherReasonEndsTheProcess() throws Exception {
+        try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
+            nodes.leader();
+
+            nodes.log("n1").onEnded();
+
+            await().atMost(2, TimeUnit.MINUTES).until(() -> !nodes.broken.isEmpty());
+            assertThat(nodes.broken.get(0))
+                    .startsWith("n1: the log: ")
+                    .endsWith("Ratis has closed it; its own log says why");
         }
-        assertThat(broken).hasToString("the log: Ratis has closed it; its own log says why");
     }
 }

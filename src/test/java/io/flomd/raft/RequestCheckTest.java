@@ -2,6 +2,7 @@ package io.flomd.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -9,7 +10,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 
 class RequestCheckTest {
-    private final RequestCheck check = new RequestCheck("n1", () -> null, why -> {});
+    private final AtomicInteger predecessorCalls = new AtomicInteger();
+    private final RequestCheck check = new RequestCheck("n1", () -> null, why -> {}, predecessorCalls::incrementAndGet);
 
     private static RaftRpcRequestProto.Builder requestFor(String node) {
         return RaftRpcRequestProto.newBuilder().setReplyId(ByteString.copyFromUtf8(node));
@@ -35,5 +37,15 @@ class RequestCheckTest {
                         .setServerRequest(requestFor("n2"))
                         .build()))
                 .isEqualTo("this is the node n1, not n2");
+        assertThat(predecessorCalls).hasValue(0);
+    }
+
+    @Test
+    void aNodeRefusesAndReportsRequestsForAnotherDiskWithItsName() {
+        assertThat(check.problem(AppendEntriesRequestProto.newBuilder()
+                        .setServerRequest(requestFor("n1@07"))
+                        .build()))
+                .isEqualTo("this is the node n1, not n1@07");
+        assertThat(predecessorCalls).hasValue(1);
     }
 }

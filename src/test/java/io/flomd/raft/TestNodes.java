@@ -55,6 +55,9 @@ final class TestNodes implements AutoCloseable {
     /** Microseconds by which the clock of a node is ahead when it starts. */
     final Map<String, Long> clockErrors = new ConcurrentHashMap<>();
 
+    /** Names of nodes that have {@code flom.cluster.bootstrap=false}. */
+    final Set<String> mustNotBootstrap = ConcurrentHashMap.newKeySet();
+
     private final Path root;
     private final @Nullable String secret;
     /** Port on which each node listens, by the port that the other nodes know. */
@@ -66,6 +69,8 @@ final class TestNodes implements AutoCloseable {
     /** Nodes that still run although another one has their name. */
     private final List<RatisLog> replaced = new ArrayList<>();
 
+    private final Map<String, String> removals = new ConcurrentHashMap<>();
+    private final Map<String, String> ids = new ConcurrentHashMap<>();
     private final Map<String, String> disks = new TreeMap<>();
     private final TreeMap<String, TcpRelay> relays = new TreeMap<>();
     private final TreeMap<String, RatisLog> logs = new TreeMap<>();
@@ -112,10 +117,20 @@ final class TestNodes implements AutoCloseable {
                 .findFirst()
                 .orElseThrow();
         int port = listenPorts.getOrDefault(own.port(), own.port());
-        return new NodeSettings(name, list, disk(name), "127.0.0.1", port, ELECTION, CLOCKS, 16_384, RELEASE);
+        return new NodeSettings(
+                name,
+                list,
+                disk(name),
+                !mustNotBootstrap.contains(name),
+                "127.0.0.1",
+                port,
+                ELECTION,
+                CLOCKS,
+                16_384,
+                RELEASE);
     }
 
-    private Path disk(String name) {
+    Path disk(String name) {
         return root.resolve(disks.getOrDefault(name, name));
     }
 
@@ -129,6 +144,20 @@ final class TestNodes implements AutoCloseable {
                             : member);
         }
         return list;
+    }
+
+    /** Starts the first disk of a node again, beside its successor, with the first list of members. */
+    RatisLog startPredecessor(String name) throws IOException {
+        NodeSettings settings = new NodeSettings(
+                name, members, root.resolve(name), true, "127.0.0.1", portOf(name), ELECTION, CLOCKS, 16_384, RELEASE);
+        RatisLog log = new RatisLog(settings, null, why -> true, (where, cause) -> broken.add(where + ": " + cause));
+        log.start(new Journal());
+        replaced.add(log);
+        return log;
+    }
+
+    private int portOf(String name) {
+        return new NodeAddress(name, address(name)).port();
     }
 
     /** Starts a node of this name with an empty disk. Its predecessor continues if it runs. */
@@ -153,9 +182,10 @@ final class TestNodes implements AutoCloseable {
                     return !busy.contains(name);
                 },
                 (where, cause) -> broken.add(name + ": " + where + ": " + cause));
-        Journal journal = new Journal();
+        Journal journal = new Journal(removals);
         journal.clockErrorMicros = clockErrors.getOrDefault(name, 0L);
         log.start(journal);
+        ids.put(name, log.disk().id());
         logs.put(name, log);
         journals.put(name, journal);
         return log;
@@ -169,19 +199,27 @@ final class TestNodes implements AutoCloseable {
         FileSystemUtils.deleteRecursively(disk(name));
     }
 
-    /** Copies the disk of a node to another one, which keeps its name. */
+    /** Gives a node a copy of another node's disk. */
     void copyDisk(String from, String to) throws IOException {
         emptyDisk(to);
         FileSystemUtils.copyRecursively(disk(from), disk(to));
-        copyRecord(from, to);
     }
 
-    /** Copies the record of a node to another one, which keeps its name. */
-    void copyRecord(String from, String to) throws IOException {
-        Files.createDirectories(disk(to));
-        Files.writeString(
-                disk(to).resolve("node"),
-                Files.readString(disk(from).resolve("node")).replace("node=" + from, "node=" + to));
+    /** Creates the file with which an operator asks a node to continue alone. */
+    Path requestRecovery(String name) throws IOException {
+        return Files.createFile(disk(name).resolve("continue-alone"));
+    }
+
+    /** Returns the member id of the node that was last started under this name. */
+    String id(String name) {
+        return ids.get(name);
+    }
+
+    /** Waits until the node reports a problem with this text. */
+    void awaitProblem(String name, String text) {
+        await(
+                name + " to report: " + text,
+                () -> String.valueOf(log(name).problem()).contains(text));
     }
 
     String address(String name) {

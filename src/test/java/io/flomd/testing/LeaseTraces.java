@@ -83,6 +83,17 @@ public final class LeaseTraces {
         return among(Traces.withOptions(random), random);
     }
 
+    /** A trace in which the cluster is recovered up to three times. */
+    public static Trace withRecoveries(Random random) {
+        Trace trace = mixed(random);
+        List<LockCommand> steps = new ArrayList<>(trace.steps());
+        for (int left = 1 + random.nextInt(3); left > 0 && !steps.isEmpty(); left--) {
+            int index = random.nextInt(steps.size());
+            steps.add(index, new LockCommand.Recover(steps.get(index).nowMicros()));
+        }
+        return new Trace(trace.limits(), trace.zone(), trace.firstToken(), steps);
+    }
+
     /** That trace with leases among its sessions. */
     static Trace among(Trace trace, Random random) {
         LeaseTraces traces = new LeaseTraces(random, trace);

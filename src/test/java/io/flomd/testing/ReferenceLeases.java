@@ -193,7 +193,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
     public @Nullable Void onEnd(LeaseCommand.End command) {
         ReferenceLease lease = renewed(command.key(), 0);
         if (lease != null) {
-            end(lease, SessionEnd.CLOSED);
+            end(lease, SessionEnd.CLOSED, null);
             follow();
             answerNoLease(lease.key, 0);
         }
@@ -236,7 +236,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
                     .orElseThrow();
             if (next.what instanceof ReferenceLease lease) {
                 work += 1 + state.locksOf(lease.session.id);
-                end(lease, SessionEnd.EXPIRED);
+                end(lease, SessionEnd.EXPIRED, null);
             } else if (next.what instanceof Kept over) {
                 work++;
                 state.close(over.keeper, SessionEnd.KEPT_LONG_ENOUGH, null, null);
@@ -248,8 +248,23 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         }
     }
 
+    /** Revokes the leases in the order of their ids, and keeps their locks for at least one more time to live. */
+    void revokeAll() {
+        List<ReferenceLease> ordered = leases.stream()
+                .sorted(Comparator.comparing(lease -> lease.session.id))
+                .toList();
+        for (ReferenceLease lease : ordered) {
+            long untilMicros = ReferenceLease.after(monotonicMicros, lease.ttlMicros);
+            for (Request request : lease.requests) {
+                request.keptUntilMicros = Math.max(request.keptUntilMicros, untilMicros);
+            }
+            end(lease, SessionEnd.REVOKED, "the cluster was recovered, and may have lost locks of this lease");
+            follow();
+        }
+    }
+
     /** Keeps a lock for its minimum time after its lease has ended, unless an administrator ended the lease. */
-    private void end(ReferenceLease lease, SessionEnd end) {
+    private void end(ReferenceLease lease, SessionEnd end, @Nullable String reason) {
         List<Request> held = lease.requests.stream()
                 .filter(request -> request.standing == LeaseStatus.HELD)
                 .sorted(Comparator.comparingLong(request -> request.number))
@@ -258,7 +273,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
             ReferenceResource resource = Objects.requireNonNull(state.resource(request.name()));
             keep(resource.holder(lease.session.id, request.number), resource);
         }
-        state.close(lease.session, end, null, null);
+        state.close(lease.session, end, null, reason);
     }
 
     /** The time of a wait or a lock is over. */

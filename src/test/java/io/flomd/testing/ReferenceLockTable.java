@@ -228,6 +228,12 @@ public final class ReferenceLockTable implements LockCommand.Handler {
     }
 
     @Override
+    public void onRecover(LockCommand.Recover command) {
+        state.nextToken = Math.max(state.nextToken, state.nowMicros);
+        leases.revokeAll();
+    }
+
+    @Override
     public void onAcquire(LockCommand.Acquire command) {
         Session session = numberedSession(command);
         acquire(session, new ReferenceRequest(session.id, command.number(), command.request(), state.nowMicros, 0));

@@ -36,7 +36,7 @@ final class ReferenceState {
     /** In the order of their deadlines: what was due at an earlier command, and was too much for it. */
     private final List<Due> overdue = new ArrayList<>();
 
-    private long nextToken;
+    long nextToken;
 
     /** A resource and when something must happen to it, in microseconds since 1970. */
     private record Due(ReferenceResource resource, long micros) {}

@@ -11,6 +11,7 @@ import io.flomd.cluster.RefusedChangeException;
 import io.flomd.resource.EscapedText;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -36,17 +37,23 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog changes) {
      * A cluster, as one of its nodes sees it.
      *
      * @param node name of this node
+     * @param id member id of this node, which belongs to its data directory
+     * @param clusterId id of the cluster, which changes when the cluster is recovered; null until the node has joined
      * @param unready reason why this node does not accept clients
      * @param role role of this node in the replicated log
      * @param level table level, on which nodes of different releases agree
      * @param term number of the last election
      * @param committed index of the last entry that most nodes have on disk
      * @param applied index of the last entry that this node has applied
+     * @param lastTerm term of the last entry on this node's disk, committed or not; 0 if there is none
+     * @param lastIndex index of that entry; -1 if there is none
      * @param leaseLeftMillis time for which this node may keep its clients without another heartbeat from the others
      * @param clockProblem reason why this node never leads: its clock differs too much from the others
      */
     record Cluster(
             String node,
+            String id,
+            @Nullable String clusterId,
             boolean ready,
             @Nullable String unready,
             String role,
@@ -55,6 +62,8 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog changes) {
             long term,
             long committed,
             long applied,
+            long lastTerm,
+            long lastIndex,
             long leaseLeftMillis,
             List<Member> members,
             @Nullable String clockProblem,
@@ -64,6 +73,7 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog changes) {
     /**
      * A node of the cluster.
      *
+     * @param id member id, which changes when the node gets an empty data directory
      * @param address host and port of the node's replicated log
      * @param level last table level that the node has announced; null if it never accepted clients
      * @param answers whether the node answers the leader; only the leader reports it, for other nodes
@@ -72,6 +82,7 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog changes) {
      */
     record Member(
             String name,
+            String id,
             String address,
             boolean votes,
             boolean leads,
@@ -154,9 +165,12 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog changes) {
         ClusterStatus status = part.engine().get();
         LogStatus known = part.log().status();
         ClusterAdmin.Storage storage = part.log().storage();
+        ClusterAdmin.Disk disk = part.log().disk();
         String problem = part.log().problem();
         return new Cluster(
                 part.node(),
+                disk.id(),
+                Objects.toString(disk.cluster(), null),
                 status.isReady(),
                 status.isReady() || problem == null ? status.unready() : problem,
                 known.role().name().toLowerCase(Locale.ROOT),
@@ -165,14 +179,17 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog changes) {
                 known.term(),
                 known.committedIndex(),
                 known.appliedIndex(),
+                disk.lastTerm(),
+                disk.lastIndex(),
                 Math.max(0, status.leaseLeftMicros() / 1_000),
                 known.members().stream()
                         .map(member -> new Member(
                                 member.name(),
+                                member.id(),
                                 member.address(),
                                 member.votes(),
                                 member.name().equals(known.leader()),
-                                status.levels().nodes().get(member.name()),
+                                status.levels().nodes().get(member.id()),
                                 member.answers(),
                                 member.entriesBehind()))
                         .toList(),

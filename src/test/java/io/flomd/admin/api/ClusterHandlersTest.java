@@ -11,6 +11,7 @@ import io.flomd.cluster.RefusedChangeException;
 import java.net.Socket;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -71,7 +72,7 @@ class ClusterHandlersTest {
     void readersSeeTheLeaderAndTheStateOfEachNode() {
         log.members = List.of(
                 new LogStatus.Member("n1", "host1:28016", true, null, 0L),
-                new LogStatus.Member("n2", "host2:28016", true, false, 7L),
+                new LogStatus.Member("n2@02", "host2:28016", true, false, 7L),
                 new LogStatus.Member("n3", "host3:28016", true, null, null));
         JsonNode cluster = api.ask(ApiServer.LOOPBACK, "GET", "/api/v1/cluster").body();
         assertThat(cluster.get("members")
@@ -85,6 +86,16 @@ class ClusterHandlersTest {
                                 node.path("entriesBehind").toString())))
                 .containsExactly("n1 host1:28016 true  0", "n2 host2:28016 false false 7", "n3 host3:28016 false  ");
         assertThat(cluster.has("leaseLeftMillis")).isTrue();
+        assertThat(cluster.at("/members/1/id").asString()).isEqualTo("n2@02");
+    }
+
+    @Test
+    void readersSeeTheIdsAndTheLastEntryOfTheDisk() {
+        JsonNode cluster = api.ask(ApiServer.LOOPBACK, "GET", "/api/v1/cluster").body();
+        assertThat(cluster.path("id").asString()).isEqualTo("n1@01");
+        assertThat(cluster.path("clusterId").asString()).isEqualTo(new UUID(1, 2).toString());
+        assertThat(cluster.path("lastTerm").asLong()).isEqualTo(4);
+        assertThat(cluster.path("lastIndex").asLong()).isEqualTo(711);
     }
 
     @Test
@@ -131,6 +142,11 @@ class ClusterHandlersTest {
         @Override
         public Storage storage() {
             return new Storage(0, 0, 0, 0);
+        }
+
+        @Override
+        public Disk disk() {
+            return new Disk("n1@01", new UUID(1, 2), 4, 711);
         }
 
         @Override

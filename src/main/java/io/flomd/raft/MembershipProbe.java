@@ -1,0 +1,255 @@
+package io.flomd.raft;
+
+import io.flomd.cluster.MemberIds;
+import io.flomd.engine.FatalErrorHandler;
+import io.flomd.raft.NodeRecord.State;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+import org.apache.ratis.util.Daemon;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Calls the other nodes at the start, and whenever this node is not a voter with a leader. The answers let an empty
+ * node bootstrap a cluster or learn that one exists, and they tell a member that it was removed.
+ *
+ * <p>Safety does not depend on these calls once a cluster exists: Raft ignores a removed member whether or not that
+ * member knows. Thread-safe.
+ */
+final class MembershipProbe {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MembershipProbe.class);
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration BOOTSTRAP_PAUSE = Duration.ofMillis(100);
+    private static final Duration MEMBER_PAUSE = Duration.ofMillis(250);
+
+    /**
+     * Wait before a node that lists only itself bootstraps a cluster. It has no node to ask, but the members of a
+     * cluster that it belonged to call it within this time if they can reach it.
+     */
+    private static final Duration SOLE_FOUNDER_WAIT = Duration.ofSeconds(3);
+
+    /** Time to find out whether Ratis has closed the log because this node was removed. */
+    private static final Duration EXPLANATION_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final String EARLIER =
+            " is of a release that cannot share a log with this one. This node stays away and has changed nothing: stop all nodes, and start them all with flomd ";
+
+    private final NodeSettings settings;
+    private final NodeLinks links;
+    private final RatisNode node;
+    private final MembershipManager membership;
+    private final FatalErrorHandler fatalErrors;
+    private final long startNanos = System.nanoTime();
+
+    private volatile @Nullable String problem = "it has not met the other nodes yet";
+    private volatile boolean hasAsked;
+
+    /** Time at which Ratis closed the log by itself; null while it is open. */
+    private volatile @Nullable Long closedNanos;
+
+    MembershipProbe(
+            NodeSettings settings,
+            NodeLinks links,
+            RatisNode node,
+            MembershipManager membership,
+            FatalErrorHandler fatalErrors) {
+        this.settings = settings;
+        this.links = links;
+        this.node = node;
+        this.membership = membership;
+        this.fatalErrors = fatalErrors;
+    }
+
+    /** @param onAsked called once, when {@link #hasAsked} becomes true */
+    void start(Runnable onAsked) {
+        NodeRecord own = membership.record();
+        if (own.state() == State.REMOVED) {
+            LOG.warn("this node was removed from the cluster by {}", own.removal());
+        } else {
+            Daemon.newBuilder()
+                    .setName("flom-membership")
+                    .setRunnable(() -> run(onAsked))
+                    .build()
+                    .start();
+        }
+    }
+
+    /**
+     * Whether the first round of calls is over. A node must not lead before that. Otherwise nodes that were given up
+     * for lost could grant locks before they hear that the cluster was recovered without them.
+     */
+    boolean hasAsked() {
+        return hasAsked;
+    }
+
+    /** Reports that Ratis has closed the log. That is a fatal error unless this node turns out to be removed. */
+    void onLogClosed() {
+        closedNanos = System.nanoTime();
+    }
+
+    /** Returns why this node does not take part in its cluster, or null if it does. */
+    @Nullable
+    String problem() {
+        NodeRecord own = membership.record();
+        if (own.state() == State.REMOVED) {
+            return "removed from the cluster by " + own.removal();
+        }
+        String leaving = membership.leaving();
+        if (!leaving.isEmpty()) {
+            return "this node is being removed by " + leaving + "; if that was interrupted, repeat the DELETE";
+        }
+        if (own.state() == State.MEMBER && !node.isVoter()) {
+            return "this node has no vote yet; if adding it was interrupted, an administrator has to add it again";
+        }
+        return own.state() == State.MEMBER && node.leader() != null ? null : problem;
+    }
+
+    private void run(Runnable onAsked) {
+        try {
+            do {
+                Long closed = closedNanos;
+                if (!hasAsked || closed != null || node.leader() == null || !node.isVoter()) {
+                    boolean allHaveAnswered = probe();
+                    if (membership.record().state() == State.REMOVED) {
+                        return;
+                    }
+                    if (closed != null
+                            && (allHaveAnswered || System.nanoTime() - closed > EXPLANATION_TIMEOUT.toNanos())) {
+                        fatalErrors.onFatalError(
+                                "the log", new IllegalStateException("Ratis has closed it; its own log says why"));
+                        return;
+                    }
+                }
+                if (!hasAsked) {
+                    hasAsked = true;
+                    onAsked.run();
+                }
+            } while (!links.awaitEnd(membership.record().hasLog() ? MEMBER_PAUSE : BOOTSTRAP_PAUSE));
+        } catch (RuntimeException e) {
+            // Calls fail while this node shuts down.
+            if (!links.awaitEnd(Duration.ZERO)) {
+                fatalErrors.onFatalError("the calls to other nodes", e);
+            }
+        }
+    }
+
+    /** Calls all other nodes at once, and acts on their answers. Returns whether all have answered. */
+    private boolean probe() {
+        Map<NodeAddress, CompletableFuture<NodeHandshake>> calls = new LinkedHashMap<>();
+        others(settings, peers()).forEach(other -> calls.put(other, membership.meet(other.address())));
+        List<NodeHandshake> answers = new ArrayList<>();
+        String missing = null;
+        String earlier = null;
+        for (Map.Entry<NodeAddress, CompletableFuture<NodeHandshake>> call : calls.entrySet()) {
+            try {
+                NodeHandshake answer = call.getValue().join();
+                membership.merge(answer);
+                askForRemoval(call.getKey().address(), answer);
+                answers.add(answer);
+            } catch (CompletionException | StatusRuntimeException e) {
+                if (Status.fromThrowable(e).getCode() == Status.Code.UNIMPLEMENTED) {
+                    earlier = call.getKey() + EARLIER + settings.release().name();
+                }
+                missing = call.getKey() + " does not answer: " + NodeLink.reason(e);
+            }
+        }
+        if (!isWaitingAlone()) {
+            membership.update(own -> ClusterBootstrap.conclude(own, answers, UUID::randomUUID));
+        }
+        if (earlier == null) {
+            List<NodeRecord> records =
+                    answers.stream().map(NodeHandshake::record).toList();
+            membership.update(own -> ClusterBootstrap.continueEarlierLog(
+                    own.record(), records, settings.members().size()));
+        }
+        report(explain(membership.ownHandshake(), answers, earlier == null ? missing : earlier));
+        return missing == null;
+    }
+
+    private List<RaftPeer> peers() {
+        RaftServer.Division division = node.division();
+        return division == null ? List.of() : List.copyOf(division.getRaftConf().getAllPeers());
+    }
+
+    /** Returns the other nodes in the settings and among these peers, one for each address. */
+    static List<NodeAddress> others(NodeSettings settings, List<RaftPeer> peers) {
+        Map<String, NodeAddress> byAddress = new LinkedHashMap<>();
+        settings.members().forEach(listed -> byAddress.put(listed.address(), listed));
+        for (RaftPeer peer : peers) {
+            String name = MemberIds.nameOf(peer.getId().toString());
+            byAddress.putIfAbsent(peer.getAddress(), new NodeAddress(name, peer.getAddress()));
+        }
+        return byAddress.values().stream()
+                .filter(other -> !other.name().equals(settings.node()))
+                .toList();
+    }
+
+    private boolean isWaitingAlone() {
+        return settings.members().size() == 1 && System.nanoTime() - startNanos < SOLE_FOUNDER_WAIT.toNanos();
+    }
+
+    /** Asks another member whether the log says that this node was removed. */
+    private void askForRemoval(String address, NodeHandshake other) {
+        NodeHandshake own = membership.ownHandshake();
+        String id = own.record().id();
+        // A member that lags behind may still know the removal of an earlier disk that had the same bare name.
+        boolean mayMeanPredecessor = MemberIds.isBareName(id) && other.configuration() < own.configuration();
+        if (own.record().state() == State.MEMBER && other.isMemberWith(own.record()) && !mayMeanPredecessor) {
+            String why = Texts.of(links.to(address).ask(NodeMessages.REMOVAL, Texts.bytes(id), ANSWER_TIMEOUT));
+            if (!why.isEmpty()) {
+                membership.update(now -> now.record().removed(why));
+            }
+        }
+    }
+
+    private void report(@Nullable String now) {
+        if (now != null && !now.equals(problem)) {
+            LOG.warn("this node does not take part in its cluster yet: {}", now);
+        }
+        problem = now;
+    }
+
+    /** @param missing why one of the nodes did not answer; null if all did */
+    private @Nullable String explain(NodeHandshake self, List<NodeHandshake> answers, @Nullable String missing) {
+        NodeRecord own = self.record();
+        if (own.state() == State.REMOVED) {
+            return null;
+        }
+        for (NodeHandshake answer : answers) {
+            NodeRecord other = answer.record();
+            if (own.state() != State.MEMBER
+                    && answer.level() > settings.release().level()) {
+                return "the cluster is at level " + answer.level() + ", and this release knows levels up to "
+                        + settings.release().level() + "; start this node with flomd "
+                        + answer.release().name();
+            }
+            if (own.hasLog() && other.state() == State.MEMBER && !answer.isMemberWith(own)) {
+                return other.node() + " belongs to another cluster, " + other.cluster() + ", and this node to "
+                        + own.cluster() + "; one of them has a foreign data directory";
+            }
+        }
+        if (own.state() == State.MEMBER) {
+            return null;
+        }
+        if (own.state() == State.EARLIER) {
+            return missing == null ? "more than half of the nodes have to be started with this release" : missing;
+        }
+        String obstacle = ClusterBootstrap.obstacle(self, answers);
+        if (obstacle == null && isWaitingAlone()) {
+            return "it waits " + SOLE_FOUNDER_WAIT.toSeconds() + " s for calls of a cluster that it may belong to";
+        }
+        return obstacle == null ? missing : obstacle;
+    }
+}

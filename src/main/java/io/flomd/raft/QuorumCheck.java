@@ -1,0 +1,60 @@
+package io.flomd.raft;
+
+import io.flomd.cluster.MemberIds;
+import io.flomd.cluster.RefusedChangeException;
+import io.flomd.raft.workaround.Followers;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.util.Timestamp;
+
+/**
+ * Asks Ratis on the leader which voters take part. A voter does if it answers a request that was sent after the check
+ * began, and has every entry that was committed by then. A process that merely runs, such as a node with an empty disk,
+ * does not count.
+ *
+ * @param timeout longest wait for voters to answer
+ */
+record QuorumCheck(Followers followers, NodeLinks links, Duration timeout) {
+
+    private static final Duration PAUSE = Duration.ofMillis(20);
+
+    /** Checks that a majority of the remaining voters takes part. Otherwise not even the removal could be committed. */
+    void requireMajority(RaftServer.Division leader, String removed, List<RaftPeer> remaining)
+            throws RefusedChangeException {
+        int majority = remaining.size() / 2 + 1;
+        List<RaftPeer> following = await(leader, remaining, majority);
+        if (following.size() < majority) {
+            String absent = remaining.stream()
+                    .filter(voter -> !following.contains(voter))
+                    .map(voter -> MemberIds.nameOf(voter.getId().toString()))
+                    .sorted()
+                    .collect(Collectors.joining(", "));
+            throw new RefusedChangeException(removed + " stays: without it the others have no majority, because "
+                    + absent + " does not follow the leader; start, replace or remove that node first");
+        }
+    }
+
+    /** Waits until this many of the voters take part, or the timeout is over. Returns those that do. */
+    List<RaftPeer> await(RaftServer.Division leader, List<RaftPeer> voters, int enough) {
+        Timestamp begun = Timestamp.currentTime();
+        long committed = leader.getRaftLog().getLastCommittedIndex();
+        List<RaftPeer> following;
+        do {
+            following = voters.stream()
+                    .filter(voter -> voter.getId().equals(leader.getId()) || follows(voter, begun, committed))
+                    .toList();
+        } while (following.size() < enough && begun.elapsedTimeMs() < timeout.toMillis() && !links.awaitEnd(PAUSE));
+        return following;
+    }
+
+    private boolean follows(RaftPeer voter, Timestamp since, long committed) {
+        FollowerInfo follower = followers.progressOf(voter.getId());
+        return follower != null
+                && follower.getMatchIndex() >= committed
+                && follower.getLastRespondedAppendEntriesSendTime().compareTo(since) > 0;
+    }
+}

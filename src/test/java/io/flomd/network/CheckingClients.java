@@ -1,0 +1,240 @@
+package io.flomd.network;
+
+import io.flomd.engine.EffectSink;
+import io.flomd.engine.LeaseHandle;
+import io.flomd.engine.LockSession;
+import io.flomd.engine.Validity;
+import io.flomd.lock.AcquireRequest;
+import io.flomd.lock.LeaseKey;
+import io.flomd.lock.LeaseStatus;
+import io.flomd.lock.LockEffect;
+import io.flomd.lock.LockTimes;
+import io.flomd.lock.SessionInfo;
+import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceName;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Clients that visit every ready node in turn, including nodes that should no longer be members, and check the promises
+ * of a cluster: a lock has one holder, tokens and sequences only grow, and a lease from before a recovery is not
+ * renewed.
+ *
+ * <p>One request is made at a time, and a holder asks its own node whether it still holds. So no check depends on how
+ * fast the machine is.
+ */
+final class CheckingClients implements AutoCloseable {
+
+    private static final SessionInfo CLIENT = new SessionInfo("test", "127.0.0.1", null, 0);
+    private static final Duration HOUR = Duration.ofHours(1);
+    private static final String SEQUENCE = "_s_invoice[100]";
+    private static final int HOLDERS = 3;
+    private static final long PAUSE_NANOS = 150_000_000;
+
+    /** Time after which a request is abandoned. Its result is then unknown, and is not checked. */
+    private static final long TIMEOUT_MILLIS = 1_500;
+
+    private final SplittableRandom random;
+    private final Supplier<Collection<ClusterHost>> hosts;
+    private final Consumer<String> onFault;
+    private final Thread thread = new Thread(this::run, "checking-clients");
+
+    /** Guards the fields below. Fair, so that the operator gets a turn. */
+    private final ReentrantLock turn = new ReentrantLock(true);
+
+    private final Deque<Holder> holders = new ArrayDeque<>();
+    private final List<LeaseKey> leasesBeforeRecovery = new ArrayList<>();
+    private int lastName;
+    private long lastToken;
+    private long lastSequence;
+    private volatile int grants;
+    private volatile boolean isClosed;
+
+    /** A client that has a lock, through either a session or a lease. */
+    private record Holder(
+            String lock,
+            ClusterHost host,
+            @Nullable LockSession session,
+            @Nullable LeaseKey lease) {
+        boolean stillHolds() {
+            return session == null || session.validity() == Validity.VALID;
+        }
+    }
+
+    CheckingClients(SplittableRandom random, Supplier<Collection<ClusterHost>> hosts, Consumer<String> onFault) {
+        this.random = random;
+        this.hosts = hosts;
+        this.onFault = onFault;
+        thread.start();
+    }
+
+    int grants() {
+        return grants;
+    }
+
+    private void run() {
+        while (!isClosed) {
+            try {
+                hosts.get().forEach(this::visit);
+            } catch (RuntimeException e) {
+                onFault.accept("a client failed: " + e);
+            }
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
+    }
+
+    /** Checks everything at one node. Returns whether it granted a lock, which proves that it has a majority. */
+    boolean visit(ClusterHost host) {
+        turn.lock();
+        try {
+            EngineNode node = host.node();
+            if (node == null || !node.isReady() || !takeSequence(host, node)) {
+                return false;
+            }
+            holders.forEach(holder -> contest(holder, host, node));
+            leasesBeforeRecovery.removeIf(lease -> isToldOfLoss(lease, host, node));
+            replaceOldestHolder(host, node);
+            return true;
+        } finally {
+            turn.unlock();
+        }
+    }
+
+    /**
+     * Reports that the cluster is about to be recovered, which may lose the latest grants.
+     *
+     * @param survivingSequence last value of the sequence that the surviving log is known to contain
+     */
+    void onRecovery(long survivingSequence) {
+        turn.lock();
+        try {
+            holders.stream().map(Holder::lease).filter(Objects::nonNull).forEach(leasesBeforeRecovery::add);
+            holders.clear();
+            lastSequence = survivingSequence;
+        } finally {
+            turn.unlock();
+        }
+    }
+
+    private boolean takeSequence(ClusterHost host, EngineNode node) {
+        LockEffect.Granted grant = tryLock(node, SEQUENCE, LockSession::close);
+        if (grant == null) {
+            return false;
+        }
+        long value = Long.parseLong(Objects.requireNonNull(grant.element()));
+        if (value <= lastSequence) {
+            onFault.accept("the sequence went back: " + host + " gave " + value + " after " + lastSequence);
+        }
+        if (grant.token() <= lastToken) {
+            onFault.accept("the token went back: " + host + " gave " + grant.token() + " after " + lastToken);
+        }
+        lastSequence = value;
+        lastToken = grant.token();
+        host.lastSequence = value;
+        grants++;
+        return true;
+    }
+
+    private void contest(Holder holder, ClusterHost host, EngineNode node) {
+        if (tryLock(node, holder.lock, LockSession::close) != null && holder.stillHolds()) {
+            onFault.accept(
+                    "two holders: " + host + " granted " + holder.lock + ", which " + holder.host + " had granted");
+        }
+    }
+
+    private boolean isToldOfLoss(LeaseKey lease, ClusterHost host, EngineNode node) {
+        LeaseStatus status = ask(node, lease, LeaseHandle::renew);
+        if (status == LeaseStatus.RENEWED) {
+            onFault.accept("a lease from before the recovery was renewed at " + host);
+        }
+        return status != null;
+    }
+
+    private void replaceOldestHolder(ClusterHost host, EngineNode node) {
+        if (holders.size() >= HOLDERS) {
+            Holder oldest = holders.remove();
+            if (oldest.session != null) {
+                oldest.session.close();
+            } else if (oldest.lease != null) {
+                ask(node, oldest.lease, LeaseHandle::end);
+            }
+        }
+        String lock = "r" + ++lastName;
+        if (random.nextBoolean()) {
+            List<LockSession> session = new ArrayList<>();
+            if (tryLock(node, lock, session::add) != null) {
+                holders.add(new Holder(lock, host, session.get(0), null));
+            }
+            return;
+        }
+        LeaseKey lease = new LeaseKey(random.nextLong(), random.nextLong());
+        if (ask(node, lease, handle -> handle.open(CLIENT, HOUR)) == LeaseStatus.OPENED
+                && ask(node, lease, handle -> handle.acquire(1, request(lock), LockTimes.NONE)) == LeaseStatus.HELD) {
+            holders.add(new Holder(lock, host, null, lease));
+        }
+    }
+
+    private static AcquireRequest request(String lock) {
+        int lifespanMillis = lock.equals(SEQUENCE) ? (int) HOUR.toMillis() : 0;
+        return new AcquireRequest(ResourceName.of(lock), LockMode.EX, 1, false, true, lifespanMillis);
+    }
+
+    /**
+     * Returns the grant, or null if the lock is busy or there is no answer.
+     *
+     * @param afterwards receives the session
+     */
+    private static LockEffect.@Nullable Granted tryLock(
+            EngineNode node, String lock, Consumer<LockSession> afterwards) {
+        CompletableFuture<LockEffect> answer = new CompletableFuture<>();
+        LockSession session = node.engine.open(CLIENT, answer::complete);
+        if (session == null) {
+            return null;
+        }
+        session.acquire(request(lock));
+        LockEffect effect = await(answer);
+        afterwards.accept(session);
+        return effect instanceof LockEffect.Granted grant ? grant : null;
+    }
+
+    /** Returns the answer to a command of a lease, or null if there is none. */
+    private static @Nullable LeaseStatus ask(EngineNode node, LeaseKey lease, Consumer<LeaseHandle> command) {
+        CompletableFuture<LeaseStatus> answer = new CompletableFuture<>();
+        EffectSink sink = effect -> {
+            if (effect instanceof LockEffect.LeaseReply reply && reply.standing() != LeaseStatus.UNKNOWN) {
+                answer.complete(reply.standing());
+            }
+        };
+        try (LeaseHandle handle = node.engine.leaseHandle(lease, sink)) {
+            if (handle == null) {
+                return null;
+            }
+            command.accept(handle);
+            return await(answer);
+        }
+    }
+
+    private static <T> @Nullable T await(CompletableFuture<T> answer) {
+        return answer.completeOnTimeout(null, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        isClosed = true;
+        thread.join();
+    }
+}

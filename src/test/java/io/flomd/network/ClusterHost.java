@@ -1,0 +1,146 @@
+package io.flomd.network;
+
+import io.flomd.raft.NodeAddress;
+import io.flomd.testing.FreePorts;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.FileSystemUtils;
+
+/** A machine with a disk, a clock and the settings of one node, whose process may be running. */
+final class ClusterHost {
+
+    /** Name of the machine. Several machines can have the same node name. */
+    final String hostName;
+
+    final String name;
+    final Path disk;
+    private final SplitNetwork network;
+    private final int maxLevel;
+
+    NodeAddress address;
+
+    /** Value of {@code flom.cluster.members}. */
+    List<NodeAddress> list = List.of();
+
+    boolean bootstrap = true;
+    volatile long clockErrorMicros;
+
+    /** Whether the cluster has confirmed that this disk was given a vote. */
+    volatile boolean wasAdded;
+
+    /** Last value of the sequence that a client got from this disk. */
+    volatile long lastSequence;
+
+    private volatile @Nullable EngineNode node;
+
+    ClusterHost(String hostName, String name, Path root, SplitNetwork network, int maxLevel) {
+        this.hostName = hostName;
+        this.name = name;
+        this.disk = root.resolve(hostName);
+        this.network = network;
+        this.maxLevel = maxLevel;
+        this.address = freeAddress();
+    }
+
+    private NodeAddress freeAddress() {
+        return new NodeAddress(name, "127.0.0.1:" + FreePorts.one());
+    }
+
+    /** Gives the stopped host another address. */
+    void move() {
+        address = freeAddress();
+    }
+
+    /** Puts these members into the settings, with this host under its own name. */
+    void configure(List<NodeAddress> members) {
+        list = Stream.concat(members.stream().filter(member -> !member.name().equals(name)), Stream.of(address))
+                .toList();
+    }
+
+    /** Starts the process unless it runs. Returns why it refuses to start, or null. */
+    @Nullable
+    String start() {
+        try {
+            if (node == null) {
+                node = new EngineNode(this, network.identityOf(hostName), maxLevel);
+            }
+            return null;
+        } catch (IOException e) {
+            return e.getMessage();
+        }
+    }
+
+    void stop() {
+        EngineNode running = node;
+        node = null;
+        if (running != null) {
+            running.close();
+        }
+    }
+
+    /** Stops the process without notifying the other nodes. */
+    void crash() {
+        network.separate(List.of(hostName));
+        stop();
+        network.reconnect(hostName);
+    }
+
+    void loseDisk() {
+        crash();
+        wasAdded = false;
+        lastSequence = 0;
+        changeFiles(() -> FileSystemUtils.deleteRecursively(disk));
+    }
+
+    void backUp(Path backup) {
+        changeFiles(() -> FileSystemUtils.copyRecursively(disk, backup));
+    }
+
+    void restore(Path backup) {
+        changeFiles(() -> FileSystemUtils.copyRecursively(backup, disk));
+    }
+
+    void requestRecovery() {
+        changeFiles(() -> Files.write(disk.resolve("continue-alone"), new byte[0]));
+    }
+
+    private interface FileChange {
+        void run() throws IOException;
+    }
+
+    private static void changeFiles(FileChange change) {
+        try {
+            change.run();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the running process, or null. */
+    @Nullable
+    EngineNode node() {
+        return node;
+    }
+
+    boolean isReady() {
+        EngineNode running = node;
+        return running != null && running.isReady();
+    }
+
+    /** Returns what the node's health says about its membership; empty if there is nothing to report. */
+    String problem() {
+        EngineNode running = node;
+        String problem = running == null ? "it is down" : running.log.problem();
+        return problem == null ? "" : problem;
+    }
+
+    @Override
+    public String toString() {
+        return name + " on " + hostName;
+    }
+}

@@ -1,0 +1,410 @@
+package io.flomd.network;
+
+import io.flomd.raft.NodeAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Random incidents and changes, which pile up unless the operator happens to repair the cluster. They are limited only
+ * by the duties that cluster.md gives to operators:
+ *
+ * <ul>
+ *   <li>A majority of the voters keeps its disks, unless the cluster is recovered.
+ *   <li>Nodes that were given up in a recovery do not run where they cannot reach the survivor.
+ *   <li>A node that lists only itself can be reached by its cluster, or must not bootstrap.
+ *   <li>A cluster of one node has the right time.
+ * </ul>
+ */
+final class ClusterIncidents {
+
+    private static final int MAX_MEMBERS = 5;
+    private static final long DAY_MICROS = Duration.ofDays(1).toNanos() / 1_000;
+
+    /** Long enough for both sides of a partition to elect a leader, if they can. */
+    private static final int PARTITION_MILLIS = 6_000;
+
+    private final ClusterOperator operator;
+    private final Random random;
+    private final Path root;
+
+    /** The list with which the cluster was bootstrapped. Outdated settings still have it. */
+    private List<NodeAddress> firstList = List.of();
+
+    /** The host of the last incident. Trouble tends to stay with one host. */
+    private @Nullable ClusterHost troubled;
+
+    private @Nullable Backup backup;
+    private int lastNode;
+
+    /** @param sequence last value of the sequence that the copy is known to contain */
+    private record Backup(Path copy, long sequence) {}
+
+    ClusterIncidents(ClusterOperator operator, Random random, Path root) {
+        this.operator = operator;
+        this.random = random;
+        this.root = root;
+    }
+
+    /** Starts a cluster of three or five nodes, or one of a single node that grows to three. */
+    void bootstrap() {
+        int founders = any(List.of(1, 1, 3, 3, 3, 5));
+        operator.note(founders + " founders");
+        while (lastNode < founders) {
+            operator.provide("n" + ++lastNode).wasAdded = true;
+        }
+        firstList = operator.list();
+        operator.repair();
+        troubled = operator.members.get("n1");
+        while (lastNode < 3) {
+            operator.provide("n" + ++lastNode);
+        }
+        operator.repair();
+    }
+
+    /** Lets one thing happen. */
+    void next() {
+        bringBackOldHosts();
+        List<Runnable> incidents = List.of(
+                this::partition,
+                this::partition,
+                this::partition,
+                this::crash,
+                this::powerFailure,
+                this::move,
+                this::setClock,
+                this::backUp,
+                operator::repair,
+                () -> withLeader(this::loseDisk),
+                () -> withLeader(this::loseDisk),
+                () -> withLeader(this::loseDisk),
+                () -> withLeader(this::replace),
+                () -> withLeader(this::replace),
+                () -> withLeader(this::replace),
+                () -> withLeader(this::add),
+                () -> withLeader(this::remove),
+                () -> withLeader(this::remove),
+                () -> withLeader(this::remove),
+                () -> withLeader(this::requestRecoveryByMistake),
+                this::recover,
+                this::restore);
+        List<Runnable> stresses = List.of(this::partition, () -> withLeader(this::remove));
+        // A cluster is most fragile while an empty or a replaced disk is around, so the next incident then tends to
+        // test its majority.
+        boolean isFragile =
+                !oldHosts().isEmpty() || operator.members.values().stream().anyMatch(host -> !host.wasAdded);
+        any(isFragile && random.nextBoolean() ? stresses : incidents).run();
+        operator.pause(random.nextInt(1_000));
+    }
+
+    /** Repairs the cluster, and checks that every disk that has lost its vote is told so. */
+    void finish() {
+        operator.repair();
+        oldHosts().stream().filter(host -> host.wasAdded).forEach(operator::awaitRemoved);
+    }
+
+    private List<ClusterHost> oldHosts() {
+        return operator.hosts.stream()
+                .filter(host -> !operator.members.containsValue(host))
+                .toList();
+    }
+
+    private void bringBackOldHosts() {
+        for (ClusterHost host : oldHosts()) {
+            if (host.node() == null && random.nextInt(4) > 0) {
+                if (random.nextInt(4) == 0) {
+                    host.move();
+                    host.configure(host.list);
+                }
+                operator.note("the old host returns: " + host);
+                operator.start(host);
+            }
+        }
+    }
+
+    private void partition() {
+        List<ClusterHost> hosts = shuffled(operator.hosts);
+        List<ClusterHost> side = hosts.subList(0, random.nextInt(4) == 0 ? 1 : hosts.size() / 2);
+        List<ClusterHost> restarted =
+                hosts.stream().filter(host -> random.nextInt(3) == 0).toList();
+        operator.note("the network separates " + side + ", and these restart: " + restarted);
+        operator.network.heal();
+        operator.network.separate(side.stream().map(host -> host.hostName).toList());
+        restarted.forEach(ClusterHost::stop);
+        restarted.forEach(operator::start);
+        operator.pause(PARTITION_MILLIS);
+        if (random.nextInt(4) > 0) {
+            operator.note("the network heals");
+            operator.network.heal();
+        }
+    }
+
+    private void crash() {
+        ClusterHost host = victim();
+        operator.note(host + " crashes");
+        host.crash();
+    }
+
+    private void powerFailure() {
+        operator.note("all hosts lose power, and start in any order");
+        operator.hosts.forEach(ClusterHost::crash);
+        shuffled(operator.hosts).forEach(operator::start);
+    }
+
+    private void move() {
+        ClusterHost host = victim();
+        operator.note(host + " moves with its disk");
+        host.stop();
+        host.move();
+        operator.reconfigure(host);
+    }
+
+    private void setClock() {
+        operator.correctClocks();
+        withLeader(leader -> {
+            if (ClusterOperator.voters(leader).size() >= 3) {
+                ClusterHost host = victim();
+                host.clockErrorMicros = random.nextInt(4) == 0 ? -DAY_MICROS : DAY_MICROS;
+                operator.note("the clock of " + host + " is set by " + host.clockErrorMicros / DAY_MICROS + " day");
+                if (random.nextInt(4) > 0) {
+                    operator.reconfigure(host);
+                }
+            }
+        });
+    }
+
+    /** The node comes back empty and waits, often with the list of the first day. */
+    private void loseDisk(ClusterHost leader) {
+        ClusterHost host = victim();
+        if (!canSpare(host, leader)) {
+            return;
+        }
+        boolean isKnown = host.wasAdded && firstList.contains(host.address);
+        boolean isOutdated =
+                firstList.stream().anyMatch(first -> first.name().equals(host.name)) && random.nextInt(4) > 0;
+        operator.note(host + " loses its disk" + (isOutdated ? ", and starts with the first list" : ""));
+        host.loseDisk();
+        host.configure(isOutdated ? firstList : operator.list());
+        host.bootstrap = host.list.size() > 1 || isKnown;
+        if (host.list.size() == 1 && host.bootstrap) {
+            operator.network.heal();
+            // A host takes a while to boot, so its cluster is already looking for it.
+            operator.pause(3_000);
+            operator.start(host);
+            operator.await(
+                    host + " to hear from its cluster", () -> host.problem().startsWith("the cluster exists"));
+        } else {
+            operator.start(host);
+        }
+    }
+
+    /** Replaces a member at another address. Its old host may be down, and may return later. */
+    private void replace(ClusterHost leader) {
+        ClusterHost old = victim();
+        if (canSpare(old, leader)) {
+            boolean isDown = random.nextInt(4) > 0;
+            operator.note(old + (isDown ? " is down and" : " still runs and") + " is replaced at another address");
+            if (isDown) {
+                old.crash();
+            }
+            add(leader, old.name);
+        }
+    }
+
+    private void add(ClusterHost leader) {
+        if (operator.members.size() < MAX_MEMBERS) {
+            add(leader, "n" + ++lastNode);
+        }
+    }
+
+    private void add(ClusterHost leader, String name) {
+        ClusterHost added = operator.provide(name);
+        operator.note(added + " is added");
+        operator.reconfigure(added);
+        ClusterHost at = entrance(leader);
+        String answer = maybeInterrupt(operator.put(at, added), leader, added);
+        if (answer != null) {
+            operator.follow(answer, at, added);
+        }
+    }
+
+    /** The operator does not check whether the cluster can spare the node. The cluster has to. */
+    private void remove(ClusterHost leader) {
+        ClusterHost host = victim();
+        if (operator.members.size() < 3 || ClusterOperator.voters(leader).size() < 3) {
+            return;
+        }
+        operator.note(host + " is removed");
+        String answer = maybeInterrupt(operator.delete(entrance(leader), host.name), leader, host);
+        boolean isRefused = answer != null && (answer.contains(" stays: ") || answer.contains(" leads; "));
+        // After an interruption the operator either repeats the DELETE, or wants the node back.
+        if (ClusterOperator.DONE.equals(answer) || (!isRefused && random.nextBoolean())) {
+            operator.members.remove(host.name);
+        } else if (!isRefused) {
+            host.wasAdded = false;
+        }
+    }
+
+    /** Returns the answer to a change, or null if the change was interrupted. */
+    private @Nullable String maybeInterrupt(CompletableFuture<String> change, ClusterHost leader, ClusterHost changed) {
+        if (random.nextInt(3) > 0) {
+            return operator.await(change);
+        }
+        operator.pause(random.nextInt(4) == 0 ? random.nextInt(4_000) : random.nextInt(800));
+        if (random.nextInt(4) == 0) {
+            operator.note("meanwhile the network separates " + leader);
+            operator.network.separate(List.of(leader.hostName));
+        } else {
+            ClusterHost host = random.nextInt(3) == 0 ? changed : leader;
+            operator.note("meanwhile " + host + " crashes and restarts");
+            host.crash();
+            operator.start(host);
+        }
+        return null;
+    }
+
+    /** The cluster still works, so the request must be refused, and must have no later effect. */
+    private void requestRecoveryByMistake(ClusterHost leader) {
+        ClusterHost host = victim();
+        if (host != leader && operator.members.containsValue(leader)) {
+            operator.note(host + " is asked to continue alone by mistake");
+            operator.network.heal();
+            host.stop();
+            host.requestRecovery();
+            operator.reconfigure(host);
+        }
+    }
+
+    private void backUp() {
+        ClusterHost host = victim();
+        if (host.wasAdded && host.isReady()) {
+            operator.note(host + " is backed up");
+            host.stop();
+            Backup made = new Backup(root.resolve("backup-" + random.nextLong()), host.lastSequence);
+            host.backUp(made.copy);
+            backup = made;
+            operator.start(host);
+        }
+    }
+
+    /** All members but one are lost. The survivor may be behind, and lost hosts may turn up again. */
+    private void recover() {
+        ClusterHost survivor = victim();
+        if (!survivor.wasAdded || !survivor.isReady()) {
+            return;
+        }
+        operator.note("all hosts but " + survivor + " are lost, and it continues alone");
+        survivor.crash();
+        operator.pause(random.nextInt(2) * 1_000L);
+        List<ClusterHost> lost =
+                operator.hosts.stream().filter(host -> host != survivor).toList();
+        continueAlone(survivor, survivor.lastSequence);
+        List<ClusterHost> returning = lost.stream()
+                .filter(host -> host.wasAdded && random.nextBoolean())
+                .toList();
+        for (ClusterHost host : returning) {
+            if (random.nextBoolean()) {
+                operator.note("the lost host returns, and is asked to continue alone, too: " + host);
+                host.requestRecovery();
+                operator.reconfigure(host);
+            } else {
+                operator.note("the lost host returns: " + host);
+            }
+            operator.reconfigure(host);
+        }
+        returning.forEach(operator::awaitRemoved);
+        rebuild(survivor);
+    }
+
+    /** All disks are lost, and the cluster is restored from the last backup. */
+    private void restore() {
+        if (backup == null) {
+            backUp();
+            operator.pause(1_000);
+        }
+        Backup last = backup;
+        if (last != null) {
+            ClusterHost host = victim();
+            operator.note("all disks are lost, and the backup is restored to " + host);
+            operator.hosts.forEach(ClusterHost::loseDisk);
+            host.restore(last.copy);
+            continueAlone(host, last.sequence);
+            rebuild(host);
+        }
+    }
+
+    private void continueAlone(ClusterHost survivor, long sequence) {
+        for (ClusterHost host : operator.hosts) {
+            host.crash();
+            host.clockErrorMicros = 0;
+        }
+        operator.await("pending changes", () -> !operator.isChanging());
+        operator.clients.onRecovery(sequence);
+        survivor.requestRecovery();
+        operator.reconfigure(survivor);
+        survivor.wasAdded = true;
+        survivor.lastSequence = sequence;
+        operator.await(survivor + " to serve clients", () -> operator.clients.visit(survivor));
+    }
+
+    /** Empties all other disks, and adds the members again. */
+    private void rebuild(ClusterHost survivor) {
+        operator.hosts.stream().filter(host -> host != survivor).forEach(ClusterHost::loseDisk);
+        operator.hosts.removeAll(oldHosts());
+        operator.repair();
+    }
+
+    /** Runs an incident that needs a working cluster, after a repair if there is none. */
+    private void withLeader(Consumer<ClusterHost> incident) {
+        ClusterHost leader = operator.isChanging() ? null : operator.leader();
+        if (leader == null || ClusterOperator.voters(leader).size() < 3) {
+            operator.repair();
+            leader = operator.leader();
+        }
+        if (leader != null) {
+            incident.accept(leader);
+        }
+    }
+
+    /** Whether a majority of the voters is known to have its disks without this host. */
+    private boolean canSpare(ClusterHost host, ClusterHost leader) {
+        List<String> voters = ClusterOperator.voters(leader);
+        long others = operator.members.values().stream()
+                .filter(member -> member != host && member.wasAdded && voters.contains(member.name))
+                .count();
+        return 2 * others > voters.size();
+    }
+
+    /** Returns the node that the operator sends a change to. */
+    private ClusterHost entrance(ClusterHost leader) {
+        List<ClusterHost> ready =
+                operator.hosts.stream().filter(ClusterHost::isReady).toList();
+        return ready.isEmpty() ? leader : any(ready);
+    }
+
+    private ClusterHost victim() {
+        ClusterHost last = troubled;
+        ClusterHost next = last != null && operator.members.containsValue(last) && random.nextInt(3) == 0
+                ? last
+                : any(List.copyOf(operator.members.values()));
+        troubled = next;
+        return next;
+    }
+
+    private <T> T any(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    private List<ClusterHost> shuffled(Collection<ClusterHost> hosts) {
+        List<ClusterHost> copy = new ArrayList<>(hosts);
+        Collections.shuffle(copy, random);
+        return copy;
+    }
+}

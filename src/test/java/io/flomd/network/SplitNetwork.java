@@ -1,0 +1,121 @@
+package io.flomd.network;
+
+import io.flomd.raft.NodeIdentity;
+import io.flomd.raft.SharedSecret;
+import java.net.Socket;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedKeyManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/**
+ * A network between nodes in one process that can be partitioned. On loopback, only the TLS certificate shows which
+ * host a connection comes from. So each host gets a trust manager that refuses hosts beyond the partition, and a new
+ * partition closes the connections that cross it. Thread-safe.
+ */
+final class SplitNetwork {
+
+    /** Keys by host name, shared by all networks because each takes a tenth of a second. */
+    private static final Map<String, X509ExtendedKeyManager> KEYS = new ConcurrentHashMap<>();
+
+    /** Number of the side that a host is on; 0 if it is not listed. */
+    private final Map<String, Integer> sides = new HashMap<>();
+
+    private final Map<SSLEngine, Connection> connections = new WeakHashMap<>();
+    private int lastSide;
+
+    private record Connection(String host, String peer) {}
+
+    NodeIdentity identityOf(String host) {
+        X509ExtendedKeyManager keys = KEYS.computeIfAbsent(
+                host,
+                name -> SharedSecret.identity(name, "the secret of this test").keys());
+        return new NodeIdentity(keys, new Gate(host));
+    }
+
+    /** Separates these hosts from all others. */
+    void separate(Collection<String> hosts) {
+        Map<SSLEngine, Connection> crossing;
+        synchronized (this) {
+            lastSide++;
+            hosts.forEach(host -> sides.put(host, lastSide));
+            crossing = new HashMap<>(connections);
+            crossing.values().removeIf(this::isOpen);
+        }
+        crossing.keySet().forEach(SSLEngine::closeOutbound);
+    }
+
+    /** Puts a host on the side of those that were never separated. */
+    synchronized void reconnect(String host) {
+        sides.remove(host);
+    }
+
+    synchronized void heal() {
+        sides.clear();
+    }
+
+    private boolean isOpen(Connection connection) {
+        return sides.getOrDefault(connection.host, 0).equals(sides.getOrDefault(connection.peer, 0));
+    }
+
+    private synchronized void admit(SSLEngine engine, Connection connection) throws CertificateException {
+        if (!isOpen(connection)) {
+            throw new CertificateException("the network is partitioned");
+        }
+        connections.put(engine, connection);
+    }
+
+    private final class Gate extends X509ExtendedTrustManager {
+        private final String host;
+
+        Gate(String host) {
+            this.host = host;
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String keyType, SSLEngine engine)
+                throws CertificateException {
+            checkServerTrusted(chain, keyType, engine);
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String keyType, SSLEngine engine)
+                throws CertificateException {
+            // A resumed session would not be checked.
+            engine.getHandshakeSession().invalidate();
+            String peer = chain[0].getSubjectX500Principal().getName().substring("CN=".length());
+            admit(engine, new Connection(host, peer));
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String keyType, Socket socket) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String keyType, Socket socket) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String keyType) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String keyType) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public X509Certificate[] getAcceptedIssuers() {
+            return new X509Certificate[0];
+        }
+    }
+}

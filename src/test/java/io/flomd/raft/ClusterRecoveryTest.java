@@ -1,0 +1,210 @@
+package io.flomd.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.flomd.cluster.ClusterAdmin;
+import io.flomd.cluster.LogStatus;
+import io.flomd.testing.MostlyWaits;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One node continues alone after the majority was lost, or from a backup. */
+@MostlyWaits
+class ClusterRecoveryTest {
+
+    private static final List<String> ALL = List.of("n1", "n2", "n3");
+
+    @TempDir
+    private Path root;
+
+    /** Returns three stopped nodes that all have one entry. */
+    private TestNodes stoppedCluster() throws IOException {
+        TestNodes nodes = new TestNodes(root, 3, null).startAll();
+        nodes.commit("before");
+        nodes.awaitAll("before");
+        ALL.forEach(nodes::stop);
+        return nodes;
+    }
+
+    @Test
+    void theSurvivorContinuesAsANewClusterAndGrows() throws Exception {
+        try (TestNodes nodes = stoppedCluster()) {
+            ClusterAdmin.Disk before = nodes.start("n1").disk();
+            nodes.stop("n1");
+            Path request = nodes.requestRecovery("n1");
+            nodes.start("n1");
+            nodes.commit("alone");
+
+            assertThat(request).doesNotExist();
+            assertThat(nodes.log("n1").disk().cluster()).isNotEqualTo(before.cluster());
+            assertThat(nodes.log("n1").disk().id()).isNotEqualTo(before.id());
+            assertThat(nodes.log("n1").recoveredTerm())
+                    .isGreaterThanOrEqualTo(before.lastTerm())
+                    .isLessThan(nodes.log("n1").status().term());
+
+            for (String lost : List.of("n2", "n3")) {
+                nodes.emptyDisk(lost);
+                nodes.start(lost);
+                nodes.log("n1").add(lost, nodes.address(lost));
+            }
+            nodes.stop("n1");
+            nodes.start("n1");
+            nodes.commit("after");
+            nodes.awaitAll("before", "alone", "after");
+        }
+    }
+
+    @Test
+    void aRefusedRequestHasNoLaterEffect() throws Exception {
+        try (TestNodes nodes = stoppedCluster()) {
+            nodes.start("n2");
+            Path request = nodes.requestRecovery("n1");
+            assertThatThrownBy(() -> nodes.start("n1"))
+                    .hasMessageContaining(request + " asks this node to continue alone, and n2=" + nodes.address("n2")
+                            + " still runs with the log of the cluster");
+            assertThat(request).doesNotExist();
+
+            nodes.stop("n2");
+            assertThat(nodes.start("n1").status().members()).hasSize(3);
+            nodes.start("n2");
+            nodes.commit("after");
+            nodes.awaitEntries("n1", "before", "after");
+        }
+    }
+
+    @Test
+    void aSecondSurvivorIsRefused() throws Exception {
+        try (TestNodes nodes = stoppedCluster()) {
+            nodes.requestRecovery("n1");
+            UUID recovered = nodes.start("n1").disk().cluster();
+            nodes.requestRecovery("n2");
+            assertThatThrownBy(() -> nodes.start("n2")).hasMessageContaining("runs in another cluster, " + recovered);
+        }
+    }
+
+    @Test
+    void ofTwoSurvivorsThatStartTogetherAtMostOneContinues() throws Exception {
+        try (TestNodes nodes = stoppedCluster()) {
+            nodes.requestRecovery("n1");
+            nodes.requestRecovery("n2");
+            List<CompletableFuture<RatisLog>> starts = Stream.of("n1", "n2")
+                    .map(name -> CompletableFuture.supplyAsync(
+                            () -> startUnlessRefused(nodes.settings(name)), task -> new Thread(task).start()))
+                    .toList();
+            List<RatisLog> started = starts.stream()
+                    .map(CompletableFuture::join)
+                    .filter(Objects::nonNull)
+                    .toList();
+            started.forEach(RatisLog::close);
+            assertThat(started).hasSizeLessThan(2);
+        }
+    }
+
+    private static RatisLog startUnlessRefused(NodeSettings settings) {
+        try {
+            RatisLog log = new RatisLog(settings, null, why -> true, (where, cause) -> {});
+            log.start(new Journal());
+            return log;
+        } catch (UncheckedIOException e) {
+            assertThat(e).hasMessageContaining("asks this node to continue alone, and ");
+            return null;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Together they have a majority of the old cluster. */
+    @Test
+    void lostNodesThatReturnAreToldAndNeverLead() throws Exception {
+        try (TestNodes nodes = stoppedCluster()) {
+            nodes.requestRecovery("n1");
+            nodes.start("n1");
+            nodes.start("n2");
+            nodes.start("n3");
+            for (String lost : List.of("n2", "n3")) {
+                nodes.awaitProblem(lost, "removed from the cluster by a recovery without this node");
+                assertThat(nodes.journal(lost).leaderships).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void aBackupIsRestoredUnderAnyName() throws Exception {
+        try (TestNodes nodes = stoppedCluster()) {
+            nodes.copyDisk("n3", "n1");
+            nodes.requestRecovery("n1");
+            nodes.start("n1");
+            nodes.commit("after");
+
+            nodes.awaitEntries("n1", "before", "after");
+            assertThat(nodes.log("n1").status().members())
+                    .extracting(LogStatus.Member::name)
+                    .containsExactly("n1");
+        }
+    }
+
+    @Test
+    void aRestartedSurvivorShowsItsLastEntry() throws Exception {
+        try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
+            nodes.commit("before");
+            nodes.lead("n1");
+            nodes.stop("n3");
+            nodes.commit("after");
+            LogStatus leader = nodes.log("n1").status();
+            nodes.stop("n2");
+            nodes.stop("n1");
+
+            ClusterAdmin.Disk behind = nodes.start("n3").disk();
+            nodes.stop("n3");
+            ClusterAdmin.Disk complete = nodes.start("n2").disk();
+
+            assertThat(complete.lastTerm()).isEqualTo(leader.term());
+            assertThat(complete.lastIndex()).isEqualTo(leader.committedIndex()).isGreaterThan(behind.lastIndex());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCrashDuringARecoveryLeavesTheOldClusterOrTheNewOne(boolean isCommitted) throws Exception {
+        try (TestNodes nodes = stoppedCluster()) {
+            NodeSettings settings = nodes.settings("n1");
+            try (DataDirectory directory = DataDirectory.open(settings)) {
+                ClusterRecovery recovery = new ClusterRecovery(settings, directory);
+                recovery.prepare();
+                if (isCommitted) {
+                    directory.keep(directory
+                            .record()
+                            .recovered(new NodeAddress(recovery.id(), settings.address()), new UUID(1, 2), 9));
+                }
+            }
+
+            assertThat(nodes.start("n1").status().members()).hasSize(isCommitted ? 1 : 3);
+            if (!isCommitted) {
+                nodes.start("n2");
+            }
+            nodes.awaitEntries("n1", "before");
+        }
+    }
+
+    @Test
+    void aNodeWithoutALogCannotContinueAlone() throws Exception {
+        try (TestNodes nodes = new TestNodes(root, 3, null)) {
+            nodes.start("n1");
+            nodes.stop("n1");
+            nodes.requestRecovery("n1");
+            assertThatThrownBy(() -> nodes.start("n1")).hasMessageContaining("it has no log to continue with");
+            assertThat(nodes.start("n1").disk().cluster()).isNull();
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package io.flomd.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class NodeRecordTest {
+    private static final NodeAddress OWN = new NodeAddress("n1@01", "host1:28016");
+    private static final NodeRecord EMPTY = NodeRecord.empty(OWN.name());
+    private static final NodeRecord MEMBER =
+            EMPTY.prepared(new UUID(1, 2), List.of(OWN)).member();
+
+    @Test
+    void aRecordIsReadAsItWasWritten() {
+        List<NodeRecord> records = List.of(
+                EMPTY,
+                EMPTY.withClusterMet(),
+                MEMBER,
+                MEMBER.recovered(OWN, new UUID(3, 4), 7).recovered(OWN, new UUID(5, 6), 9),
+                MEMBER.removed("ada: \\ C:\\new \nstate=MEMBER\r = #"));
+        for (NodeRecord record : records) {
+            assertThat(NodeRecord.of(record.bytes())).isEqualTo(record);
+            NodeHandshake handshake = AnsweringNode.handshake(record);
+            assertThat(NodeHandshake.of(handshake.bytes())).isEqualTo(handshake);
+        }
+    }
+
+    /** An earlier release would start the member under its bare name, but it can talk to it. */
+    @Test
+    void earlierReleasesCanReadTheHandshakeButNotTheFileOfAMemberWithAnId() {
+        assertThat(Texts.of(MEMBER.bytes())).startsWith("format=3\n");
+        assertThat(MEMBER.forHandshake()).startsWith("format=2\nnode=n1\n");
+    }
+
+    @Test
+    void aRecordThatNamesAMemberWithoutItsAddressIsRefused() {
+        byte[] bytes = Texts.bytes("format=1\nnode=n1\nstate=NEW\nmembers=n1,n2\n");
+        assertThatThrownBy(() -> NodeRecord.of(bytes))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("n1");
+    }
+}
