@@ -76,8 +76,14 @@ final class MembershipManager {
      * answer, which may write to the disk.
      */
     CompletableFuture<NodeHandshake> meet(String address) {
-        return links.to(address)
-                .askLater(NodeMessages.MEET, ownHandshake().bytes(), ANSWER_TIMEOUT)
+        NodeLink link;
+        try {
+            link = links.to(address);
+        } catch (IllegalArgumentException e) {
+            // gRPC refuses some host names, such as those with an underscore.
+            return CompletableFuture.failedFuture(e);
+        }
+        return link.askLater(NodeMessages.MEET, ownHandshake().bytes(), ANSWER_TIMEOUT)
                 .thenApply(NodeHandshake::of)
                 .toCompletableFuture();
     }

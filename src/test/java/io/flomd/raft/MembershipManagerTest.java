@@ -197,6 +197,16 @@ class MembershipManagerTest {
     }
 
     @Test
+    void anAddressThatCannotBeCalledIsReportedAndNotFatal() throws Exception {
+        try (TestNodes nodes = new TestNodes(root, 3, null)) {
+            nodes.lists.put(
+                    "n1", List.of(nodes.members.get(0), nodes.members.get(1), new NodeAddress("n3", "no_host:1")));
+            nodes.start("n1");
+            nodes.awaitProblem("n1", "n3=no_host:1 does not answer");
+        }
+    }
+
+    @Test
     void membersRestartWithAListOfTwo() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
