@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -125,7 +126,7 @@ final class MembershipChanges {
                     added.name() + " was removed by " + removal + "; its data directory has to be empty");
         }
         if (voter != null) {
-            checkMove(voter, added);
+            checkMove(division, voter, added);
         } else {
             checkGrowth(own);
             RaftPeer predecessor = find(division, added.name());
@@ -184,9 +185,10 @@ final class MembershipChanges {
     }
 
     /** Checks that a voter, which still has its disk, can move to this address, and needs to. */
-    private void checkMove(RaftPeer voter, NodeAddress found) throws RefusedChangeException {
+    private void checkMove(RaftServer.Division division, RaftPeer voter, NodeAddress found)
+            throws RefusedChangeException {
         if (!node.addresses().of(voter).equals(found.address())) {
-            if (isAtAddress(voter)) {
+            if (locate(division, voter) != null) {
                 throw new RefusedChangeException(
                         found.name() + " runs at " + voter.getAddress() + ", too; stop it there first");
             }
@@ -195,9 +197,12 @@ final class MembershipChanges {
         }
     }
 
-    private boolean isAtAddress(RaftPeer voter) {
-        return membership.isFrom(
-                voter.getId().toString(), membership.tryMeet(node.addresses().of(voter)));
+    /** Returns the address of a voter if that very disk answers there; otherwise null. */
+    private @Nullable String locate(RaftServer.Division division, RaftPeer voter) {
+        // The log may have a newer address than the caller.
+        RaftPeer current = Objects.requireNonNullElse(division.getRaftConf().getPeer(voter.getId()), voter);
+        String address = node.addresses().of(current);
+        return membership.isFrom(voter.getId().toString(), membership.tryMeet(address)) ? address : null;
     }
 
     /**
@@ -263,7 +268,7 @@ final class MembershipChanges {
             throw new RefusedChangeException(NOT_LEADING);
         }
         quorum.requireMajority(division, name, remaining);
-        decommission.drain(voter.getId().toString(), node.addresses().of(voter), () -> isAtAddress(voter), why);
+        decommission.drain(voter.getId().toString(), () -> locate(division, voter), why);
         // Check again, because draining may have taken minutes.
         remaining = others(division, voter.getId());
         quorum.requireMajority(division, name, remaining);

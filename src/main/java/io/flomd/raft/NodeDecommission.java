@@ -5,7 +5,9 @@ import io.flomd.cluster.RefusedChangeException;
 import io.flomd.cluster.ReplicatedStateMachine;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Disconnects the clients of a node before its removal. If the node does not answer, its locks are freed when its lease
@@ -21,13 +23,14 @@ record NodeDecommission(ReplicatedStateMachine machine, NodeLinks links, Boolean
     /**
      * Waits until a member has no clients, and the log bars it from accepting new ones.
      *
-     * @param isAtAddress whether the member answers at its address, where its successor may listen instead
+     * @param address returns where the member answers now, or null. It may move or be replaced during the wait
      * @param why who removes the node, and why
      */
-    void drain(String id, String address, BooleanSupplier isAtAddress, String why) throws RefusedChangeException {
+    void drain(String id, Supplier<@Nullable String> address, String why) throws RefusedChangeException {
         long begun = System.nanoTime();
         while (machine.removal(id).isEmpty()) {
-            String state = isAtAddress.getAsBoolean() ? ask(address, why) : "";
+            String found = address.get();
+            String state = found == null ? "" : ask(found, why);
             if (state.isEmpty()) {
                 machine.setRemoval(id, why);
             }

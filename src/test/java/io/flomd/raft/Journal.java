@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 /** State machine that keeps each entry once, as text. Callers may repeat a proposal whose result is unknown. */
 final class Journal implements ReplicatedStateMachine {
@@ -26,6 +28,11 @@ final class Journal implements ReplicatedStateMachine {
 
     /** The last time that the members have confirmed; 0 if there is none. */
     volatile long confirmedMicros;
+
+    /** Whether {@link #setRemoval} takes effect. */
+    volatile BooleanSupplier mayBar = () -> true;
+
+    final AtomicInteger attemptsToBar = new AtomicInteger();
 
     Journal() {
         this(new ConcurrentHashMap<>());
@@ -72,7 +79,10 @@ final class Journal implements ReplicatedStateMachine {
 
     @Override
     public void setRemoval(String node, String why) {
-        removals.put(node, why);
+        attemptsToBar.incrementAndGet();
+        if (mayBar.getAsBoolean()) {
+            removals.put(node, why);
+        }
     }
 
     @Override

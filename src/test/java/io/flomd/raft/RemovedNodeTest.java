@@ -176,6 +176,28 @@ class RemovedNodeTest {
         }
     }
 
+    /** Otherwise it would keep its clients and its lease, and the removal would wait for ten minutes. */
+    @Test
+    void aNodeThatMovesDuringItsRemovalIsAskedToDrainAtItsNewAddress() throws Exception {
+        try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
+            nodes.commit("before");
+            nodes.lead("n1");
+            nodes.stop("n3");
+            // As with the real table, the bar does not take effect while the node may have clients.
+            nodes.journal("n1").mayBar = () -> !nodes.dismissed.isEmpty();
+            CompletableFuture<Void> removal = remove(nodes.log("n1"), "n3");
+            nodes.await(
+                    "an attempt to bar n3",
+                    () -> nodes.journal("n1").attemptsToBar.get() > 0);
+
+            nodes.lists.put("n3", nodes.elsewhere("n3"));
+            nodes.start("n3");
+
+            removal.get(2, TimeUnit.MINUTES);
+            assertThat(nodes.dismissed).containsExactly("n3: " + WHY);
+        }
+    }
+
     /** The node was told to join, and died before it received any entry. */
     @Test
     void aNodeThatDiedWhileItWasAddedIsAddedAgain() throws Exception {
@@ -228,7 +250,7 @@ class RemovedNodeTest {
             Journal machine = nodes.journal("n1");
             nodes.busy.add("n1");
             NodeDecommission decommission = new NodeDecommission(machine, links, () -> true, Duration.ZERO);
-            assertThatThrownBy(() -> decommission.drain(nodes.id("n1"), nodes.address("n1"), () -> true, WHY))
+            assertThatThrownBy(() -> decommission.drain(nodes.id("n1"), () -> nodes.address("n1"), WHY))
                     .hasMessageStartingWith("n1 stays: its clients have not finished, after 0 s");
             assertThat(machine.removal(nodes.id("n1"))).isEmpty();
         }
