@@ -121,12 +121,11 @@ final class MembershipProbe {
             do {
                 Long closed = closedNanos;
                 if (!hasAsked || closed != null || node.leader() == null || !node.isVoter()) {
-                    boolean allHaveAnswered = probe();
+                    probe();
                     if (membership.record().state() == State.REMOVED) {
                         return;
                     }
-                    if (closed != null
-                            && (allHaveAnswered || System.nanoTime() - closed > EXPLANATION_TIMEOUT.toNanos())) {
+                    if (closed != null && !mayStillBeExplained(closed)) {
                         fatalErrors.onFatalError(
                                 "the log", new IllegalStateException("Ratis has closed it; its own log says why"));
                         return;
@@ -145,8 +144,14 @@ final class MembershipProbe {
         }
     }
 
-    /** Calls all other nodes at once, and acts on their answers. Returns whether all have answered. */
-    private boolean probe() {
+    /** One round of answers proves nothing, because members confirm no removal while a configuration is uncommitted. */
+    private boolean mayStillBeExplained(long closedAtNanos) {
+        return !others(settings, peers()).isEmpty()
+                && System.nanoTime() - closedAtNanos < EXPLANATION_TIMEOUT.toNanos();
+    }
+
+    /** Calls all other nodes at once, and acts on their answers. */
+    private void probe() {
         Map<NodeAddress, CompletableFuture<NodeHandshake>> calls = new LinkedHashMap<>();
         others(settings, peers()).forEach(other -> calls.put(other, membership.meet(other.address())));
         List<NodeHandshake> answers = new ArrayList<>();
@@ -175,7 +180,6 @@ final class MembershipProbe {
                     own.record(), records, settings.members().size()));
         }
         report(explain(membership.ownHandshake(), answers, earlier == null ? missing : earlier));
-        return missing == null;
     }
 
     private List<RaftPeer> peers() {

@@ -11,8 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -253,6 +256,31 @@ class RemovedNodeTest {
             assertThatThrownBy(() -> decommission.drain(nodes.id("n1"), () -> nodes.address("n1"), WHY))
                     .hasMessageStartingWith("n1 stays: its clients have not finished, after 0 s");
             assertThat(machine.removal(nodes.id("n1"))).isEmpty();
+        }
+    }
+
+    /** Ratis closes the log on the leader's word, but the other nodes may confirm the removal only later. */
+    @Test
+    void aNodeWhoseLogWasClosedKeepsAskingUntilItsRemovalIsConfirmed() throws Exception {
+        AtomicInteger questions = new AtomicInteger();
+        try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
+            nodes.commit("before");
+            nodes.stop("n1");
+            NodeRecord own = NodeRecord.of(Files.readAllBytes(nodes.disk("n1").resolve("node")));
+            byte[] handshake = AnsweringNode.handshake(NodeRecord.empty("n2@02").joined(own))
+                    .bytes();
+            UnaryOperator<byte[]> confirmLate = NodeService.ofText(id -> questions.incrementAndGet() > 3 ? WHY : "");
+            try (AnsweringNode other = new AnsweringNode(
+                    "127.0.0.1",
+                    0,
+                    null,
+                    Map.of(NodeMessages.MEET, question -> handshake, NodeMessages.REMOVAL, confirmLate))) {
+                nodes.lists.put("n1", List.of(nodes.members.get(0), new NodeAddress("n2", other.address())));
+                nodes.start("n1").onEnded();
+
+                awaitRemoved(nodes, "n1");
+                assertThat(nodes.broken).isEmpty();
+            }
         }
     }
 
