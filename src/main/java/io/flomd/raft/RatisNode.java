@@ -14,6 +14,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -52,6 +53,11 @@ final class RatisNode implements AutoCloseable {
     private final ClientId self = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private volatile RaftServer.@Nullable Division division;
+
+    /** Guards {@link #lastMove}, and is held while a change of the configuration is submitted. */
+    private final ReentrantLock changeLock = new ReentrantLock();
+
+    private CompletableFuture<RaftClientReply> lastMove = CompletableFuture.completedFuture(null);
 
     /**
      * Binds the port.
@@ -254,33 +260,51 @@ final class RatisNode implements AutoCloseable {
     }
 
     /**
-     * Changes the voters and their addresses. Ratis gives a new node its vote only when that node has caught up.
+     * Changes the voters and their addresses. Waits for a {@link #move} first, because Ratis makes one change at a
+     * time. Ratis gives a new node its vote only when that node has caught up.
      *
      * @return completed when the change is committed
      */
     CompletableFuture<Void> setVoters(RaftServer.Division of, List<RaftPeer> voters) throws IOException {
-        List<RaftPeer> next = AddressChanges.makeVisible(of.getRaftConf(), voters);
-        addresses.follow(next);
-        return server.setConfigurationAsync(change(
-                        of, SetConfigurationRequest.Arguments.newBuilder().setServersInNewConf(next)))
-                .thenAccept(RatisNode::complete);
+        changeLock.lock();
+        try {
+            lastMove.exceptionally(failure -> null).join();
+            List<RaftPeer> next = AddressChanges.makeVisible(of.getRaftConf(), voters);
+            addresses.follow(next);
+            return server.setConfigurationAsync(change(
+                            of, SetConfigurationRequest.Arguments.newBuilder().setServersInNewConf(next)))
+                    .thenAccept(RatisNode::complete);
+        } finally {
+            changeLock.unlock();
+        }
     }
 
     /**
-     * Changes the addresses of voters unless another change is in progress. Does not block.
+     * Changes the addresses of voters, unless another change is in progress. Does not block. If it fails, the caller
+     * tries again later.
      *
      * @param voters all voters
+     * @return whether the change was begun
      */
-    CompletableFuture<?> move(RaftServer.Division of, List<RaftPeer> voters) {
+    boolean move(RaftServer.Division of, List<RaftPeer> voters) {
+        if (!changeLock.tryLock()) {
+            return false;
+        }
         try {
-            return server.setConfigurationAsync(change(
+            if (!lastMove.isDone()) {
+                return false;
+            }
+            lastMove = server.setConfigurationAsync(change(
                     of,
                     SetConfigurationRequest.Arguments.newBuilder()
                             .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                             .setServersInCurrentConf(voters)
                             .setServersInNewConf(AddressChanges.makeVisible(of.getRaftConf(), voters))));
+            return true;
         } catch (IOException e) {
-            return CompletableFuture.failedFuture(e);
+            return false;
+        } finally {
+            changeLock.unlock();
         }
     }
 

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -54,9 +53,6 @@ final class StaleConnectionMonitor implements AutoCloseable {
 
     private long ledNanos = System.nanoTime();
 
-    /** Last change of addresses that this node started as leader. */
-    private CompletableFuture<?> move = CompletableFuture.completedFuture(null);
-
     /**
      * @param links independent of Ratis, to probe nodes
      * @param electionTimeout longest silence of a leader
@@ -87,7 +83,7 @@ final class StaleConnectionMonitor implements AutoCloseable {
                 silences.computeIfAbsent(node.getId(), id -> new Silence()).check(node);
             }
             RaftServer.Division leading = ratis.leading();
-            if (leading != null && move.isDone()) {
+            if (leading != null) {
                 commitAddresses(leading);
             }
         } catch (RuntimeException e) {
@@ -117,9 +113,8 @@ final class StaleConnectionMonitor implements AutoCloseable {
                 moved.add(found);
             }
         }
-        if (!moved.isEmpty()) {
+        if (!moved.isEmpty() && ratis.move(division, voters)) {
             LOG.info("members have other addresses from now on: {}", moved);
-            move = ratis.move(division, voters);
         }
     }
 
