@@ -381,7 +381,7 @@ final class ClusterState {
 
         @Override
         public void onRecover(long lastTerm) {
-            // The survivor repeats this operation in each of its terms. Only the first one counts.
+            // Leaders repeat this operation in each term. Only the first one counts.
             if (previousTerm <= lastTerm && !isUnshared()) {
                 apply(new LockCommand.Recover(wallMicros));
             }

@@ -41,8 +41,8 @@ public interface ReplicatedLog extends AutoCloseable {
     LogStatus status();
 
     /**
-     * Returns the last term before this node recovered the cluster from its own disk, or 0 if it never did. Committed
-     * entries may be missing between that term and the next one.
+     * Returns the last term before the cluster was recovered from one disk, or 0 if it never was. Committed entries may
+     * be missing between that term and the next one.
      */
     default long recoveredTerm() {
         return 0;

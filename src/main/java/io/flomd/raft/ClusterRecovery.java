@@ -16,6 +16,9 @@ import org.slf4j.LoggerFactory;
  * <p>The log is moved aside while the node looks for other members. Ratis can then answer on the port without opening
  * the log, so two survivors that start at the same time find each other. Storing the new record commits the recovery:
  * after a crash, {@link #settle} moves the log to the cluster that the record names.
+ *
+ * <p>The request counts for one start, so that a refused one has no later effect. The exception is a log with one
+ * voter: after an ordinary start that node would lead without revoking leases, so its request stays until it succeeds.
  */
 final class ClusterRecovery {
 
@@ -37,11 +40,16 @@ final class ClusterRecovery {
         NodeRecord own = directory.record();
         UUID cluster = own.cluster();
         if (own.state() != NodeRecord.State.MEMBER || cluster == null) {
+            directory.deleteRecoveryRequest();
             throw refusal("it has no log to continue with");
         }
         log = directory.logOf(cluster);
         LogFolder folder = new LogFolder(log);
         voters = folder.voters();
+        if (voters.size() > 1) {
+            directory.deleteRecoveryRequest();
+            LOG.warn("{} counts for this start only, and is deleted", DataDirectory.RECOVERY_REQUEST);
+        }
         NodeAddress survivor = new NodeAddress(DataDirectory.newId(settings.node()), settings.address());
         recovered = own.recovered(survivor, UUID.randomUUID(), folder.term());
     }
@@ -72,6 +80,7 @@ final class ClusterRecovery {
         } finally {
             settle(directory);
         }
+        directory.deleteRecoveryRequest();
         node.begin(recovered);
         LOG.warn(
                 "this node, {}, continues as the only member; the cluster is {} from now on",
@@ -95,9 +104,11 @@ final class ClusterRecovery {
     }
 
     private StartRefusedException refusal(String why) {
-        return new StartRefusedException(
-                directory.root().resolve(DataDirectory.RECOVERY_REQUEST) + " asks this node to continue alone, and "
-                        + why + ". The file is deleted; create it again for another attempt");
+        Path request = directory.root().resolve(DataDirectory.RECOVERY_REQUEST);
+        return new StartRefusedException(request + " asks this node to continue alone, and " + why
+                + (Files.exists(request)
+                        ? ". The file stays, because this node is the only voter of its log"
+                        : ". The file is deleted; create it again for another attempt"));
     }
 
     /**

@@ -14,15 +14,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Data directory of a node. It is locked while open, so that no two processes act as the same node. Not thread-safe.
  */
 final class DataDirectory implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
-
     private static final String LOCK = "lock";
     private static final String RECORD = "node";
     private static final String RAFT = "raft";
@@ -36,7 +32,8 @@ final class DataDirectory implements AutoCloseable {
     /** File with which an operator asks for a recovery. */
     static final String RECOVERY_REQUEST = "continue-alone";
 
-    private static final List<String> FOREIGN = List.of("lost+found");
+    /** Entries that a directory without a record may have. */
+    private static final List<String> HARMLESS = List.of(LOCK, RECOVERY_REQUEST, "lost+found");
 
     private final Path root;
     private final FileChannel lockFile;
@@ -51,7 +48,7 @@ final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Opens or creates the directory. A request for a recovery is used up, whether or not this start succeeds.
+     * Opens or creates the directory.
      *
      * @throws StartRefusedException if it is in use, is incomplete, or belongs to another node or program
      * @throws DamagedFileException if the log is damaged
@@ -61,13 +58,7 @@ final class DataDirectory implements AutoCloseable {
         Files.createDirectories(root);
         FileChannel lockFile = lock(root);
         try {
-            boolean isRecoveryRequested = Files.deleteIfExists(root.resolve(RECOVERY_REQUEST));
-            if (isRecoveryRequested) {
-                DurableFiles.force(root);
-                LOG.warn(
-                        "{} asks this node to recover the cluster. The file is deleted, so it counts for this start only",
-                        RECOVERY_REQUEST);
-            }
+            boolean isRecoveryRequested = Files.exists(root.resolve(RECOVERY_REQUEST));
             if (Files.exists(root.resolve(CONDEMNED))) {
                 throw new StartRefusedException("flom.cluster.data-directory = " + root + ": "
                         + Files.readString(root.resolve(CONDEMNED)).strip()
@@ -110,7 +101,7 @@ final class DataDirectory implements AutoCloseable {
         if (!Files.exists(file)) {
             try (Stream<Path> found = Files.list(root)) {
                 List<String> others = found.map(path -> path.getFileName().toString())
-                        .filter(name -> !name.equals(LOCK) && !name.startsWith(RECORD + ".") && !FOREIGN.contains(name))
+                        .filter(name -> !name.startsWith(RECORD + ".") && !HARMLESS.contains(name))
                         .sorted()
                         .toList();
                 if (!others.isEmpty()) {
@@ -169,6 +160,12 @@ final class DataDirectory implements AutoCloseable {
     /** Whether an operator has asked this start to continue as the only member. */
     boolean isRecoveryRequested() {
         return isRecoveryRequested;
+    }
+
+    /** Deletes the request for a recovery, so that the next start is an ordinary one. */
+    void deleteRecoveryRequest() throws IOException {
+        Files.deleteIfExists(root.resolve(RECOVERY_REQUEST));
+        DurableFiles.force(root);
     }
 
     /** Stores the record. A new member gets its empty log first, so that a missing log always means lost files. */

@@ -118,7 +118,10 @@ final class MembershipChanges {
                 .findFirst()
                 .orElse(null);
         if (removal != null) {
-            if (voter != null) {
+            // A disk that an earlier release has removed can have the same id as a healthy voter.
+            boolean isVoterLeaving = found.record().state() == NodeRecord.State.MEMBER
+                    || !machine.removal(id).isEmpty();
+            if (voter != null && isVoterLeaving) {
                 // The node has drained its clients for good, so the interrupted removal can only be completed.
                 remove(division, voter, removal);
             }

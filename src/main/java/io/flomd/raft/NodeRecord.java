@@ -51,7 +51,8 @@ record NodeRecord(
      * Recoveries that led to a cluster.
      *
      * @param predecessors ids of the clusters from which it was recovered, oldest first
-     * @param recoveredTerm last term before the recovery if this node was the survivor; otherwise 0
+     * @param recoveredTerm last term before the latest recovery, or 0. Every member knows it, because any of them may
+     *     be the first to write an entry
      */
     record Lineage(List<UUID> predecessors, long recoveredTerm) {
         static final Lineage NONE = new Lineage(List.of(), 0);
@@ -123,8 +124,7 @@ record NodeRecord(
 
     /** Returns the record of a node that an administrator adds to the cluster of this leader. */
     NodeRecord joined(NodeRecord leader) {
-        Lineage inherited = new Lineage(leader.lineage.predecessors, 0);
-        return new NodeRecord(id, State.MEMBER, leader.cluster, List.of(), false, inherited, "");
+        return new NodeRecord(id, State.MEMBER, leader.cluster, List.of(), false, leader.lineage, "");
     }
 
     /**

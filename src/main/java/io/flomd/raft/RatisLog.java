@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * state machine.
  */
 public final class RatisLog implements ReplicatedLog, ClusterAdmin {
-    /** Longer than the leader's limit, so that the leader can report what took too long. */
-    private static final Duration CHANGE_TIMEOUT = CHANGE_LIMIT.plusMinutes(1);
+    /** Longer than a removal and an addition together, so that the leader can report what took too long. */
+    private static final Duration CHANGE_TIMEOUT = CHANGE_LIMIT.multipliedBy(2).plusMinutes(1);
 
     /** Time for which a change is repeated while leadership moves from one node to another. */
     private static final Duration LEADER_CHANGE_TIMEOUT = Duration.ofSeconds(15);

@@ -8,6 +8,7 @@ import io.flomd.cluster.LogStatus;
 import io.flomd.testing.MostlyWaits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -57,6 +58,9 @@ class ClusterRecoveryTest {
                 nodes.emptyDisk(lost);
                 nodes.start(lost);
                 nodes.log("n1").add(lost, nodes.address(lost));
+                // A new member may lead before the survivor has revoked the leases.
+                assertThat(nodes.log(lost).recoveredTerm())
+                        .isEqualTo(nodes.log("n1").recoveredTerm());
             }
             nodes.stop("n1");
             nodes.start("n1");
@@ -80,6 +84,26 @@ class ClusterRecoveryTest {
             nodes.start("n2");
             nodes.commit("after");
             nodes.awaitEntries("n1", "before", "after");
+        }
+    }
+
+    /** After an ordinary start, the only voter would lead without revoking the leases of its backup. */
+    @Test
+    void theRequestOfAnOnlyVoterStaysUntilItSucceeds() throws Exception {
+        try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
+            nodes.commit("before");
+            UUID before = nodes.log("n1").disk().cluster();
+            nodes.stop("n1");
+            Path request = nodes.requestRecovery("n1");
+            try (ServerSocket other = new ServerSocket(nodes.settings("n1").listenPort())) {
+                assertThatThrownBy(() -> nodes.start("n1"))
+                        .hasMessageContaining("the port for other nodes, " + other.getLocalPort());
+            }
+
+            assertThat(nodes.start("n1").disk().cluster()).isNotEqualTo(before);
+            assertThat(nodes.log("n1").recoveredTerm()).isPositive();
+            assertThat(request).doesNotExist();
+            nodes.awaitEntries("n1", "before");
         }
     }
 

@@ -150,6 +150,25 @@ class RemovedNodeTest {
         }
     }
 
+    /** Earlier releases gave a successor the id of the disk that it replaced. */
+    @Test
+    void aRemovedDiskWithTheIdOfAVoterDoesNotRemoveThatVoter() throws Exception {
+        try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
+            nodes.commit("before");
+            nodes.lead("n1");
+            NodeRecord voter = NodeRecord.of(Files.readAllBytes(nodes.disk("n3").resolve("node")));
+            Path removed = Files.createDirectory(root.resolve("successor of n3"));
+            Files.write(removed.resolve("node"), voter.removed(WHY).bytes());
+            nodes.startSuccessor("n3", nodes.elsewhere("n3"));
+
+            assertThatThrownBy(
+                            () -> nodes.log("n1").add("n3", nodes.settings("n3").address()))
+                    .hasMessageContaining("its data directory has to be empty");
+
+            assertThat(members(nodes.log("n1"))).containsExactlyInAnyOrder("n1", "n2", "n3");
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"DELETE, n2", "DELETE, n3", "PUT, n2", "PUT, n3"})
     void anInterruptedRemovalIsCompletedWhicheverNodeLeadsNext(String method, String nextLeader) throws Exception {
