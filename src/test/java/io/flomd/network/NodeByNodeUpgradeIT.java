@@ -194,6 +194,9 @@ class NodeByNodeUpgradeIT {
         install("n3", present);
         replace("n3");
 
+        // Only an upgraded leader finds the new member by its name.
+        operate("n1", "PUT", "/leader?node=n3&reason=test");
+
         // The majority is now the new member and the node of the last release, with either as the leader.
         nodes.stop("n1");
         for (String leader : List.of("n3", "n2")) {
