@@ -148,9 +148,14 @@ class LockedTest {
 
     /** A method that needs two locks. */
     static class Accounts {
-        @Locked(value = "/accounts/#{#from}", and = "/accounts/#{#to}", waitFor = "${time}", reason = "a transfer")
+        @Locked(value = "/accounts/#{#from}", and = "/accounts/#{#to}", waitFor = "2m", reason = "a transfer")
         public String transfer(int from, int to, Work work) throws Exception {
             return work.run();
+        }
+
+        @Locked(value = "/accounts/#{#from}", and = "/accounts/#{#to}", waitFor = "${time}")
+        public String transferImpatiently(int from, int to) {
+            return "transferred";
         }
 
         @Locked("/accounts/#{#id}")
@@ -171,7 +176,7 @@ class LockedTest {
         assertThat(accounts.transfer(1, 1, () -> "to itself")).isEqualTo("to itself");
         HeldLock busy = other.call(() -> other.client.acquire(LockRequest.of("/accounts/2")));
         assertThatExceptionOfType(LockNotAcquiredException.class)
-                .isThrownBy(() -> accounts.transfer(1, 2, () -> "never"));
+                .isThrownBy(() -> accounts.transferImpatiently(1, 2));
         await().atMost(Instance.LIMIT).until(() -> isFree("/accounts/1"));
         busy.release();
     }
