@@ -22,19 +22,31 @@ record QuorumCheck(Followers followers, NodeLinks links, Duration timeout) {
 
     private static final Duration PAUSE = Duration.ofMillis(20);
 
-    /** Checks that a majority of the remaining voters takes part. Otherwise not even the removal could be committed. */
+    /**
+     * Checks that majorities of both the remaining and the present voters take part, because both must commit the
+     * removal. Ratis 3.3.0 keeps a leader without a majority for as long as any follower acknowledges new entries.
+     */
     void requireMajority(RaftServer.Division leader, String removed, List<RaftPeer> remaining)
             throws RefusedChangeException {
-        int majority = remaining.size() / 2 + 1;
-        List<RaftPeer> following = await(leader, remaining, majority);
+        require(leader, remaining, removed + " stays: without it the others have no majority");
+        require(
+                leader,
+                List.copyOf(leader.getRaftConf().getCurrentPeers()),
+                removed + " stays: the cluster has no majority");
+    }
+
+    private void require(RaftServer.Division leader, List<RaftPeer> voters, String refusal)
+            throws RefusedChangeException {
+        int majority = voters.size() / 2 + 1;
+        List<RaftPeer> following = await(leader, voters, majority);
         if (following.size() < majority) {
-            String absent = remaining.stream()
+            String absent = voters.stream()
                     .filter(voter -> !following.contains(voter))
                     .map(voter -> MemberIds.nameOf(voter.getId().toString()))
                     .sorted()
                     .collect(Collectors.joining(", "));
-            throw new RefusedChangeException(removed + " stays: without it the others have no majority, because "
-                    + absent + " does not follow the leader; start, replace or remove that node first");
+            throw new RefusedChangeException(refusal + ", because " + absent
+                    + " does not follow the leader; start, replace or remove that node first");
         }
     }
 
