@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
@@ -49,7 +51,9 @@ class RemovedNodeTest {
                 name + " to say who removed it",
                 () -> ("removed from the cluster by " + WHY)
                         .equals(nodes.log(name).problem()));
-        assertThat(nodes.log(name).status().members()).isEmpty();
+        nodes.await(
+                name + " to close its log",
+                () -> nodes.log(name).status().members().isEmpty());
     }
 
     @Test
@@ -147,6 +151,58 @@ class RemovedNodeTest {
 
             assertThat(nodes.dismissed).isEmpty();
             nodes.commit("after");
+        }
+    }
+
+    @Test
+    void aRemovalContinuesWhenTheNodeThatForwardedItStops() throws Exception {
+        try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
+            nodes.commit("before");
+            nodes.lead("n1");
+            await().atMost(Duration.ofMinutes(2))
+                    .until(() -> "n1".equals(nodes.log("n2").status().leader()));
+            nodes.busy.add("n3");
+            CompletableFuture<Void> forwarded = remove(nodes.log("n2"), "n3");
+            await().atMost(Duration.ofMinutes(2)).until(() -> !nodes.dismissed.isEmpty());
+            nodes.stop("n2");
+            assertThat(forwarded).failsWithin(Duration.ofMinutes(2));
+
+            // The leader keeps asking n3 whether its clients have finished.
+            for (int i = 0; i < 3; i++) {
+                nodes.dismissed.clear();
+                await().atMost(Duration.ofMinutes(2)).until(() -> !nodes.dismissed.isEmpty());
+            }
+            nodes.start("n2");
+            nodes.commit("after");
+            nodes.busy.remove("n3");
+            awaitRemoved(nodes, "n3");
+        }
+    }
+
+    /** Two of the three remaining voters follow, but only two of the present four. */
+    @Test
+    void aLeaderWithoutAMajorityRefusesARemovalInsteadOfWaiting() throws Exception {
+        try (TestNodes nodes = new TestNodes(root, 5, null).startAll()) {
+            nodes.commit("before");
+            nodes.lead("n1");
+            RatisLog leader = nodes.log("n1");
+            leader.remove("n5", WHY);
+            ScheduledExecutorService clients = Executors.newSingleThreadScheduledExecutor();
+            try {
+                // The leader does not step down while n2 acknowledges entries.
+                clients.scheduleWithFixedDelay(
+                        () -> leader.propose(Texts.bytes("entry")), 0, 50, TimeUnit.MILLISECONDS);
+                nodes.stop("n3");
+                nodes.stop("n4");
+
+                assertThat(remove(leader, "n4"))
+                        .failsWithin(Duration.ofMinutes(2))
+                        .withThrowableThat()
+                        .withMessageMatching(".*(n4 stays: the cluster has no majority|lead).*");
+                assertThat(members(leader)).contains("n4");
+            } finally {
+                clients.shutdownNow();
+            }
         }
     }
 

@@ -175,8 +175,7 @@ class LockedTest {
         await().atMost(Instance.LIMIT).until(() -> isFree("/accounts/1") && isFree("/accounts/2"));
         assertThat(accounts.transfer(1, 1, () -> "to itself")).isEqualTo("to itself");
         HeldLock busy = other.call(() -> other.client.acquire(LockRequest.of("/accounts/2")));
-        assertThatExceptionOfType(LockNotAcquiredException.class)
-                .isThrownBy(() -> accounts.transferImpatiently(1, 2));
+        assertThatExceptionOfType(LockNotAcquiredException.class).isThrownBy(() -> accounts.transferImpatiently(1, 2));
         await().atMost(Instance.LIMIT).until(() -> isFree("/accounts/1"));
         busy.release();
     }
