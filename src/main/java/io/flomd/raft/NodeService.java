@@ -3,7 +3,6 @@ package io.flomd.raft;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
@@ -39,17 +38,12 @@ final class NodeService {
 
     private static void answer(byte[] question, UnaryOperator<byte[]> how, StreamObserver<byte[]> to) {
         byte[] answer;
-        // A change continues when its caller is gone. In the caller's context, gRPC would cancel all its calls.
-        Context independent = Context.current().fork();
-        Context previous = independent.attach();
         try {
             answer = how.apply(question);
         } catch (RuntimeException e) {
             to.onError(
                     Status.INTERNAL.withDescription(e.getMessage()).withCause(e).asRuntimeException());
             return;
-        } finally {
-            independent.detach(previous);
         }
         to.onNext(answer);
         to.onCompleted();

@@ -28,6 +28,7 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
 
@@ -389,6 +390,9 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
 
     /** Makes a change as the leader. Returns the reason for a refusal, or an empty text. */
     private String makeChange(String what) {
+        // A change continues when its caller is gone. In the caller's context, gRPC would cancel all its calls.
+        Context independent = Context.current().fork();
+        Context previous = independent.attach();
         try {
             begun().changes.make(List.of(what.split(SEPARATOR, PARTS)));
             return "";
@@ -396,6 +400,8 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
             return NodeLink.reason(e);
         } catch (IOException | RuntimeException e) {
             return "it failed: " + NodeLink.reason(e);
+        } finally {
+            independent.detach(previous);
         }
     }
 
