@@ -1,7 +1,7 @@
 package io.flomd.cli;
 
+import io.flomd.testing.DefaultSignals;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,8 +13,6 @@ final class FlomProcess implements AutoCloseable {
     private static final Path JAR = Path.of("target", "flom.jar").toAbsolutePath();
     private static final int LIMIT_SECONDS = 60;
 
-    private static final List<String> ENV = env();
-
     private final Process process;
     private final Path out;
     private final Path err;
@@ -25,22 +23,9 @@ final class FlomProcess implements AutoCloseable {
         this.err = err;
     }
 
-    /**
-     * Returns the {@code env} command that restores all signals, if this system has it. A build that runs in the
-     * background or under {@code nohup} ignores SIGINT or SIGHUP, and its children would inherit that.
-     */
-    private static List<String> env() {
-        try {
-            Process probe = new ProcessBuilder("env", "--default-signal", "true").start();
-            return probe.onExit().join().exitValue() == 0 ? List.of("env", "--default-signal") : List.of("env");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     /** Starts the command in a directory that is its home and temporary directory as well. */
     static FlomProcess start(Path dir, List<String> locale, String... args) throws IOException {
-        List<String> words = new ArrayList<>(ENV);
+        List<String> words = new ArrayList<>(DefaultSignals.ENV);
         words.addAll(locale);
         words.add("HOME=" + dir);
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

@@ -36,7 +36,8 @@ class RefusedNodeIT {
         try {
             await("the log has begun")
                     .atMost(LIMIT)
-                    .until(() -> find("raft-meta").isPresent());
+                    .until(() -> find("raft-meta").isPresent()
+                            && Files.readString(directory.resolve("data/node")).contains("state=MEMBER"));
         } finally {
             first.destroyForcibly().waitFor();
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.FlomApplication;
 import io.flomd.network.PackagedService;
+import io.flomd.testing.DefaultSignals;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -52,7 +53,7 @@ final class ServiceProcess {
     }
 
     private static ProcessBuilder of(List<String> java, String... more) {
-        List<String> words = new ArrayList<>();
+        List<String> words = new ArrayList<>(DefaultSignals.ENV);
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         words.add("-XX:TieredStopAtLevel=1");
         words.addAll(java);
