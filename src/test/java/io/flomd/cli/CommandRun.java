@@ -26,8 +26,12 @@ public record CommandRun(int exitStatus, String out, String err) {
      * place of the system's file, {@code flom.conf}.
      */
     public static CommandRun in(Path home, Map<String, String> environment, String... args) {
+        return in(home, environment, new ByteArrayOutputStream(), args);
+    }
+
+    private static CommandRun in(
+            Path home, Map<String, String> environment, ByteArrayOutputStream err, String... args) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
         CommandContext context = new CommandContext(
                 environment,
                 home,
@@ -48,8 +52,13 @@ public record CommandRun(int exitStatus, String out, String err) {
 
     /** The same against a server on this port of loopback, never starting one. */
     static CommandRun at(int port, String... args) {
+        return at(port, new ByteArrayOutputStream(), args);
+    }
+
+    /** @param err receives stderr while the command runs */
+    static CommandRun at(int port, ByteArrayOutputStream err, String... args) {
         List<String> all = new ArrayList<>(List.of("-a", "127.0.0.1", "-p", Integer.toString(port), "-d", "0"));
         all.addAll(List.of(args));
-        return of(all.toArray(new String[0]));
+        return in(NOWHERE, Map.of(), err, all.toArray(new String[0]));
     }
 }

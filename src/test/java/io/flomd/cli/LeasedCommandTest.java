@@ -12,6 +12,7 @@ import io.flomd.lock.LockLimits;
 import io.flomd.lock.TableLimit;
 import io.flomd.server.TestServer;
 import io.flomd.testing.MostlyWaits;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,7 +104,7 @@ class LeasedCommandTest {
         Path child = dir.resolve("child");
         String deaf = "trap '' TERM; echo $$ > " + child + "; while :; do sleep 0.05; done";
         CompletableFuture<CommandRun> hanging = CompletableFuture.supplyAsync(
-                () -> flom("-r", "/import", "--hold=300ms", "--kill-after=300ms", "--", "sh", "-c", deaf));
+                () -> flom("-r", "/import", "--hold=3s", "--kill-after=300ms", "--", "sh", "-c", deaf));
         await().until(() -> Files.exists(child) && Files.size(child) > 0);
         try (FlomClient next = new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", port)));
                 HeldLock lock = next.acquire(LockRequest.ofText("/import"))) {
@@ -119,9 +120,11 @@ class LeasedCommandTest {
     void aJobThatMayGoOnOutlivesItsLock() throws Exception {
         Path passedOn = dir.resolve("passed-on");
         String patient = "while ! [ -e " + passedOn + " ]; do sleep 0.02; done; exit 4";
-        CompletableFuture<CommandRun> job = CompletableFuture.supplyAsync(
-                () -> flom("-r", "/import", "--hold=200ms", "--on-lost=continue", "--", "sh", "-c", patient));
-        await().until(() -> !server.view().resources().isEmpty());
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        CompletableFuture<CommandRun> job = CompletableFuture.supplyAsync(() -> CommandRun.at(
+                port, err, "-r", "/import", "--hold=200ms", "--on-lost=continue", "--", "sh", "-c", patient));
+        // A job that ends before flom has reported the loss gets the message of a failed release instead.
+        await().until(() -> err.size() > 0);
         assertThat(flom("-r", "/import", "--", "touch", passedOn.toString()).exitStatus())
                 .isZero();
         assertThat(job.get(60, TimeUnit.SECONDS))
