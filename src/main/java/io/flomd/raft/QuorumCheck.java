@@ -5,7 +5,6 @@ import io.flomd.cluster.RefusedChangeException;
 import io.flomd.raft.workaround.Followers;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -28,26 +27,37 @@ record QuorumCheck(Followers followers, NodeLinks links, Duration timeout) {
      */
     void requireMajority(RaftServer.Division leader, String removed, List<RaftPeer> remaining)
             throws RefusedChangeException {
-        require(leader, remaining, removed + " stays: without it the others have no majority");
-        require(
-                leader,
-                List.copyOf(leader.getRaftConf().getCurrentPeers()),
-                removed + " stays: the cluster has no majority");
+        List<String> absent = lacking(leader, remaining);
+        if (!absent.isEmpty()) {
+            throw new RefusedChangeException(removed + " stays: without it the others have no majority, because "
+                    + describe(absent, "start, replace or remove"));
+        }
+        absent = lacking(leader, List.copyOf(leader.getRaftConf().getCurrentPeers()));
+        if (!absent.isEmpty()) {
+            // Without a majority, the cluster cannot commit any other change either.
+            throw new RefusedChangeException(
+                    removed + " stays: the cluster has no majority, because " + describe(absent, "start"));
+        }
     }
 
-    private void require(RaftServer.Division leader, List<RaftPeer> voters, String refusal)
-            throws RefusedChangeException {
+    /** Returns the names of the voters that do not take part, or none if a majority does. */
+    private List<String> lacking(RaftServer.Division leader, List<RaftPeer> voters) {
         int majority = voters.size() / 2 + 1;
         List<RaftPeer> following = await(leader, voters, majority);
-        if (following.size() < majority) {
-            String absent = voters.stream()
-                    .filter(voter -> !following.contains(voter))
-                    .map(voter -> MemberIds.nameOf(voter.getId().toString()))
-                    .sorted()
-                    .collect(Collectors.joining(", "));
-            throw new RefusedChangeException(refusal + ", because " + absent
-                    + " does not follow the leader; start, replace or remove that node first");
+        if (following.size() >= majority) {
+            return List.of();
         }
+        return voters.stream()
+                .filter(voter -> !following.contains(voter))
+                .map(voter -> MemberIds.nameOf(voter.getId().toString()))
+                .sorted()
+                .toList();
+    }
+
+    private static String describe(List<String> absent, String remedy) {
+        return absent.size() == 1
+                ? absent.get(0) + " does not follow the leader; " + remedy + " that node first"
+                : String.join(", ", absent) + " do not follow the leader; " + remedy + " those nodes first";
     }
 
     /** Waits until this many of the voters take part, or the timeout is over. Returns those that do. */

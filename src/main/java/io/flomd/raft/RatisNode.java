@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -45,6 +46,8 @@ import org.slf4j.LoggerFactory;
 final class RatisNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RatisNode.class);
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
+    /** Longest wait of a change of voters for a change of addresses. */
+    private static final Duration MOVE_LIMIT = Duration.ofSeconds(30);
 
     private final RatisMachine machine;
     private final RaftServer server;
@@ -268,7 +271,9 @@ final class RatisNode implements AutoCloseable {
     CompletableFuture<Void> setVoters(RaftServer.Division of, List<RaftPeer> voters) throws IOException {
         changeLock.lock();
         try {
-            lastMove.exceptionally(failure -> null).join();
+            if (!hasMoveEnded()) {
+                throw new IOException("the cluster is still changing the address of a node; try again later");
+            }
             List<RaftPeer> next = AddressChanges.makeVisible(of.getRaftConf(), voters);
             addresses.follow(next);
             return server.setConfigurationAsync(change(
@@ -277,6 +282,12 @@ final class RatisNode implements AutoCloseable {
         } finally {
             changeLock.unlock();
         }
+    }
+
+    private boolean hasMoveEnded() {
+        return lastMove.handle((reply, failure) -> true)
+                .completeOnTimeout(false, MOVE_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
     }
 
     /**
