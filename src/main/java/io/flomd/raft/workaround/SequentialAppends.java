@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.JavaUtils;
@@ -25,11 +26,13 @@ import org.apache.ratis.util.ProtoUtils;
  */
 final class SequentialAppends {
     private final RaftServer server;
+    private final FollowerConfiguration configuration;
     /** Completed when all earlier entries are written or have failed. */
     private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
     private SequentialAppends(RaftServer server) {
         this.server = server;
+        this.configuration = new FollowerConfiguration(server);
     }
 
     static RaftServer of(RaftServer server) {
@@ -40,6 +43,9 @@ final class SequentialAppends {
                 (proxy, method, arguments) -> {
                     if (method.getName().equals("appendEntriesAsync")) {
                         return ordered.append((AppendEntriesRequestProto) arguments[0]);
+                    }
+                    if (method.getName().equals("installSnapshot")) {
+                        return ordered.configuration.installSnapshot((InstallSnapshotRequestProto) arguments[0]);
                     }
                     try {
                         return method.invoke(server, arguments);
@@ -59,8 +65,8 @@ final class SequentialAppends {
         }
         synchronized (this) {
             CompletableFuture<AppendEntriesReplyProto> reply = last.handle((done, failure) -> request)
-                    .thenCompose(next ->
-                            JavaUtils.callAsUnchecked(() -> server.appendEntriesAsync(next), CompletionException::new));
+                    .thenCompose(next -> JavaUtils.callAsUnchecked(
+                            () -> configuration.appendEntries(next), CompletionException::new));
             last = reply;
             return reply;
         }

@@ -1,0 +1,105 @@
+package io.flomd.raft.workaround;
+
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.ProtoUtils;
+
+/**
+ * Keeps the configuration of a follower equal to the last one in its log. Ratis 3.3.0 forgets configurations whose
+ * entries stay in the log, and the leader does not send them again. The follower then uses outdated voters and
+ * addresses until its next start. This happens in three cases:
+ *
+ * <ul>
+ *   <li>The configuration arrives with entries that replace those of an earlier leader.
+ *   <li>The leader repeats entries that precede the configuration.
+ *   <li>An outdated snapshot arrives.
+ * </ul>
+ */
+record FollowerConfiguration(RaftServer server) {
+
+    /**
+     * Passes entries to Ratis, unless the log has them already. Ratis then receives a heartbeat that follows them.
+     *
+     * @param request a request with at least one entry; all earlier requests must have been answered
+     */
+    CompletableFuture<AppendEntriesReplyProto> appendEntries(AppendEntriesRequestProto request) throws IOException {
+        TermIndex last = TermIndex.valueOf(request.getEntries(request.getEntriesCount() - 1));
+        RaftServer.Division follower = division(request.getServerRequest());
+        RaftLog log = follower.getRaftLog();
+        if (!log.isOpened() || log.getNextIndex() <= request.getEntries(0).getIndex()) {
+            return server.appendEntriesAsync(request);
+        } else if (log.getFlushIndex() < last.getIndex() || !log.contains(last)) {
+            return server.appendEntriesAsync(request).thenApply(reply -> {
+                if (reply.getResult() == AppendResult.SUCCESS) {
+                    request.getEntriesList().forEach(entry -> adopt(follower, entry));
+                }
+                return reply;
+            });
+        }
+        AppendEntriesRequestProto heartbeat = request.toBuilder()
+                .clearEntries()
+                .setPreviousLog(last.toProto())
+                .build();
+        return server.appendEntriesAsync(heartbeat).thenApply(reply -> asReplyToEntries(reply, last));
+    }
+
+    /** Makes a stored entry known as a configuration, if it is one. Ratis has no public method for this. */
+    private static void adopt(RaftServer.Division follower, LogEntryProto entry) {
+        if (!entry.hasConfigurationEntry()) {
+            return;
+        }
+        try {
+            Method getState = follower.getClass().getDeclaredMethod("getState");
+            getState.setAccessible(true);
+            Object state = getState.invoke(follower);
+            Method setRaftConf = state.getClass().getDeclaredMethod("setRaftConf", LogEntryProto.class);
+            setRaftConf.setAccessible(true);
+            setRaftConf.invoke(state, entry);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("Ratis did not accept the configuration at index " + entry.getIndex(), e);
+        }
+    }
+
+    private static AppendEntriesReplyProto asReplyToEntries(AppendEntriesReplyProto reply, TermIndex last) {
+        AppendEntriesReplyProto.Builder converted = reply.toBuilder().setIsHearbeat(false);
+        if (reply.getResult() == AppendResult.SUCCESS) {
+            converted
+                    .setMatchIndex(last.getIndex())
+                    .setNextIndex(last.getIndex() + 1)
+                    .setFollowerCommit(Math.min(reply.getFollowerCommit(), last.getIndex()));
+        }
+        return converted.build();
+    }
+
+    /** Passes a chunk of a snapshot to Ratis, without its configuration if that is outdated. */
+    InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
+        RaftServer.Division follower = division(request.getServerRequest());
+        boolean isFromFormerLeader =
+                request.getLeaderTerm() < follower.getInfo().getCurrentTerm();
+        boolean isOvertaken = follower.getRaftLog().getLastCommittedIndex()
+                        >= request.getSnapshotChunk().getTermIndex().getIndex()
+                && follower.getRaftConf().getLogEntryIndex()
+                        > request.getLastRaftConfigurationLogEntryProto().getIndex();
+        return server.installSnapshot(
+                isFromFormerLeader || isOvertaken
+                        ? request.toBuilder()
+                                .clearLastRaftConfigurationLogEntryProto()
+                                .build()
+                        : request);
+    }
+
+    private RaftServer.Division division(RaftRpcRequestProto header) throws IOException {
+        return server.getDivision(ProtoUtils.toRaftGroupId(header.getRaftGroupId()));
+    }
+}
