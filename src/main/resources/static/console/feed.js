@@ -29,6 +29,7 @@ const KINDS = {
   expired: ['lost', 'bad'],
   waiting: ['waits for', 'waits'],
   'wait-ended': ['gave up', ''],
+  downgraded: ['downgraded', ''],
   refused: ['was refused', 'bad'],
   revoked: ['was cut off', 'bad'],
   draining: ['ends this server', 'bad'],

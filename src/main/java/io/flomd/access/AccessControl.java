@@ -35,6 +35,12 @@ public record AccessControl(AccessRules rules, AccessRules always, boolean isDry
 
     /** Whether a client may request this lock. Each part of the request must be allowed. */
     public boolean allowsLock(AccessSubject subject, AcquireRequest request) {
+        return request.compound() == null
+                ? allowsPlain(subject, request)
+                : request.locks().stream().allMatch(lock -> allowsPlain(subject, lock));
+    }
+
+    private boolean allowsPlain(AccessSubject subject, AcquireRequest request) {
         ResourceName resource = request.resource();
         LockMode mode = request.mode();
         AcquireOptions options = request.options();

@@ -26,8 +26,26 @@ public final class ApiProblem extends RuntimeException {
             @Nullable String parameter,
             @Nullable String value,
             @Nullable String allowed,
-            @Nullable String reason)
+            @Nullable String reason,
+            @Nullable Blocker holder,
+            @Nullable String successor)
             implements Serializable {}
+
+    /**
+     * A client whose lock blocks a request.
+     *
+     * @param resource the requested name that is not free
+     * @param client the client as it describes itself, or its address
+     * @param reason what the lock is for; absent if the client gave no reason
+     */
+    public record Blocker(
+            String resource, String client, @Nullable String reason) implements Serializable {}
+
+    private ApiProblem(HttpStatus status, Body body) {
+        super(body.detail(), null, false, false);
+        this.status = status;
+        this.body = body;
+    }
 
     private ApiProblem(
             ProblemType type,
@@ -39,7 +57,37 @@ public final class ApiProblem extends RuntimeException {
         super(detail, null, false, false);
         this.status = type.status();
         this.body = new Body(
-                type.uri(), status.getReasonPhrase(), status.value(), detail, parameter, value, allowed, reason);
+                type.uri(),
+                status.getReasonPhrase(),
+                status.value(),
+                detail,
+                parameter,
+                value,
+                allowed,
+                reason,
+                null,
+                null);
+    }
+
+    /**
+     * Returns a copy that names other clients.
+     *
+     * @param successor client whose request has replaced the refused one, or null
+     */
+    public ApiProblem naming(@Nullable Blocker holder, @Nullable String successor) {
+        return new ApiProblem(
+                status,
+                new Body(
+                        body.type,
+                        body.title,
+                        body.status,
+                        body.detail,
+                        body.parameter,
+                        body.value,
+                        body.allowed,
+                        body.reason,
+                        holder,
+                        successor));
     }
 
     public static ApiProblem of(ProblemType type, String detail) {

@@ -33,18 +33,19 @@ final class DetachedLock {
             throw CommandFailure.error("flom: --extend: '" + EscapedText.of(value)
                     + "' is an invalid value; allowed is what --take has printed, and a time, as KEY=2h");
         }
-        return status(client.extend(key("extend", value.substring(0, equals)), Duration.ofMillis(millis)), output);
+        return status(client.extend(key("--extend", value.substring(0, equals)), Duration.ofMillis(millis)), output);
     }
 
     /** @param line output of {@code --take} */
     static int giveBack(FlomClient client, String line, Output output) throws CommandFailure {
-        return status(client.giveBack(key("give-back", line)), output);
+        return status(client.giveBack(key("--give-back", line)), output);
     }
 
-    private static String key(String option, String line) throws CommandFailure {
+    /** @param source the option or variable that has the line */
+    static String key(String source, String line) throws CommandFailure {
         String key = line.strip().split(" ", 2)[0];
         if (!KEY.matcher(key).matches()) {
-            throw CommandFailure.error("flom: --" + option + ": '" + EscapedText.of(line)
+            throw CommandFailure.error("flom: " + source + ": '" + EscapedText.of(line)
                     + "' is an invalid value; allowed is what --take has printed");
         }
         return key;
@@ -54,7 +55,7 @@ final class DetachedLock {
         if (isThere) {
             return ExitStatus.OK;
         }
-        output.err("flom: the lock is not there any more: its time was over, or it was given back before");
+        output.err("flom: the lock is not there any more: its time was over, or it was given back or taken away");
         return ExitStatus.NOT_THERE;
     }
 }

@@ -97,6 +97,7 @@ public final class FlomCommand {
         if (options.has("unique-id")) {
             return printUniqueId();
         }
+        Actions.check(options);
         CommandSettings settings = new SettingsReader(new CommandSettings(options), context).read();
         CommandTrace trace = new CommandTrace(settings, context);
         if (settings.verbose) {
@@ -211,8 +212,7 @@ public final class FlomCommand {
         try (CancelOnShutdown cancellation =
                         settings.leaseMillis == 0 ? null : CancelOnShutdown.begin(context, launcher);
                 FlomClient client = new FlomClient(clientSettings(settings, programOf(words)), trace)) {
-            LockRequester requester = new LockRequester(client, settings, context, trace);
-            HeldLock lock = acquireIfPossible(requester, settings);
+            HeldLock lock = acquireIfPossible(new LockRequester(client, settings, context, trace), settings);
             if (cancellation != null) {
                 cancellation.end();
             }
@@ -222,9 +222,8 @@ public final class FlomCommand {
             if (settings.verbose && lock != null && lock.element() != null) {
                 output.out("Locked element is '" + EscapedText.of(String.join(" ", lock.elements())) + "'");
             }
-            int status = new LockedCommandRunner(
-                            lock, requester.reservation(), settings, context, launcher, trace, mark)
-                    .run(words, wordsBefore);
+            int status =
+                    new LockedCommandRunner(lock, settings, context, launcher, trace, mark).run(words, wordsBefore);
             trace.step("disconnect");
             return status;
         }

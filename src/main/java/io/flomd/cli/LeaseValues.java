@@ -4,7 +4,6 @@ import io.flomd.client.LockRequest;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.TimeWithUnit;
 import java.time.Duration;
-import java.util.List;
 
 /**
  * Reads the lease options into the settings and rejects what a lease does not support. Commands without a lease never
@@ -19,7 +18,7 @@ record LeaseValues(CommandSettings settings) {
         int hold = time("hold", 0);
         int lease = time("lease", settings.leaseMillis > 0 ? settings.leaseMillis : LEASE_MILLIS);
         int take = time("take", TAKE_MILLIS);
-        checkWords();
+        checkTake();
         if (settings.options.has("take-over")) {
             checkTakeOver();
         }
@@ -43,18 +42,8 @@ record LeaseValues(CommandSettings settings) {
         return millis;
     }
 
-    private void checkWords() throws CommandFailure {
-        boolean gives = settings.options.has("give-back");
-        boolean takes = settings.options.has("take");
-        List<String> words = settings.options.words();
-        if (gives && takes) {
-            throw mistake("--take and --give-back are for two commands, the first and the last step");
-        }
-        if ((gives || takes) && !words.isEmpty()) {
-            throw mistake((gives ? "--give-back" : "--take") + " runs no command, but '" + words.get(0)
-                    + "' is one; --hold=TIME limits the time of a command");
-        }
-        if (takes && (settings.options.has("hold") || settings.options.value("lease") != null)) {
+    private void checkTake() throws CommandFailure {
+        if (settings.options.has("take") && (settings.options.has("hold") || settings.options.value("lease") != null)) {
             throw mistake("--take=TIME says how long the lock is held; leave out "
                     + (settings.options.has("hold") ? "--hold" : "the time of --lease"));
         }
@@ -64,6 +53,9 @@ record LeaseValues(CommandSettings settings) {
         String reason = settings.options.value("reason");
         if (reason == null || reason.isBlank()) {
             throw mistake("--take-over needs a reason: --reason TEXT. The holder and the log are told");
+        }
+        if (settings.options.has("under")) {
+            throw mistake("--take-over takes a lock from others, and --under runs under your own; use one of them");
         }
         if (settings.resourceNames.size() > 1 || !settings.resourceName().type().hasModes()) {
             throw mistake("--take-over takes one lock, as /backup");

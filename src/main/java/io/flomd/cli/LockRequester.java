@@ -12,7 +12,6 @@ import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
 import java.net.URI;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /** Connects to a server and acquires the locks that the settings describe. */
 final class LockRequester {
@@ -22,7 +21,6 @@ final class LockRequester {
     private final ServerSearch search;
     private final CommandTrace trace;
     private final ServiceHttp http;
-    private @Nullable Reservation reservation;
 
     LockRequester(FlomClient client, CommandSettings settings, CommandContext context, CommandTrace trace) {
         this.client = client;
@@ -33,27 +31,9 @@ final class LockRequester {
         this.trace = trace;
     }
 
-    /** Returns the reservation under which the command runs; null if there is none. */
-    @Nullable
-    Reservation reservation() {
-        return reservation;
-    }
-
     /** Acquires all locks or none. */
     HeldLock acquire() throws CommandFailure, InterruptedException {
         boolean takesOver = settings.options.has("take-over");
-        if (settings.underKey != null && !takesOver) {
-            reservation = reserved(settings.underKey);
-        }
-        HeldLock lock = acquireFromServer(takesOver);
-        if (reservation != null) {
-            // It may have ended during the wait.
-            reservation.requireHeld();
-        }
-        return lock;
-    }
-
-    private HeldLock acquireFromServer(boolean takesOver) throws CommandFailure, InterruptedException {
         connect();
         trace.step("lock");
         try {
@@ -68,6 +48,8 @@ final class LockRequester {
             throw failures.notAcquired(e);
         } catch (FlomException e) {
             throw failures.notAsked(e);
+        } catch (IllegalArgumentException e) {
+            throw CommandFailure.error("flom: " + EscapedText.of(String.valueOf(e.getMessage())));
         }
     }
 
@@ -78,18 +60,6 @@ final class LockRequester {
                 client.takeOver(request(), URI.create(operator.service().toString()), operator.token(), operator.tls());
         settings.underKey = client.key().orElse(null);
         return lock;
-    }
-
-    private @Nullable Reservation reserved(String key) throws CommandFailure {
-        Reservation found = Reservation.of(http, key, settings.resourceNames);
-        boolean covers = false;
-        for (ResourceName name : settings.resourceNames) {
-            covers |= found.covers(name);
-            if (settings.options.has("under") && !found.covers(name)) {
-                throw CommandFailure.error("flom: --under: the key does not hold '" + name + "' or a path above it");
-            }
-        }
-        return covers ? found : null;
     }
 
     private void connect() throws CommandFailure, InterruptedException {
@@ -112,28 +82,23 @@ final class LockRequester {
         }
     }
 
+    /** @throws IllegalArgumentException if the options do not fit together */
     private LockRequest request() throws CommandFailure {
-        try {
-            LockRequest request = request(settings.resourceName());
-            for (ResourceName name : settings.resourceNames.subList(1, settings.resourceNames.size())) {
-                request = request.and(request(name));
-            }
-            if (settings.leaseMillis > 0) {
-                request = LeaseValues.withTimes(request, settings);
-            }
-            int timeout = search.leftMillis();
-            return timeout < 0 ? request.waitingForever() : request.waitingAtMost(Duration.ofMillis(timeout));
-        } catch (IllegalArgumentException e) {
-            throw CommandFailure.error("flom: " + EscapedText.of(String.valueOf(e.getMessage())));
+        LockRequest request = request(settings.resourceName());
+        for (ResourceName name : settings.resourceNames.subList(1, settings.resourceNames.size())) {
+            request = request.and(request(name));
         }
+        request = withOptions(request);
+        if (settings.leaseMillis > 0) {
+            request = LeaseValues.withTimes(request, settings);
+        }
+        int timeout = search.leftMillis();
+        return timeout < 0 ? request.waitingForever() : request.waitingAtMost(Duration.ofMillis(timeout));
     }
 
-    /** Returns the request for one lock, without the times and limits of the whole. */
-    private LockRequest request(ResourceName name) throws CommandFailure {
-        LockRequest request = LockRequest.of(reservation == null ? name : reservation.inner(name))
-                .withMode(name.type().hasModes() ? settings.lockMode : LockMode.EX)
-                .withQuantity(CommandSettings.isCounted(name) ? settings.resourceQuantity : 1)
-                .keepingUnusedFor(Duration.ofMillis(settings.resourceIdleLifespanMillis));
+    /** Adds the options that apply to all locks. */
+    private LockRequest withOptions(LockRequest plain) throws CommandFailure {
+        LockRequest request = plain;
         Integer priority = settings.options.number("priority");
         if (priority != null) {
             request = request.withPriority(priority);
@@ -142,13 +107,28 @@ final class LockRequester {
         if (group != null) {
             request = request.replacing(group);
         }
-        String element = settings.options.value("element");
-        if (element != null && (name.type() == ResourceType.SET || !settings.namesSet())) {
-            request = request.withElement(element);
-        }
         String reason = settings.options.value("reason");
         if (reason != null) {
             request = request.withReason(reason);
+        }
+        String under = settings.underKey;
+        if (under == null || settings.options.has("take-over")) {
+            return request;
+        }
+        return settings.options.has("under")
+                ? request.underKey(DetachedLock.key("--under", under))
+                : request.underKeyIfHeld(DetachedLock.key(SettingsReader.UNDER_VARIABLE, under));
+    }
+
+    /** Returns the request for one lock, without the options, times and limits of the whole. */
+    private LockRequest request(ResourceName name) throws CommandFailure {
+        LockRequest request = LockRequest.of(name)
+                .withMode(name.type().hasModes() ? settings.lockMode : LockMode.EX)
+                .withQuantity(CommandSettings.isCounted(name) ? settings.resourceQuantity : 1)
+                .keepingUnusedFor(Duration.ofMillis(settings.resourceIdleLifespanMillis));
+        String element = settings.options.value("element");
+        if (element != null && (name.type() == ResourceType.SET || !settings.namesSet())) {
+            request = request.withElement(element);
         }
         return settings.resourceCreate ? request : request.withoutCreation();
     }

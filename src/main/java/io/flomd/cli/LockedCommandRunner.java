@@ -22,7 +22,6 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
     private static final int READER_LIMIT_MILLIS = 1000;
 
     private final @Nullable HeldLock lock;
-    private final @Nullable Reservation reservation;
     private final CommandSettings settings;
     private final CommandContext context;
     private final Output output;
@@ -39,19 +38,16 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
 
     /**
      * @param lock null if the command runs without a lock
-     * @param reservation lock of another process that the command needs as well; null if there is none
      * @param launcher null if this process itself runs the command
      */
     LockedCommandRunner(
             @Nullable HeldLock lock,
-            @Nullable Reservation reservation,
             CommandSettings settings,
             CommandContext context,
             @Nullable Launcher launcher,
             CommandTrace trace,
             String mark) {
         this.lock = lock;
-        this.reservation = reservation;
         this.settings = settings;
         this.context = context;
         this.output = context.output();
@@ -105,9 +101,6 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
         if (lock != null) {
             lock.onLost(this);
         }
-        if (reservation != null) {
-            reservation.watch(this);
-        }
         TimeLimit limit = settings.holdMillis > 0 && settings.terminateOnLoss ? new TimeLimit() : null;
         int status = await(process);
         boolean terminated = awaitTerminator();
@@ -125,9 +118,8 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
     private List<HeldLock> locks() {
         List<HeldLock> locks = new ArrayList<>();
         for (ResourceName name : settings.resourceNames) {
-            ResourceName locked = reservation == null ? name : reservation.inner(name);
             for (HeldLock part : lock == null ? List.<HeldLock>of() : lock.parts()) {
-                if (part.resource().equals(locked)) {
+                if (part.resource().equals(name)) {
                     locks.add(part);
                 }
             }
@@ -255,13 +247,6 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
     }
 
     private void release(int status) {
-        releaseLock(status);
-        if (reservation != null) {
-            reservation.interrupt();
-        }
-    }
-
-    private void releaseLock(int status) {
         if (lock == null || lossReported) {
             return;
         }

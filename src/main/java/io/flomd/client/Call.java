@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param startNanos start of its time limit, as {@link System#nanoTime()}
  * @param interruptible whether an interrupt ends it
  * @param trace trace of the calling thread; null for none
- * @param task task that waits for nothing after the call has all its locks; null for a call that needs only one
+ * @param task task that waits for nothing after the call has all its locks; null unless the client acquires them one by
+ *     one
  */
 record Call(
         long startNanos,
@@ -30,6 +31,11 @@ record Call(
 
     Call forSeveralLocks() {
         return new Call(startNanos, interruptible, trace, ThreadTask.ofCall());
+    }
+
+    /** Whether {@link SeveralLocks} makes the request. */
+    boolean isForSeveralLocks() {
+        return task != null;
     }
 
     /** Returns the task that waits with the request; null if it is unknown, or the server must not learn it. */

@@ -1,9 +1,18 @@
 package io.flomd.client;
 
+import io.flomd.resource.EscapedText;
+import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.wire.CompoundAttributes;
 import io.flomd.wire.FlomMessage;
+import io.flomd.wire.LeaseReplyAttributes;
+import io.flomd.wire.OptionAttributes;
+import io.flomd.wire.ReturnCode;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -12,12 +21,22 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
     private final ConnectionPool pool;
     private final ResourceName resource;
     private final ClientSettings settings;
+    /** Whether no other lock may use the connection, because closing it must free nothing else. */
+    private final boolean isAlone;
+    /** Notice that a compound request has lost a lock; null for a plain request. */
+    private final @Nullable CompletableFuture<FlomMessage.Ping> partLost;
+
+    private final LockRequest request;
     private @Nullable HeldLock holder;
 
-    ConnectionLockHandle(Connection connection, ConnectionPool pool, ResourceName resource, ClientSettings settings) {
+    ConnectionLockHandle(
+            Connection connection, ConnectionPool pool, LockRequest request, boolean isAlone, ClientSettings settings) {
         this.connection = connection;
         this.pool = pool;
-        this.resource = resource;
+        this.request = request;
+        this.resource = request.resource();
+        this.isAlone = isAlone;
+        this.partLost = request.isCompound() ? connection.partLost() : null;
         this.settings = settings;
     }
 
@@ -28,20 +47,32 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
 
     @Override
     public boolean isConfirmedSince(long momentNanos) {
-        return connection.isConfirmedSince(momentNanos, settings.tryTimeout());
+        return connection.isConfirmedSince(momentNanos, settings.tryTimeout())
+                && (partLost == null || !partLost.isDone());
     }
 
     @Override
     public @Nullable LockLoss noticedLoss() {
+        FlomMessage.Ping notice = partLost == null ? null : partLost.getNow(null);
         ConnectionEnd end = connection.end();
-        return end == null ? null : end.asLoss();
+        return notice != null ? lossOf(notice) : end == null ? null : end.asLoss();
+    }
+
+    private LockLoss lossOf(FlomMessage.Ping notice) {
+        return Losses.of(request, server(), Objects.requireNonNull(notice.loss()), notice.name());
     }
 
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // the dependent stage does all the work
     public void watch(HeldLock lock) {
         holder = lock;
+        if (partLost != null) {
+            partLost.thenAccept(notice -> lock.onLoss(lossOf(notice)));
+        }
         connection.onEnd(this);
-        pool.granted(connection);
+        if (!isAlone) {
+            pool.granted(connection);
+        }
     }
 
     @Override
@@ -64,6 +95,10 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
             connection.close();
             throw e;
         }
+        // A request that has lost its last lock has ended, and the server may take its release for a mistake.
+        if (isAlone && (partLost == null || !partLost.isDone())) {
+            pool.granted(connection);
+        }
         if (pool.released(connection, resource)) {
             connection.closeInOrder(settings.closeTimeout());
         }
@@ -73,6 +108,45 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
     public boolean extend(Duration time, Duration limit) {
         throw new IllegalStateException(
                 "the lock lives as long as its connection; one that ends by itself needs a client with a lease");
+    }
+
+    @Override
+    public void downgrade(Set<ResourceName> names, LockMode mode, Duration limit) {
+        if (!connection.isFlomd()) {
+            throw refused("it is not known to be flomd");
+        }
+        List<CompoundAttributes.Part> parts = names.stream()
+                .map(name -> new CompoundAttributes.Part(name.bytesAsText(), mode.code(), 1, false, 0, null, null))
+                .toList();
+        OptionAttributes options =
+                new OptionAttributes(0, null, null, null, 0, new CompoundAttributes(parts, List.of(), true));
+        ConnectionRequest asked = connection.askAside(
+                new FlomMessage.LockRequest(
+                        null,
+                        parts.get(0).name(),
+                        mode.code(),
+                        false,
+                        1,
+                        false,
+                        0,
+                        true,
+                        null,
+                        null,
+                        null,
+                        null,
+                        options),
+                null);
+        FlomMessage.LockAnswer answer = !limit.isZero() && asked.awaitAnswer(limit) ? asked.answer() : null;
+        if (answer != null && answer.rc() != ReturnCode.OK.code()) {
+            LeaseReplyAttributes why = answer.lease();
+            throw refused(why == null ? "it is of an earlier release" : EscapedText.plain(LeaseRpc.why(why)));
+        }
+    }
+
+    private FlomException refused(String why) {
+        return new FlomException(
+                ReturnCode.INVALID_OPTION,
+                "resource '" + resource + "': server " + server() + " does not downgrade the lock: " + why);
     }
 
     @Override

@@ -44,12 +44,18 @@ final class ConnectionPool {
         this.maxLocks = maxLocks;
     }
 
-    /** Takes an open connection that can carry this request; null if there is none. */
-    synchronized @Nullable Connection take(LockRequest request) {
+    /**
+     * Takes an open connection that can carry this request; null if there is none.
+     *
+     * @param isAlone whether the connection must carry no other lock
+     */
+    synchronized @Nullable Connection take(LockRequest request, boolean isAlone) {
         for (Iterator<Connection> all = ready.descendingIterator(); all.hasNext(); ) {
             Connection connection = all.next();
             boolean mayServe = connection.end() == null && !full.contains(connection);
-            if (mayServe && !silent.contains(connection.server()) && fits(request, names(connection))) {
+            if (mayServe
+                    && !silent.contains(connection.server())
+                    && (isAlone ? names(connection).isEmpty() : fits(request, names(connection)))) {
                 all.remove();
                 names(connection).add(request.resource());
                 return connection;

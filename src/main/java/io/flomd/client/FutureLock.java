@@ -8,16 +8,39 @@ import java.util.function.Function;
 /** Acquires locks asynchronously. Releases a lock that is granted after its future has ended. */
 @SuppressWarnings("FutureReturnValueIgnored") // the dependent stages do all the work
 final class FutureLock {
+    /** Acquires the locks of a request that the server does not know. May block. */
+    interface Fallback {
+        HeldLock acquire(LockNotAcquiredException refusal) throws InterruptedException;
+    }
+
     private FutureLock() {}
 
-    static CompletableFuture<HeldLock> of(LeaseAcquisition acquisition, Function<Grant, HeldLock> hold) {
+    static CompletableFuture<HeldLock> of(
+            LeaseAcquisition acquisition, Function<Grant, HeldLock> hold, Fallback fallback) {
         CompletableFuture<HeldLock> lock = new CompletableFuture<>();
-        acquisition.decision().thenAcceptAsync(grant -> complete(lock, () -> hold.apply(grant.get())));
+        acquisition.decision().thenAcceptAsync(decision -> {
+            Grant grant;
+            try {
+                grant = decision.get();
+            } catch (RuntimeException | Error e) {
+                if (e instanceof LockNotAcquiredException refusal && refusal.scope() == Refusals.Scope.UNSUPPORTED) {
+                    completeOnThread(lock, () -> fallback.acquire(refusal));
+                } else {
+                    lock.completeExceptionally(e);
+                }
+                return;
+            }
+            complete(lock, () -> hold.apply(grant));
+        });
         return withdrawing(lock, acquisition::cancel);
     }
 
     static CompletableFuture<HeldLock> onThread(Callable<HeldLock> acquire) {
-        CompletableFuture<HeldLock> lock = new CompletableFuture<>();
+        return completeOnThread(new CompletableFuture<>(), acquire);
+    }
+
+    private static CompletableFuture<HeldLock> completeOnThread(
+            CompletableFuture<HeldLock> lock, Callable<HeldLock> acquire) {
         Thread thread = DaemonThread.create("flom-async", () -> complete(lock, acquire));
         thread.start();
         return withdrawing(lock, thread::interrupt);

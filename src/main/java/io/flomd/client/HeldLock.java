@@ -4,13 +4,16 @@ import io.flomd.resource.EscapedText;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
+import io.flomd.wire.CompoundAnswer;
 import io.flomd.wire.FlomMessage;
+import io.flomd.wire.ReturnCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -35,35 +38,81 @@ public final class HeldLock implements AutoCloseable {
     private final List<Consumer<LockLoss>> lossListeners = new ArrayList<>(1);
     private boolean released;
     private @Nullable LockLoss loss;
+    private volatile LockMode mode;
+    /** Whether a part was released with a rollback before the others. */
+    private boolean isPartRolledBack;
+    /** Whether the server keeps the lock after its release. */
+    private volatile boolean isKept;
+    /** Whether {@link SeveralLocks} still waits for other locks, so that the application does not know this one. */
+    volatile boolean isProvisional;
 
     HeldLock(FlomClient client, LockHandle handle, LockRequest request, FlomMessage.LockAnswer grant) {
+        this(client, handle, request, grantedLocks(client, request, grant), grant.warning());
+    }
+
+    /** @param granted one for each of the request's parts */
+    private HeldLock(
+            FlomClient client,
+            LockHandle handle,
+            LockRequest request,
+            List<Granted> granted,
+            @Nullable String warning) {
         this.client = client;
         this.handle = handle;
         this.request = request;
-        this.parts = List.of(this);
-        this.elements = elementsOf(grant.element());
-        this.token = grant.token();
-        this.warning = grant.warning() == null ? null : EscapedText.plain(grant.warning());
+        this.mode = request.mode();
+        this.isKept = request.keepMillis() > 0;
+        this.warning = warning == null ? null : EscapedText.plain(warning);
         this.lossesOfThread = request.isOwnedByThread() ? ThreadTask.losses() : null;
+        if (granted.size() == 1) {
+            this.parts = List.of(this);
+            this.elements = elementsOf(granted.get(0).element());
+            this.token = granted.get(0).token();
+            return;
+        }
+        List<HeldLock> each = new ArrayList<>();
+        for (LockRequest part : request.parts()) {
+            LockHandle ofPart = new PartHandle(this, handle, part.resource());
+            each.add(new HeldLock(client, ofPart, part, List.of(granted.get(each.size())), null));
+        }
+        this.parts = List.copyOf(each);
+        this.elements = elementsOf(parts);
+        this.token = greatestToken(parts);
     }
 
     HeldLock(FlomClient client, SeveralLocks several, LockRequest request) {
         this.client = client;
         this.handle = several;
         this.request = request;
+        this.mode = request.mode();
         this.parts = List.copyOf(several.locks());
-        this.elements = parts.stream().flatMap(lock -> lock.elements.stream()).toList();
-        this.token = parts.stream()
-                .map(lock -> lock.token)
-                .filter(Objects::nonNull)
-                .max(Comparator.naturalOrder())
-                .orElse(null);
+        this.elements = elementsOf(parts);
+        this.token = greatestToken(parts);
         this.warning = parts.stream()
                 .map(lock -> lock.warning)
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
         this.lossesOfThread = null;
+    }
+
+    private record Granted(@Nullable Long token, @Nullable String element) {}
+
+    /** @throws FlomException if the answer does not have a lock for each part of the request */
+    private static List<Granted> grantedLocks(FlomClient client, LockRequest request, FlomMessage.LockAnswer grant) {
+        if (!request.isCompound()) {
+            return List.of(new Granted(grant.token(), grant.element()));
+        }
+        CompoundAnswer compound = grant.compound();
+        if (compound == null || compound.locks().size() != request.parts().size()) {
+            throw new FlomException(
+                    ReturnCode.PROTOCOL_ERROR,
+                    "resource '" + request.resource() + "': the server has granted other locks than were requested");
+        }
+        boolean hasTokens = client.settings().tokenWanted();
+        return compound.locks().stream()
+                .map(lock -> new Granted(hasTokens ? (Long) lock.token() : null, lock.element()))
+                .toList();
     }
 
     private List<String> elementsOf(@Nullable String granted) {
@@ -73,14 +122,31 @@ public final class HeldLock implements AutoCloseable {
         return resource().type() == ResourceType.SET ? List.of(granted.split(" ")) : List.of(granted);
     }
 
+    private static List<String> elementsOf(List<HeldLock> parts) {
+        return parts.stream().flatMap(lock -> lock.elements.stream()).toList();
+    }
+
+    private static @Nullable Long greatestToken(List<HeldLock> parts) {
+        return parts.stream()
+                .map(lock -> lock.token)
+                .filter(Objects::nonNull)
+                .max(Comparator.naturalOrder())
+                .orElse(null);
+    }
+
     /** Returns the resource; the one that the request names first if it is for several. */
     public ResourceName resource() {
         return request.resource();
     }
 
-    /** Returns the requested mode; relevant for simple and hierarchical resources. */
+    /** Returns the mode of the lock on {@link #resource}; relevant for simple and hierarchical resources. */
     public LockMode mode() {
-        return request.mode();
+        for (HeldLock part : parts) {
+            if (part.resource().equals(resource())) {
+                return part.mode;
+            }
+        }
+        return mode;
     }
 
     /**
@@ -96,7 +162,11 @@ public final class HeldLock implements AutoCloseable {
         return elements;
     }
 
-    /** Returns each lock of a request for {@linkplain LockRequest#and several}; otherwise only this one. */
+    /**
+     * Returns each lock of a request for {@linkplain LockRequest#and several}; otherwise only this one. They are lost
+     * together. A part with a mode may be released before the others, unless the locks are {@linkplain #keepFor kept};
+     * any other part stays locked until all are released.
+     */
     public List<HeldLock> parts() {
         return parts;
     }
@@ -207,6 +277,38 @@ public final class HeldLock implements AutoCloseable {
         LockRequest.millisToKeep(time);
         requireHeld();
         handle.keepFor(time);
+        isKept = true;
+    }
+
+    /**
+     * Weakens the mode of the lock in one step, so that no other client comes between. For example, a writer goes on as
+     * a reader with {@link LockMode#PR}. The lock keeps its fencing token and its times. Of several locks, this changes
+     * all that have modes. Waits for the server's answer, at most {@link ClientSettings#tryTimeout}; without one, the
+     * lock counts as downgraded.
+     *
+     * @throws IllegalArgumentException if the lock has no mode, or if the new one excludes a mode that it does not
+     * @throws LockLostException if the lock was lost before
+     * @throws IllegalStateException if the lock was released
+     * @throws FlomException if the server refuses the mode, because it does not cover a request under the lock or the
+     *     server is of an earlier release; the lock keeps its mode
+     */
+    public void downgrade(LockMode weaker) {
+        requireHeld();
+        List<HeldLock> changed = parts.stream()
+                .filter(part -> part.resource().type().hasModes() && part.isKnownAsHeld())
+                .toList();
+        if (changed.isEmpty()) {
+            throw new IllegalArgumentException("resource '" + resource() + "' has no lock modes");
+        }
+        for (HeldLock part : changed) {
+            if (!part.mode.covers(weaker)) {
+                throw new IllegalArgumentException("resource '" + part.resource() + "': mode " + weaker
+                        + " is not weaker than its mode " + part.mode);
+            }
+        }
+        Set<ResourceName> names = changed.stream().map(HeldLock::resource).collect(Collectors.toSet());
+        handle.downgrade(names, weaker, client.settings().tryTimeout());
+        changed.forEach(part -> part.mode = weaker);
     }
 
     private synchronized void requireHeld() {
@@ -256,19 +358,16 @@ public final class HeldLock implements AutoCloseable {
     }
 
     private void end(boolean rollback) {
-        synchronized (this) {
-            if (released) {
-                return;
-            }
-            released = true;
+        if (!markReleased()) {
+            return;
         }
         LockLoss known = loss();
         if (known == null) {
             sendRelease(rollback);
             return;
         }
-        if (parts.size() > 1) {
-            // The client kept the other locks until now, because the work under them may have gone on.
+        if (request.isCompound() || handle instanceof PartHandle) {
+            // The server has kept other clients out until now, because the work under the lock may have gone on.
             handle.drop();
         }
         throw new LockLostException(resource().text(), known);
@@ -279,18 +378,67 @@ public final class HeldLock implements AutoCloseable {
         handle.release(rollback);
     }
 
+    /** Releases the whole after its last part. Before that, frees the part for others if that is possible. */
+    void onPartReleased(ResourceName name, boolean rollback) {
+        boolean rollsBack;
+        synchronized (this) {
+            isPartRolledBack |= rollback;
+            rollsBack = isPartRolledBack;
+        }
+        if (parts.stream().allMatch(HeldLock::isReleased)) {
+            end(rollsBack);
+        } else if (name.type().hasModes() && !isKept && isKnownAsHeld()) {
+            handle.downgrade(Set.of(name), LockMode.NL, Duration.ZERO);
+        }
+    }
+
+    private synchronized boolean isReleased() {
+        return released;
+    }
+
+    /** Returns the parts that have no handle at the server, and so share the state of this lock. */
+    private List<HeldLock> dependentParts() {
+        return parts.get(0).handle instanceof PartHandle && parts.size() > 1 ? parts : List.of();
+    }
+
+    /** Marks the lock as released. Returns false if it was released before. */
+    private boolean markReleased() {
+        synchronized (this) {
+            if (released) {
+                return false;
+            }
+            released = true;
+        }
+        dependentParts().forEach(HeldLock::markReleased);
+        return true;
+    }
+
     /** Releases the lock; throws if it was lost, like {@link #release}. */
     @Override
     public void close() {
         release();
     }
 
+    /** Whether the lock keeps the request, which is for one lock, from being granted. */
     boolean excludes(LockRequest other) {
-        return resource().type().hasModes() && overlaps(other.resource()) && !mode().isCompatibleWith(other.mode());
+        for (HeldLock part : parts) {
+            if (part.resource().type().hasModes()
+                    && part.isAround(other.resource())
+                    && !part.mode.isCompatibleWith(other.mode())
+                    && !part.isReleased()
+                    && (part.token == null || !other.besideTokens().contains(part.token))) {
+                return true;
+            }
+        }
+        return false;
     }
 
-    /** Whether the lock is on this resource, or on one above or below it. */
+    /** Whether a part of the lock is on this resource, or on one above or below it. */
     boolean overlaps(ResourceName other) {
+        return parts.stream().anyMatch(part -> part.isAround(other));
+    }
+
+    private boolean isAround(ResourceName other) {
         return resource().isSameOrBelow(other) || other.isSameOrBelow(resource());
     }
 
@@ -301,9 +449,7 @@ public final class HeldLock implements AutoCloseable {
 
     /** Keeps the lock for other processes: this client no longer releases it. */
     LockHandle leave() {
-        synchronized (this) {
-            released = true;
-        }
+        markReleased();
         client.forget(this);
         return handle;
     }
@@ -337,7 +483,10 @@ public final class HeldLock implements AutoCloseable {
                 calls.add(() -> listener.accept(known));
             }
         }
-        if (lossesOfThread != null) {
+        for (HeldLock part : dependentParts()) {
+            calls.addAll(Objects.requireNonNullElse(part.lose(known), List.of()));
+        }
+        if (lossesOfThread != null && !(handle instanceof PartHandle)) {
             lossesOfThread.incrementAndGet();
         }
         client.forget(this);

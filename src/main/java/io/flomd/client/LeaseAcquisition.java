@@ -2,6 +2,7 @@ package io.flomd.client;
 
 import io.flomd.client.LockAcquirer.Grant;
 import io.flomd.wire.FlomMessage.LockAnswer;
+import io.flomd.wire.LeaseReplyAttributes;
 import io.flomd.wire.ReturnCode;
 import java.time.Duration;
 import java.util.Objects;
@@ -121,8 +122,18 @@ final class LeaseAcquisition {
             case REFUSED -> fail(() -> Refusals.of(request, from.server(), Objects.requireNonNull(from.answer())));
             case FAILED -> fail(() -> Objects.requireNonNull(from.failure()).copy());
             case DISCONNECTED -> askAgain(from);
-            case RELEASING, ENDED -> fail(LockAcquirer::closedException);
+            case RELEASING, ENDED -> fail(() -> ended(from));
         }
+    }
+
+    /** An open request ends if the client is closed, or if it has lost a lock before its grant has arrived. */
+    private RuntimeException ended(LeaseLockHandle from) {
+        LockAnswer last = from.answer();
+        LeaseReplyAttributes state =
+                last == null || last.rc() != ReturnCode.LOCK_CANT_LOCK.code() ? null : last.lease();
+        return state == null
+                ? LockAcquirer.closedException()
+                : new LockLostException(request.resource().text(), Losses.of(request, from.server(), state, null));
     }
 
     private static boolean isOver(@Nullable Long deadline) {

@@ -1,5 +1,7 @@
 package io.flomd.client;
 
+import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceName;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.FlomMessage.LockAnswer;
 import io.flomd.wire.LeaseReplyAttributes;
@@ -9,6 +11,7 @@ import io.flomd.wire.ReturnCode;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +36,14 @@ final class LeaseLockHandle extends PendingRequest implements LockHandle {
     private final LeaseAcquisition acquisition;
     private final ClientLease lease;
     private final ClientSettings settings;
-    private final Queue<Long> sentNanos = new ArrayDeque<>(2);
+    private final Queue<Sent> unanswered = new ArrayDeque<>(2);
+
+    /** The request with the modes that the client wants now. */
+    private LockRequest wanted;
+    /** The request with the modes that a server has confirmed. */
+    private LockRequest confirmed;
+    /** Result of the latest downgrade; null if there was none. */
+    private @Nullable CompletableFuture<Boolean> downgrade;
 
     /** Number of connections that ended before the first answer. */
     private int lostSendings;
@@ -56,10 +66,15 @@ final class LeaseLockHandle extends PendingRequest implements LockHandle {
     private @Nullable HeldLock holder;
     private @Nullable LockLoss loss;
 
+    /** A message without an answer. */
+    private record Sent(long nanos, LockRequest request) {}
+
     LeaseLockHandle(ClientLease lease, long number, LeaseAcquisition acquisition) {
         this.lease = lease;
         this.number = number;
         this.request = acquisition.request;
+        this.wanted = request;
+        this.confirmed = request;
         this.acquisition = acquisition;
         this.settings = acquisition.settings;
     }
@@ -68,7 +83,7 @@ final class LeaseLockHandle extends PendingRequest implements LockHandle {
     synchronized @Nullable FlomMessage nextMessage(long nowNanos) {
         FlomMessage message = message(nowNanos);
         if (message != null) {
-            sentNanos.add(nowNanos);
+            unanswered.add(new Sent(nowNanos, wanted));
         }
         return message;
     }
@@ -103,7 +118,7 @@ final class LeaseLockHandle extends PendingRequest implements LockHandle {
         return new FlomMessage.LockRequest(
                 settings.peerId(),
                 request.resource().bytesAsText(),
-                request.mode().code(),
+                wanted.mode().code(),
                 mayWait,
                 request.quantity(),
                 request.mayCreate(),
@@ -113,7 +128,7 @@ final class LeaseLockHandle extends PendingRequest implements LockHandle {
                 acquisition.call.trace(),
                 new LeaseRequestAttributes(null, null, number, limitMillis, holdMillis, keepMillis),
                 acquisition.task,
-                request.options(acquisition.call.startNanos()));
+                wanted.options(acquisition.call.startNanos()));
     }
 
     /** Returns how long the server may queue the request if this client disappears; 0 if the lease ends earlier. */
@@ -128,15 +143,15 @@ final class LeaseLockHandle extends PendingRequest implements LockHandle {
     }
 
     synchronized boolean isUnansweredSince(long momentNanos) {
-        Long oldest = sentNanos.peek();
-        return state == State.SENT && oldest != null && oldest - momentNanos < 0;
+        Sent oldest = unanswered.peek();
+        return state == State.SENT && oldest != null && oldest.nanos - momentNanos < 0;
     }
 
     /** Fails a request that may be too long for the server, because it would end each connection of the lease. */
     void onDisconnected() {
         synchronized (this) {
-            lostSendings += state == State.SENT && !sentNanos.isEmpty() ? 1 : 0;
-            sentNanos.clear();
+            lostSendings += state == State.SENT && !unanswered.isEmpty() ? 1 : 0;
+            unanswered.clear();
             acquisition.onOutage(state == State.QUEUED ? settings.reconnectTimeout() : settings.answerTimeout());
             FlomMessage message = lostSendings < MAX_LOST_SENDINGS ? null : message(System.nanoTime());
             int length = message == null ? 0 : MessageWriter.encode(message).length;
@@ -168,9 +183,14 @@ final class LeaseLockHandle extends PendingRequest implements LockHandle {
     void onAnswer(LockAnswer received, LeaseReplyAttributes attributes) {
         boolean mustSend = false;
         LockLoss lost = null;
+        State afterLoss = State.ENDED;
         synchronized (this) {
             boolean isReply = received.step() == LockAnswer.FIRST;
-            Long sent = isReply ? sentNanos.poll() : null;
+            Sent message = isReply ? unanswered.poll() : null;
+            Long sent = message == null ? null : (Long) message.nanos;
+            if (message != null && isHeld(attributes)) {
+                onModeConfirmed(message.request);
+            }
             boolean isConfirmed = sent != null && isHeld(attributes) && sent - timeAskedNanos >= 0;
             boolean isKept = isConfirmed && keptUntilNanos != null;
             if (isConfirmed) {
@@ -181,11 +201,19 @@ final class LeaseLockHandle extends PendingRequest implements LockHandle {
             if (hasTime && attributes.state().equals(LeaseReplyAttributes.BAD_VALUE)) {
                 onTimeRefused(attributes);
                 mustSend = state == State.RELEASING;
+            } else if (message != null && isModeRefused(message, attributes)) {
+                onModeRefused();
+                mustSend = true;
             } else if (state == State.RELEASING) {
                 // An answer to an earlier message may show that the lock still has to be released.
-                boolean isOver = isReply && !isWaiting(attributes) && !isHeld(attributes);
+                boolean wasKeeping = isReply && keptUntilNanos != null && outlivesLoss(attributes);
+                keptUntilNanos = wasKeeping ? null : keptUntilNanos;
+                boolean isOver = isReply
+                        && !isWaiting(attributes)
+                        && !isHeld(attributes)
+                        && !(outlivesLoss(attributes) && (wasKeeping || !unanswered.isEmpty()));
                 state = isOver ? State.ENDED : state;
-                mustSend = isKept;
+                mustSend = isKept || wasKeeping;
             } else if (isHeld(attributes)) {
                 // Only a reply tells how long the lock has been held, and so when it ends.
                 mustSend = sent == null && request.holdMillis() > 0;
@@ -198,18 +226,55 @@ final class LeaseLockHandle extends PendingRequest implements LockHandle {
                 acquisition.onServed();
                 answer = received;
             } else if (state == State.HELD) {
-                lost = lossOf(attributes);
+                lost = lossOf(received, attributes);
+                afterLoss = outlivesLoss(attributes) ? State.HELD : State.ENDED;
+            } else if (state.isOpen() && outlivesLoss(attributes) && !isReply && !unanswered.isEmpty()) {
+                // Only the reply that follows tells a refusal from the loss of a granted lock, which needs a release.
+                return;
+            } else if (state.isOpen() && outlivesLoss(attributes) && received.rc() != ReturnCode.LOCK_BUSY.code()) {
+                // The request was granted and has lost a lock before this client learnt of either.
+                answer = received;
+                state = State.RELEASING;
+                mustSend = true;
             } else if (state.isOpen()) {
                 answer = received;
                 state = attributes.state().equals(LeaseReplyAttributes.RETIRED) ? State.DISCONNECTED : State.REFUSED;
             }
         }
         if (lost != null) {
-            lose(lost, State.ENDED);
+            lose(lost, afterLoss);
         } else if (mustSend) {
             lease.send(this);
         }
         acquisition.onChange(this);
+    }
+
+    /** Whether the server keeps the other locks of the request, or its parent, until the client releases it. */
+    private boolean outlivesLoss(LeaseReplyAttributes attributes) {
+        return request.isCompound()
+                && (attributes.state().equals(LeaseReplyAttributes.REVOKED)
+                        || attributes.state().equals(LeaseReplyAttributes.PARENT_ENDED));
+    }
+
+    /** A server that does not downgrade the lock takes the message for another request with the same number. */
+    @SuppressWarnings("ReferenceEquality") // each downgrade makes a new request
+    private boolean isModeRefused(Sent message, LeaseReplyAttributes attributes) {
+        return message.request != confirmed && attributes.state().equals("other-request");
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private void onModeConfirmed(LockRequest sent) {
+        confirmed = sent;
+        if (downgrade != null && sent == wanted) {
+            downgrade.complete(true);
+        }
+    }
+
+    private void onModeRefused() {
+        wanted = confirmed;
+        if (downgrade != null) {
+            downgrade.complete(false);
+        }
     }
 
     private void agree(boolean isAgreed) {
@@ -248,17 +313,9 @@ final class LeaseLockHandle extends PendingRequest implements LockHandle {
         return attributes.state().equals("waiting");
     }
 
-    private LockLoss lossOf(LeaseReplyAttributes attributes) {
-        String why = attributes.reason() == null ? "" : ": " + attributes.reason();
-        return switch (attributes.state()) {
-            case "expired" -> timeOver();
-            case "revoked" ->
-                new LockLoss(LockLoss.Kind.CLOSED_BY_SERVER, "an operator took it at server " + server() + why);
-            default ->
-                new LockLoss(
-                        LockLoss.Kind.CLOSED_BY_SERVER,
-                        "server " + server() + " no longer has it (" + attributes.state() + ")" + why);
-        };
+    private LockLoss lossOf(LockAnswer received, LeaseReplyAttributes attributes) {
+        String name = received.compound() == null ? null : received.compound().name();
+        return attributes.state().equals("expired") ? timeOver() : Losses.of(request, server(), attributes, name);
     }
 
     private LockLoss timeOver() {
@@ -307,7 +364,7 @@ final class LeaseLockHandle extends PendingRequest implements LockHandle {
     private void lose(LockLoss why, State next) {
         HeldLock lock;
         synchronized (this) {
-            loss = why;
+            loss = loss == null ? why : loss;
             lock = holder;
         }
         if (lock != null) {
@@ -315,8 +372,12 @@ final class LeaseLockHandle extends PendingRequest implements LockHandle {
             lock.onLoss(why);
         }
         synchronized (this) {
-            state = next;
+            // A listener may have released a lock that outlives its loss.
+            state = next == State.HELD ? state : next;
             agree(false);
+            if (downgrade != null) {
+                downgrade.complete(true);
+            }
         }
     }
 
@@ -333,7 +394,11 @@ final class LeaseLockHandle extends PendingRequest implements LockHandle {
     @Override
     public boolean isConfirmedSince(long momentNanos) {
         onTime(System.nanoTime());
-        return lease.awaitConfirmationSince(momentNanos, settings.tryTimeout()) && state() == State.HELD;
+        return lease.awaitConfirmationSince(momentNanos, settings.tryTimeout()) && isHeld();
+    }
+
+    private synchronized boolean isHeld() {
+        return state == State.HELD && loss == null;
     }
 
     @Override
@@ -355,6 +420,9 @@ final class LeaseLockHandle extends PendingRequest implements LockHandle {
 
     @Override
     public void drop() {
+        synchronized (this) {
+            refusedTime = null;
+        }
         release(true);
     }
 
@@ -412,6 +480,26 @@ final class LeaseLockHandle extends PendingRequest implements LockHandle {
             keptUntilNanos = later(keptUntilNanos, time);
         }
         lease.send(this);
+    }
+
+    @Override
+    public void downgrade(Set<ResourceName> names, LockMode mode, Duration limit) {
+        CompletableFuture<Boolean> answer;
+        synchronized (this) {
+            wanted = wanted.withMode(names, mode);
+            answer = downgrade == null || downgrade.isDone() ? new CompletableFuture<>() : downgrade;
+            downgrade = answer;
+        }
+        lease.send(this);
+        if (!limit.isZero()
+                && !answer.copy()
+                        .completeOnTimeout(true, Times.nanos(limit), TimeUnit.NANOSECONDS)
+                        .join()) {
+            throw new FlomException(
+                    ReturnCode.INVALID_OPTION,
+                    "resource '" + request.resource() + "': server " + server() + " does not downgrade the lock: mode "
+                            + mode + " does not cover the requests under it, or the server is of an earlier release");
+        }
     }
 
     /** Returns the end of this time from now, or the known end if that is later. */

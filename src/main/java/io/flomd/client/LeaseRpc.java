@@ -29,10 +29,11 @@ record LeaseRpc(ClientSettings settings, UnresponsiveServers silent) {
      * @throws FlomException if the server does not answer, or has no leases
      */
     LeaseReplyAttributes ask(Connection connection, String secret, @Nullable Long ttlMillis, Duration limit) {
-        LockAnswer answer = ask(
-                connection,
-                message(settings, LeaseRequestAttributes.ofLease(secret, ttlMillis), settings.process()),
-                limit);
+        return ask(connection, LeaseRequestAttributes.ofLease(secret, ttlMillis), limit);
+    }
+
+    private LeaseReplyAttributes ask(Connection connection, LeaseRequestAttributes asked, Duration limit) {
+        LockAnswer answer = ask(connection, message(settings, asked, settings.process()), limit);
         LeaseReplyAttributes attributes = answer.lease();
         if (attributes == null) {
             throw new FlomException(
@@ -44,25 +45,63 @@ record LeaseRpc(ClientSettings settings, UnresponsiveServers silent) {
     }
 
     /**
-     * Extends the lease of a client that has ended or is ending.
+     * Makes the lease of a client that is ending live for at least this time.
      *
-     * @param ttlMillis time from now for which the lease lives at least; 0 ends it
      * @return false if it had ended before
      * @throws FlomException if the server does not answer, or refuses the secret or the time
      */
-    boolean change(Connection connection, String secret, long ttlMillis) {
-        // Check first, because a renewal would open a lease that has ended.
-        LeaseReplyAttributes present = ask(connection, secret, null, limit(connection));
-        if (present.state().equals("no-lease") || present.state().equals("lease-over")) {
+    boolean lengthen(Connection connection, String secret, long ttlMillis) {
+        if (!isOpen(ask(connection, secret, null, limit(connection)))) {
             return false;
-        } else if (!present.state().equals("renewed")) {
+        }
+        requireAccepted(ask(connection, secret, ttlMillis, limit(connection)));
+        return true;
+    }
+
+    /**
+     * Sets the time of a lease whose client has ended.
+     *
+     * @param ttlMillis time from now for which the lease lives; 0 ends it
+     * @return false if it had ended or lost a lock before
+     * @throws FlomException if the server does not answer, or refuses the secret or the time
+     */
+    boolean changeDetached(Connection connection, String secret, long ttlMillis) {
+        LeaseReplyAttributes present =
+                ask(connection, LeaseRequestAttributes.ofDetached(secret, null), limit(connection));
+        if (!isOpen(present)) {
+            return false;
+        }
+        LeaseReplyAttributes changed =
+                ask(connection, LeaseRequestAttributes.ofDetached(secret, ttlMillis), limit(connection));
+        requireAccepted(changed);
+        if (ttlMillis > 0 && changed.leftMillis() > ttlMillis) {
+            throw new FlomException(
+                    ReturnCode.PROTOCOL_LEVEL_MISMATCH,
+                    "server " + connection.server() + " cannot shorten the time, because it or another node is of an"
+                            + " earlier release; the locks live for " + changed.leftMillis() + " ms from now");
+        }
+        // The lease may have ended between the two messages.
+        return !present.state().equals(LeaseReplyAttributes.LOST) && (ttlMillis == 0 || !isOver(changed));
+    }
+
+    /** Must be checked before a lease gets a time, because that would open a lease that does not exist. */
+    private static boolean isOpen(LeaseReplyAttributes present) {
+        if (!isOver(present)
+                && !present.state().equals("renewed")
+                && !present.state().equals(LeaseReplyAttributes.LOST)) {
             throw new FlomException(ReturnCode.INVALID_OPTION, "the key is not valid: " + why(present));
         }
-        LeaseReplyAttributes changed = ask(connection, secret, ttlMillis, limit(connection));
+        return !isOver(present);
+    }
+
+    private static boolean isOver(LeaseReplyAttributes attributes) {
+        return attributes.state().equals("no-lease") || attributes.state().equals("lease-over");
+    }
+
+    private static void requireAccepted(LeaseReplyAttributes changed) {
         if (changed.state().equals(LeaseReplyAttributes.BAD_VALUE)) {
             throw new FlomException(ReturnCode.INVALID_OPTION, "the server refuses the time: " + changed.reason());
         }
-        return true;
     }
 
     /** Returns the reason that the server gives for the state, or else the state. */

@@ -48,7 +48,7 @@ final class LockAcquirer {
     /** Repeats the request until it is granted or has failed. */
     Grant ask(LockRequest request, Call call) throws InterruptedException {
         RequestFailover failover = new RequestFailover(request, settings, call);
-        Connection connection = pool.take(request);
+        Connection connection = pool.take(request, isAlone(request, call));
         while (true) {
             boolean isNew = connection == null;
             if (connection == null) {
@@ -69,10 +69,15 @@ final class LockAcquirer {
                     throw e;
                 }
                 pause(failover.pauseForItsOwn(System.nanoTime()), call);
-                next = pool.take(request);
+                next = pool.take(request, isAlone(request, call));
             }
             connection = next;
         }
+    }
+
+    /** Whether the request needs a connection of its own, so that the loss of another lock does not free its locks. */
+    private static boolean isAlone(LockRequest request, Call call) {
+        return request.isCompound() || call.isForSeveralLocks();
     }
 
     /** Throws if the client is closed meanwhile. */
@@ -199,7 +204,9 @@ final class LockAcquirer {
             FlomMessage.LockAnswer answer = new Acquisition(connection, failover, observer).run();
             silent.onAnswer(connection.server());
             mustClose = false;
-            return new Grant(new ConnectionLockHandle(connection, pool, request.resource(), settings), answer);
+            return new Grant(
+                    new ConnectionLockHandle(connection, pool, request, isAlone(request, failover.call), settings),
+                    answer);
         } catch (LockNotAcquiredException e) {
             silent.onAnswer(connection.server());
             if (e.reason() == LockNotAcquiredException.Reason.TIMEOUT) {

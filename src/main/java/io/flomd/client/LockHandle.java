@@ -1,6 +1,9 @@
 package io.flomd.client;
 
+import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceName;
 import java.time.Duration;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Releases and extends a granted lock. */
@@ -39,9 +42,17 @@ interface LockHandle {
     /** Like {@link HeldLock#keepFor}. */
     void keepFor(Duration time);
 
+    /**
+     * Gives the locks with these names a weaker mode.
+     *
+     * @param limit how long to wait for the server's answer; zero does not wait
+     * @throws FlomException if the server refuses the mode within the limit
+     */
+    void downgrade(Set<ResourceName> names, LockMode mode, Duration limit);
+
     /** Reports the loss of the lock to {@link HeldLock#onLoss}, at once if it is lost already. */
     void watch(HeldLock lock);
 
-    /** Releases a lock that has no {@link HeldLock} or belongs to a closed client. */
+    /** Releases what is left of a lock that was lost, has no {@link HeldLock} or belongs to a closed client. */
     void drop();
 }

@@ -4,13 +4,17 @@ import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
 import io.flomd.resource.TextName;
+import io.flomd.wire.CompoundAttributes;
 import io.flomd.wire.OptionAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,23 +29,27 @@ public final class LockRequest {
     static final int MAX_REASON_LENGTH = 200;
 
     private static final long FOREVER = -1;
-    private static final OptionAttributes NO_OPTIONS = new OptionAttributes(0, null, null, null);
 
     private final OneLock lock;
     private final Terms terms;
-    /** Requests for the other locks, if this one is for several. */
-    private final List<LockRequest> others;
+    private final Options options;
+    /** The other locks, if this request is for several. */
+    private final List<OneLock> others;
 
-    /** What a request says of one lock. */
+    /**
+     * What a request says of one lock.
+     *
+     * @param under the lock under which it runs, as {@link CompoundAttributes.Part#under}; null for none
+     */
     private record OneLock(
             ResourceName resource,
             LockMode mode,
             int quantity,
             boolean mayCreate,
             int lifespanMillis,
-            OptionAttributes options) {
+            @Nullable String element,
+            @Nullable String under) {
         OneLock {
-            String element = options.element();
             if (element != null
                     && (resource.type() != ResourceType.SET
                             || !List.of(resource.body().split("\\.")).contains(element))) {
@@ -52,9 +60,17 @@ public final class LockRequest {
                         + element + "' of set '" + resource + "'");
             }
         }
+
+        OneLock withMode(LockMode other) {
+            return new OneLock(resource, other, quantity, mayCreate, lifespanMillis, element, under);
+        }
+
+        OneLock under(@Nullable String parent) {
+            return new OneLock(resource, mode, quantity, mayCreate, lifespanMillis, element, parent);
+        }
     }
 
-    /** What counts for all locks of a request together. */
+    /** Times and owner of the whole request. */
     private record Terms(long waitLimitMillis, long holdMillis, long keepMillis, boolean isOwnedByThread) {
         static final Terms DEFAULT = new Terms(FOREVER, 0, 0, false);
 
@@ -66,18 +82,54 @@ public final class LockRequest {
         }
     }
 
-    private LockRequest(OneLock lock, Terms terms, List<LockRequest> others) {
+    /**
+     * Other options of the whole request.
+     *
+     * @param beside fencing tokens of held locks that do not block the request
+     */
+    private record Options(
+            int priority, @Nullable String group, @Nullable String reason, List<Long> beside) {
+        static final Options NONE = new Options(0, null, null, List.of());
+
+        /** @throws IllegalArgumentException if the groups differ */
+        Options and(Options other) {
+            if (group != null && other.group != null && !group.equals(other.group)) {
+                throw new IllegalArgumentException("a request has one group for all its locks, but these have '" + group
+                        + "' and '" + other.group + "'");
+            }
+            boolean hasTwoReasons = reason != null && other.reason != null && !reason.contains(other.reason);
+            Set<Long> tokens = new LinkedHashSet<>(beside);
+            tokens.addAll(other.beside);
+            return new Options(
+                    Math.max(priority, other.priority),
+                    group == null ? other.group : group,
+                    hasTwoReasons ? cut(reason + "; " + other.reason) : reason == null ? other.reason : reason,
+                    List.copyOf(tokens));
+        }
+    }
+
+    private LockRequest(OneLock lock, Terms terms, Options options, List<OneLock> others) {
         this.lock = lock;
         this.terms = terms;
+        this.options = options;
         this.others = others;
     }
 
     private LockRequest with(OneLock changed) {
-        return new LockRequest(changed, terms, others);
+        return new LockRequest(changed, terms, options, others);
     }
 
     private LockRequest with(Terms changed) {
-        return new LockRequest(lock, changed, others);
+        return new LockRequest(lock, changed, options, others);
+    }
+
+    private LockRequest with(Options changed) {
+        return new LockRequest(lock, terms, changed, others);
+    }
+
+    private LockRequest withEach(UnaryOperator<OneLock> change) {
+        return new LockRequest(
+                change.apply(lock), terms, options, others.stream().map(change).toList());
     }
 
     /**
@@ -92,8 +144,8 @@ public final class LockRequest {
     }
 
     public static LockRequest of(ResourceName resource) {
-        OneLock lock = new OneLock(resource, LockMode.EX, 1, true, 0, NO_OPTIONS);
-        return new LockRequest(lock, Terms.DEFAULT, List.of());
+        OneLock lock = new OneLock(resource, LockMode.EX, 1, true, 0, null, null);
+        return new LockRequest(lock, Terms.DEFAULT, Options.NONE, List.of());
     }
 
     /** @deprecated replaced by {@link #of(ResourceName)} */
@@ -117,9 +169,12 @@ public final class LockRequest {
         }
     }
 
-    /** Returns a copy with another lock mode; relevant for simple and hierarchical resources. */
+    /**
+     * Returns a copy with another lock mode; relevant for simple and hierarchical resources. Of {@linkplain #and
+     * several} locks, it changes only the first.
+     */
     public LockRequest withMode(LockMode newMode) {
-        return with(new OneLock(resource(), newMode, quantity(), mayCreate(), lifespanMillis(), lock.options));
+        return with(lock.withMode(newMode));
     }
 
     /** @deprecated replaced by {@link #withMode(LockMode)} */
@@ -139,7 +194,7 @@ public final class LockRequest {
         if (newQuantity < 1) {
             throw new IllegalArgumentException("quantity " + newQuantity + " is less than 1");
         }
-        return with(new OneLock(resource(), mode(), newQuantity, mayCreate(), lifespanMillis(), lock.options));
+        return with(new OneLock(resource(), mode(), newQuantity, mayCreate(), lifespanMillis(), element(), lock.under));
     }
 
     /** Returns a copy that waits without limit. */
@@ -163,7 +218,7 @@ public final class LockRequest {
 
     /** Returns a copy that does not create the resource, but waits until another client does. */
     public LockRequest withoutCreation() {
-        return with(new OneLock(resource(), mode(), quantity(), false, lifespanMillis(), lock.options));
+        return with(new OneLock(resource(), mode(), quantity(), false, lifespanMillis(), element(), lock.under));
     }
 
     /**
@@ -177,7 +232,7 @@ public final class LockRequest {
             throw new IllegalArgumentException(
                     "lifespan " + lifespan + " is not between 0 and " + Integer.MAX_VALUE + " ms");
         }
-        return with(new OneLock(resource(), mode(), quantity(), mayCreate(), (int) millis, lock.options));
+        return with(new OneLock(resource(), mode(), quantity(), mayCreate(), (int) millis, element(), lock.under));
     }
 
     /**
@@ -220,12 +275,12 @@ public final class LockRequest {
         if (priority < 0 || priority > MAX_PRIORITY) {
             throw new IllegalArgumentException("priority " + priority + " is not 0 to " + MAX_PRIORITY);
         }
-        return with(new OptionAttributes(priority, group(), element(), reason()));
+        return with(new Options(priority, group(), reason(), options.beside));
     }
 
     /**
-     * Returns a copy that ends the waiting requests for the same resource with the same group, so that only the newest
-     * one waits.
+     * Returns a copy that ends the waiting requests of the same group that share a name with it, so that only the
+     * newest one waits.
      *
      * @throws IllegalArgumentException if the group does not have 1 to 100 characters
      */
@@ -234,7 +289,7 @@ public final class LockRequest {
             throw new IllegalArgumentException(
                     "group '" + group + "' does not have 1 to " + MAX_GROUP_LENGTH + " characters");
         }
-        return with(new OptionAttributes(priority(), group, element(), reason()));
+        return with(new Options(priority(), group, reason(), options.beside));
     }
 
     /**
@@ -243,56 +298,112 @@ public final class LockRequest {
      * @throws IllegalArgumentException if the resource is no set with this element, or the quantity is not 1
      */
     public LockRequest withElement(String element) {
-        return with(new OptionAttributes(priority(), group(), element, reason()));
+        return with(new OneLock(resource(), mode(), quantity(), mayCreate(), lifespanMillis(), element, lock.under));
     }
 
     /**
-     * Returns a copy for work under a lock that the caller holds on this name or a path above it. Such requests exclude
-     * each other and those of {@code flom --under}, but do not wait for the held lock. The work must end when that is
-     * lost.
+     * Returns a copy for work under a lock that is held on this name or a path above it. Such requests exclude each
+     * other and those of {@code flom --under}, but do not wait for the held lock. Of {@linkplain #and several} locks,
+     * this applies only to the first.
+     *
+     * <p>The server refuses the request unless the held lock covers its mode, quantity and element. If the held lock
+     * ends, this one is {@linkplain HeldLock#onLost lost}, and other clients wait until it is released.
      *
      * @throws IllegalArgumentException if the held lock does not cover the name
      */
     public LockRequest under(HeldLock held) {
-        if (!resource().isSameOrBelow(held.resource()) || held.token().isEmpty()) {
-            throw new IllegalArgumentException(
-                    "resource '" + resource() + "': the lock on '" + held.resource() + "' does not cover it");
+        for (HeldLock part : held.parts()) {
+            if (resource().isSameOrBelow(part.resource()) && part.token().isPresent()) {
+                return with(lock.under(Long.toString(part.token().getAsLong())));
+            }
         }
-        ResourceName name = resource().under(held.resource(), held.token().getAsLong());
-        return with(new OneLock(name, mode(), quantity(), mayCreate(), lifespanMillis(), lock.options));
+        throw new IllegalArgumentException(
+                "resource '" + resource() + "': the lock on '" + held.resource() + "' does not cover it");
+    }
+
+    /**
+     * Like {@link #under(HeldLock)}, for the locks of a {@linkplain FlomClient#key key}. These must cover all locks of
+     * this request.
+     *
+     * @throws IllegalArgumentException if the text is not a key
+     */
+    public LockRequest underKey(String key) {
+        requireKey(key);
+        return withEach(one -> one.under(key));
+    }
+
+    /**
+     * Like {@link #underKey}, but a name that is outside the locks of the key is locked as usual.
+     *
+     * @throws IllegalArgumentException if the text is not a key
+     */
+    public LockRequest underKeyIfHeld(String key) {
+        requireKey(key);
+        return withEach(one -> one.under("?" + key));
+    }
+
+    private static void requireKey(String key) {
+        if (!key.matches("[A-Za-z0-9_-]{22,64}")) {
+            // The text may be almost a secret.
+            throw new IllegalArgumentException(
+                    "a key has 22 to 64 letters, digits, _ or -, but this one has " + key.length() + " characters");
+        }
+    }
+
+    /**
+     * Returns a copy that these locks of the requesting thread do not block, for example to write after reading, or to
+     * lock a path above a held one. The result is a lock of its own. Both it and the held locks must be
+     * {@linkplain #ownedByThread owned by the thread}. If two threads upgrade the same lock, the later one gets a
+     * {@link DeadlockException}.
+     *
+     * @throws IllegalArgumentException if a lock has no fencing token
+     */
+    public LockRequest beside(HeldLock... own) {
+        List<Long> tokens = new ArrayList<>();
+        for (HeldLock held : own) {
+            for (HeldLock part : held.parts()) {
+                if (part.resource().type().hasModes()) {
+                    tokens.add(part.token()
+                            .orElseThrow(() -> new IllegalArgumentException(
+                                    "the lock on '" + part.resource() + "' has no fencing token to name it by")));
+                }
+            }
+        }
+        return with(options.and(new Options(0, null, null, tokens)));
     }
 
     /** Returns a copy with a reason, which others see while they wait for the lock. Only 200 characters are sent. */
     public LockRequest withReason(String reason) {
-        String cut = reason.length() > MAX_REASON_LENGTH ? reason.substring(0, MAX_REASON_LENGTH) : reason;
-        return with(new OptionAttributes(priority(), group(), element(), cut.isEmpty() ? null : cut));
+        return with(new Options(priority(), group(), reason.isEmpty() ? null : cut(reason), options.beside));
     }
 
-    private LockRequest with(OptionAttributes options) {
-        return with(new OneLock(resource(), mode(), quantity(), mayCreate(), lifespanMillis(), options));
+    private static String cut(String reason) {
+        return reason.length() > MAX_REASON_LENGTH ? reason.substring(0, MAX_REASON_LENGTH) : reason;
     }
 
     /**
-     * Returns a copy that also needs the locks of other requests: all or none. The client acquires them in the order of
-     * their names, so that clients do not wait for each other. The times and the owner of this request count for all.
+     * Returns a copy that also needs the locks of other requests: all or none. Each lock keeps its mode, quantity and
+     * element. Times, owner, priority, group and reason apply to all. The highest priority of the requests counts.
      *
-     * @throws IllegalArgumentException if one of the locks includes another, or if another request has times or an
-     *     owner of its own
+     * @throws IllegalArgumentException if one of the locks includes another, if the groups differ, or if another
+     *     request has times or an owner of its own
      */
     public LockRequest and(LockRequest... more) {
-        List<LockRequest> all = new ArrayList<>(others);
+        List<OneLock> all = new ArrayList<>(others);
+        Options joined = options;
         for (LockRequest other : more) {
             if (!other.terms.equals(Terms.DEFAULT)) {
                 throw new IllegalArgumentException("request for resource '" + other.resource()
                         + "' has times or an owner: they are those of all locks, as in a.and(b).notWaiting()");
             }
-            for (LockRequest part : other.parts()) {
-                requireSeparate(resource(), part.resource());
-                all.forEach(one -> requireSeparate(one.resource(), part.resource()));
+            joined = joined.and(other.options);
+            for (OneLock part : other.sortedLocks()) {
+                requireSeparate(resource(), part.resource);
+                all.forEach(one -> requireSeparate(one.resource, part.resource));
                 all.add(part);
             }
         }
-        return new LockRequest(lock, terms, all);
+        return new LockRequest(lock, terms, joined, all);
     }
 
     private static void requireSeparate(ResourceName one, ResourceName other) {
@@ -375,51 +486,97 @@ public final class LockRequest {
 
     /** Returns 0 to 9; waiting requests with a higher priority are granted first. */
     public int priority() {
-        return (int) lock.options.priority();
+        return options.priority;
     }
 
     /** Returns the group in which this request replaces waiting ones; null for none. */
     public @Nullable String group() {
-        return lock.options.group();
+        return options.group;
     }
 
     /** Returns the requested element of a set; null for any. */
     public @Nullable String element() {
-        return lock.options.element();
+        return lock.element;
     }
 
     /** Returns the reason that others see; null for none. */
     public @Nullable String reason() {
-        return lock.options.reason();
+        return options.reason;
     }
 
     /**
-     * Returns a request for each lock, in the order in which the client acquires them. Only the last one has the
-     * holding times, because they begin when all locks are granted.
+     * Returns a request for each lock, in the order in which they are acquired. Only the last one has the holding
+     * times, because they begin when all locks are granted.
      */
     public List<LockRequest> parts() {
         if (others.isEmpty()) {
             return List.of(this);
         }
-        List<LockRequest> all = new ArrayList<>(others);
-        all.add(this);
-        all.sort(Comparator.comparing(LockRequest::resource, ResourceName.ACQUISITION_ORDER));
         Terms ofOthers = new Terms(waitLimitMillis(), 0, 0, isOwnedByThread());
         List<LockRequest> parts = new ArrayList<>();
-        for (LockRequest one : all) {
-            boolean isLast = parts.size() == others.size();
-            parts.add(new LockRequest(one.lock, isLast ? terms : ofOthers, List.of()));
+        for (OneLock one : sortedLocks()) {
+            parts.add(new LockRequest(one, parts.size() == others.size() ? terms : ofOthers, options, List.of()));
         }
         return parts;
     }
 
+    private List<OneLock> sortedLocks() {
+        List<OneLock> all = new ArrayList<>(others);
+        all.add(lock);
+        all.sort(Comparator.comparing(OneLock::resource, ResourceName.ACQUISITION_ORDER));
+        return all;
+    }
+
+    /** Whether only servers from table level 4 on know such a request. */
+    boolean isCompound() {
+        return !others.isEmpty() || lock.under != null || !options.beside.isEmpty();
+    }
+
+    /** Whether any of the locks runs under another. */
+    boolean hasParent() {
+        boolean found = lock.under != null;
+        for (OneLock other : others) {
+            found |= other.under != null;
+        }
+        return found;
+    }
+
+    /** Whether the request is {@link #underKeyIfHeld} and under no other lock. */
+    boolean hasOnlyOptionalParents() {
+        return hasParent() && sortedLocks().stream().allMatch(one -> one.under == null || one.under.startsWith("?"));
+    }
+
+    LockRequest withoutParents() {
+        return withEach(one -> one.under(null));
+    }
+
+    /** Returns the fencing tokens of the held locks that do not block the request. */
+    List<Long> besideTokens() {
+        return options.beside;
+    }
+
+    LockRequest withoutBeside() {
+        return with(new Options(priority(), group(), reason(), List.of()));
+    }
+
+    /** Returns a copy without priority and group, which only matter to a request that waits. */
+    LockRequest withoutQueueOptions() {
+        return with(new Options(0, null, reason(), options.beside));
+    }
+
+    /** Returns a copy in which the locks with these names have this mode. */
+    LockRequest withMode(Set<ResourceName> names, LockMode newMode) {
+        return withEach(one -> names.contains(one.resource) ? one.withMode(newMode) : one);
+    }
+
     /** Compares no records, because the first comparison in a process takes a fifth of a run of {@code flom}. */
     boolean hasOptions() {
-        return priority() != 0
-                || group() != null
-                || element() != null
-                || reason() != null
-                || (quantity() > 1 && resource().type() == ResourceType.SET);
+        return priority() != 0 || group() != null || reason() != null || hasOptionsOfLocks();
+    }
+
+    /** Whether a message needs options to say which locks it means. */
+    boolean hasOptionsOfLocks() {
+        return element() != null || (quantity() > 1 && resource().type() == ResourceType.SET) || isCompound();
     }
 
     /**
@@ -429,8 +586,32 @@ public final class LockRequest {
      */
     @Nullable
     OptionAttributes options(long startNanos) {
+        if (!hasOptions()) {
+            return null;
+        }
         long waitedMillis = group() == null ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-        return hasOptions() ? lock.options.waited(Math.min(waitedMillis, Integer.MAX_VALUE)) : null;
+        return new OptionAttributes(
+                priority(),
+                group(),
+                element(),
+                reason(),
+                Math.min(waitedMillis, Integer.MAX_VALUE),
+                isCompound() ? compound(false) : null);
+    }
+
+    CompoundAttributes compound(boolean downgrades) {
+        List<CompoundAttributes.Part> parts = new ArrayList<>();
+        for (OneLock one : sortedLocks()) {
+            parts.add(new CompoundAttributes.Part(
+                    one.resource.bytesAsText(),
+                    one.mode.code(),
+                    one.quantity,
+                    one.mayCreate,
+                    one.lifespanMillis,
+                    one.element,
+                    one.under));
+        }
+        return new CompoundAttributes(parts, options.beside, downgrades);
     }
 
     boolean needsLease() {
@@ -449,7 +630,14 @@ public final class LockRequest {
                 + (group() == null ? "" : ", replacing '" + group() + "'")
                 + (element() == null ? "" : ", element '" + element() + "'")
                 + (reason() == null ? "" : ", reason '" + reason() + "'")
-                + (others.isEmpty() ? "" : ", and " + others);
+                + (lock.under == null ? "" : ", under a held lock")
+                + (options.beside.isEmpty() ? "" : ", beside tokens " + options.beside)
+                + (others.isEmpty()
+                        ? ""
+                        : ", and "
+                                + others.stream()
+                                        .map(one -> new LockRequest(one, Terms.DEFAULT, Options.NONE, List.of()))
+                                        .toList());
     }
 
     @Override
@@ -457,11 +645,12 @@ public final class LockRequest {
         return other instanceof LockRequest request
                 && lock.equals(request.lock)
                 && terms.equals(request.terms)
+                && options.equals(request.options)
                 && others.equals(request.others);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(lock, terms, others);
+        return Objects.hash(lock, terms, options, others);
     }
 }

@@ -3,6 +3,7 @@ package io.flomd.client;
 import io.flomd.resource.EscapedText;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.FlomMessage.LockAnswer;
+import io.flomd.wire.OptionAttributes;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +51,24 @@ final class QueueWatch {
     /** Returns a request for an invalid name, which flomd answers with the holder. */
     static FlomMessage.LockRequest question(LockRequest request) {
         String asked = "?" + request.resource().bytesAsText();
-        return new FlomMessage.LockRequest(null, asked, request.mode().code(), false, 1, false, 0, false);
+        OptionAttributes options = request.hasOptionsOfLocks()
+                ? new OptionAttributes(
+                        0, null, request.element(), null, 0, request.isCompound() ? request.compound(false) : null)
+                : null;
+        return new FlomMessage.LockRequest(
+                null,
+                asked,
+                request.mode().code(),
+                false,
+                request.quantity(),
+                false,
+                0,
+                false,
+                null,
+                null,
+                null,
+                null,
+                options);
     }
 
     private void onAnswer(LockAnswer answer) {

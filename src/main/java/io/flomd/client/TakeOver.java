@@ -23,30 +23,47 @@ record TakeOver(
     /** @param number of the request in its lease */
     record Begun(ClientLease lease, long number) {}
 
-    LockAcquirer.Grant acquire(LockRequest request, ClientObserver observer) throws InterruptedException {
+    /** @throws IllegalArgumentException if the request cannot take a lock over */
+    static void check(LockRequest request) {
         if (request.reason() == null
-                || request.parts().size() > 1
+                || request.isCompound()
                 || !request.resource().type().hasModes()) {
             throw new IllegalArgumentException("resource '" + request.resource()
                     + "': only one lock, as /backup, can be taken over, and only for a reason");
+        } else if (!request.mayCreate()) {
+            throw new IllegalArgumentException(
+                    "resource '" + request.resource() + "': a take-over creates the resource if it does not exist");
         }
+    }
+
+    /** @param group group in which the request replaces waiting ones, or null */
+    LockAcquirer.Grant acquire(LockRequest request, @Nullable String group, ClientObserver observer)
+            throws InterruptedException {
         LeaseRenewer renewer = manager.current();
         renewer.awaitOpen();
         Begun begun = new Begun(renewer.lease, renewer.lease.nextNumber());
         try {
-            send(
-                    "PUT",
-                    begun,
-                    "/take-over",
-                    "resource=" + encoded(request.resource().text())
-                            + "&mode=" + request.mode()
-                            + "&reason=" + encoded(request.reason()));
+            send("PUT", begun, "/take-over", form(request, group));
             Call call = Call.begin(manager.servers.settings, true);
-            return new LeaseAcquisition(request.notWaiting(), call, manager, begun).await(observer);
+            return new LeaseAcquisition(request, call, manager, begun).await(observer);
         } catch (InterruptedException | RuntimeException | Error e) {
             undo(begun);
             throw e;
         }
+    }
+
+    private static String form(LockRequest request, @Nullable String group) {
+        return "resource=" + encoded(request.resource().text())
+                + "&mode=" + request.mode()
+                + "&reason=" + encoded(String.valueOf(request.reason()))
+                + (group == null ? "" : "&group=" + encoded(group))
+                + time("hold", request.holdMillis())
+                + time("keep", request.keepMillis())
+                + time("lifespan", request.lifespanMillis());
+    }
+
+    private static String time(String parameter, long millis) {
+        return millis == 0 ? "" : "&" + parameter + "=" + millis + "ms";
     }
 
     /** Releases a lock that the service may have granted without an answer. */

@@ -24,7 +24,8 @@ public final class EngineObservers implements EngineObserver {
     }
 
     @Override
-    public void onApplied(LockCommand command, List<LockEffect> effects) {
+    public void onApplied(LockCommand command, List<LockEffect> applied) {
+        List<LockEffect> effects = withParts(applied);
         for (int i = 0; i < observers.length; i++) {
             try {
                 observers[i].onApplied(command, effects);
@@ -32,6 +33,18 @@ public final class EngineObservers implements EngineObserver {
                 drop(i, e);
             }
         }
+    }
+
+    /** Shows the effects on each lock of a compound request like those of plain requests. */
+    private static List<LockEffect> withParts(List<LockEffect> effects) {
+        for (int i = 0; i < effects.size(); i++) {
+            if (effects.get(i) instanceof LockEffect.OfPart) {
+                return effects.stream()
+                        .map(effect -> effect instanceof LockEffect.OfPart part ? part.effect() : effect)
+                        .toList();
+            }
+        }
+        return effects;
     }
 
     @Override

@@ -16,6 +16,9 @@ public interface LeaseHandle extends AutoCloseable {
     /** Opens the lease unless it exists; see {@link io.flomd.lock.LeaseCommand.Open}. */
     void open(SessionInfo info, Duration ttl);
 
+    /** Like {@link #open}, but also shortens the time to live. Only if {@link LockEngine#knowsCompounds}. */
+    void openOrShorten(SessionInfo info, Duration ttl);
+
     void renew();
 
     /** Requests a lock, or the status of an earlier request; see {@link io.flomd.lock.LeaseCommand.Acquire}. */

@@ -1,11 +1,13 @@
 package io.flomd.engine;
 
 import io.flomd.lock.LeaseKey;
+import io.flomd.lock.Parent;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Secret of a lease. The client chooses it, and every client that knows it controls the locks. So no secret is ever
@@ -19,6 +21,18 @@ public final class LeaseSecret {
     private static final Pattern SECRETS = Pattern.compile(FORM);
 
     private LeaseSecret() {}
+
+    /** Returns the lock that a fencing token or the secret of a lease names; null if the text is neither. */
+    public static @Nullable Parent parentOf(String text, boolean isOptional) {
+        if (isOne(text)) {
+            return new Parent(0, keyOf(text), isOptional);
+        }
+        try {
+            return new Parent(Long.parseLong(text), null, isOptional);
+        } catch (IllegalArgumentException neither) {
+            return null;
+        }
+    }
 
     public static boolean isOne(String text) {
         return SECRETS.matcher(text).matches();

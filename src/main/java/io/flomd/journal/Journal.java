@@ -150,7 +150,11 @@ public final class Journal {
         if (session != null && notRenewed.contains(session)) {
             addExpiry(atMicros, session, client, effect);
         }
-        if (effect instanceof LockEffect.LeaseReply) {
+        // Each lock of a compound request has effects of its own.
+        if (effect instanceof LockEffect.LeaseReply
+                || effect instanceof LockEffect.AllGranted
+                || effect instanceof LockEffect.Lost
+                || effect instanceof LockEffect.OfPart) {
             return;
         } else if (effect instanceof LockEffect.SessionEnded ended) {
             clients.remove(ended.session());

@@ -1,11 +1,8 @@
 package io.flomd.lock;
 
 import io.flomd.lock.Session.CreationWait;
-import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Grants, queues or refuses requests for locks. */
@@ -23,42 +20,93 @@ final class AcquireHandler {
         if (table.state.level >= LockTable.LEVEL_3) {
             table.liveCounts.waitingTasks.onNewRequest(request.task(), table);
         }
-        ResourceName name = request.resource();
-        forgetLastRequested(session, name);
-        if (name.levels() > table.state.limits.get(TableLimit.PATH_LEVELS)) {
-            return refuse(session, number, request, Refusal.PATH_TOO_DEEP);
+        Compound compound = request.compound();
+        if (compound == null) {
+            return acquire(session, number, request, true);
         }
-        Resource resource = table.resources.get(name.resource());
-        Refusal nameRefusal = resource == null ? Resource.refusalOf(name) : null;
-        if (nameRefusal != null) {
-            return refuse(session, number, request, nameRefusal);
-        }
-        table.creationWaits.cancel(session, name);
-        if (session.locks() >= table.state.limits.get(TableLimit.LOCKS_PER_SESSION)) {
-            return refuse(session, number, request, Refusal.TOO_MANY_LOCKS);
-        } else if (resource != null && !table.hasRoomFor(maxBytesOf(session, request))) {
-            return refuse(session, number, request, Refusal.TABLE_FULL);
-        } else if (resource != null) {
-            return decide(session, resource, number, request, table.context.nowMicros, true);
-        } else if (!request.mayCreate()) {
-            return awaitOrRefuse(session, number, request);
-        } else if (table.resources.size() >= table.state.limits.get(TableLimit.RESOURCES)) {
-            return refuse(session, number, request, Refusal.TOO_MANY_RESOURCES);
-        } else if (table.resourcesPerSource.isAtLimit(
-                session.info, table.state.limits.get(TableLimit.RESOURCES_PER_SOURCE))) {
-            return refuse(session, number, request, Refusal.TOO_MANY_RESOURCES_OF_SOURCE);
-        } else if (!table.hasRoomFor(MemoryEstimate.ofResource(name) + maxBytesOf(session, request))) {
-            return refuse(session, number, request, Refusal.TABLE_FULL);
-        }
-        return create(session, number, request);
+        return compound.downgrades()
+                ? table.downgrades.ofConnection(session, number, request)
+                : table.compounds.begin(session, number, request);
     }
 
-    private static long maxBytesOf(Session session, AcquireRequest request) {
+    /**
+     * Requests one lock, which may be a part of a compound request.
+     *
+     * @param immediate whether the request has had no answer yet
+     * @return the reason for the refusal, or null if the lock was not refused
+     */
+    @Nullable
+    Refusal acquire(Session session, long number, AcquireRequest request, boolean immediate) {
+        ResourceName name = request.resource();
+        forgetLastRequested(session, name);
+        Resource resource = table.resources.get(name.resource());
+        Refusal refusal = name.levels() > table.state.limits.get(TableLimit.PATH_LEVELS)
+                ? Refusal.PATH_TOO_DEEP
+                : resource == null ? Resource.refusalOf(name) : null;
+        if (refusal == null) {
+            table.creationWaits.cancel(session, name);
+            refusal = exceededLimit(session, resource, request);
+        }
+        if (refusal != null) {
+            onAnswered(session, number, refusal);
+            table.context.emit(new LockEffect.Refused(
+                    session.id, number, name, Resource.effectiveMode(request), refusal, immediate));
+            return refusal;
+        } else if (resource != null) {
+            return decide(session, resource, number, request, table.context.nowMicros, immediate);
+        } else if (request.mayCreate()) {
+            return create(session, number, request, immediate);
+        }
+        awaitCreation(session, number, request, immediate);
+        return null;
+    }
+
+    /** @param resource null if it does not exist */
+    private @Nullable Refusal exceededLimit(Session session, @Nullable Resource resource, AcquireRequest request) {
+        LockLimits limits = table.state.limits;
+        long bytes = maxBytesOf(session, request);
+        if (session.locks() >= limits.get(TableLimit.LOCKS_PER_SESSION)) {
+            return Refusal.TOO_MANY_LOCKS;
+        } else if (resource == null && request.mayCreate()) {
+            bytes += MemoryEstimate.ofResource(request.resource());
+            if (table.resources.size() >= limits.get(TableLimit.RESOURCES)) {
+                return Refusal.TOO_MANY_RESOURCES;
+            } else if (table.resourcesPerSource.isAtLimit(session.info, limits.get(TableLimit.RESOURCES_PER_SOURCE))) {
+                return Refusal.TOO_MANY_RESOURCES_OF_SOURCE;
+            }
+        } else if (resource == null) {
+            AppendList<CreationWait> waits =
+                    table.creationWaits.awaited.get(request.resource().resource());
+            if (!request.mayWait()) {
+                return Refusal.NO_SUCH_RESOURCE;
+            } else if ((waits == null ? 0 : waits.size()) >= limits.get(TableLimit.WAITERS_PER_RESOURCE)) {
+                return Refusal.TOO_MANY_WAITERS;
+            }
+        }
+        return table.hasRoomFor(bytes) ? null : Refusal.TABLE_FULL;
+    }
+
+    static long maxBytesOf(Session session, AcquireRequest request) {
         String task = request.task();
         return MemoryEstimate.ofRequest(request.resource())
                 + (task == null ? 0 : MemoryEstimate.ofTask(task))
                 + MemoryEstimate.ofOptions(request.options())
                 + (session.lease == null ? 0 : MemoryEstimate.LEASE_REQUEST);
+    }
+
+    /**
+     * Notifies a compound request, if there is one, that its client is told to wait or is refused.
+     *
+     * @param refusal null if the part waits
+     */
+    private static void onAnswered(Session session, long number, @Nullable Refusal refusal) {
+        CompoundRequest whole = session.compound(number);
+        if (whole != null) {
+            whole.isAnswered = true;
+            if (refusal != null) {
+                whole.onNotQueued(RequestOutcome.refused(refusal));
+            }
+        }
     }
 
     /** Detaches the session from the resource of its last request if that is idle and another one is requested. */
@@ -71,7 +119,7 @@ final class AcquireHandler {
         }
     }
 
-    private @Nullable Refusal create(Session session, long number, AcquireRequest request) {
+    private @Nullable Refusal create(Session session, long number, AcquireRequest request, boolean immediate) {
         ResourceName name = request.resource();
         Resource resource = Resource.create(name, table.state.nextOrder++, request.lifespanMillis());
         table.add(resource);
@@ -79,7 +127,7 @@ final class AcquireHandler {
             resource.source = table.resourcesPerSource.add(session.info.source());
         }
         table.context.emit(new LockEffect.ResourceCreated(resource.name));
-        Refusal refusal = decide(session, resource, number, request, table.context.nowMicros, true);
+        Refusal refusal = decide(session, resource, number, request, table.context.nowMicros, immediate);
         if (table.creationWaits.areAwaited(resource)) {
             table.catchUp(resource);
         }
@@ -89,7 +137,13 @@ final class AcquireHandler {
     /** Decides requests that waited for the creation of the resource, as many as one command may. */
     void decideCreationWaits(Resource resource) {
         for (CreationWait wait : table.creationWaits.take(resource)) {
-            decide(wait.session, resource, wait.number, wait.request, wait.sinceMicros, false);
+            CompoundRequest whole = wait.session.compound(wait.number);
+            // An earlier one of these requests may have replaced this one, or made it step back.
+            if (whole == null || whole.state == CompoundRequest.State.ACQUIRING) {
+                decide(wait.session, resource, wait.number, wait.request, wait.sinceMicros, false);
+            } else {
+                table.creationWaits.emitEnd(wait);
+            }
         }
     }
 
@@ -101,125 +155,149 @@ final class AcquireHandler {
             long sinceMicros,
             boolean immediate) {
         Attachment attachment = table.attach(session, resource);
-        if (immediate && session.lease == null) {
+        CompoundRequest whole = session.compound(number);
+        if (immediate && session.lease == null && whole == null) {
             session.lastRequested = attachment;
         }
-        LockMode mode = Resource.effectiveMode(request);
-        int quantity = Resource.effectiveQuantity(request);
-        Claim claim = new Claim(
-                attachment, number, request.resource(), mode, quantity, sinceMicros, table.state.nextArrival++);
-        claim.task = request.task();
-        claim.options = request.options();
-        claim.prioritize(claim.options.priority());
-        if (resource.hasPriorityWaiter() && PriorityRules.isOfHolder(claim)) {
-            claim.prioritize(Claim.OF_HOLDER);
+        Claim claim = newClaim(attachment, number, request, sinceMicros, table.state.nextArrival++);
+        CompoundRequest.Part part = whole == null ? null : whole.partOf(claim);
+        claim.element = part == null ? null : part.inherited;
+        claim.prioritize(claim.options.priority() + (part != null && part.isChild() ? Claim.OF_CHILD : 0));
+        if (resource.hasPriorityWaiter()) {
+            claim.prioritize(PriorityRules.ofArriving(claim, table.context));
         }
+        List<Claim> revoked = claim.options.takesOver() ? revokeBlockers(claim) : List.of();
         Refusal refusal = null;
-        List<Claim> revoked = claim.options.takesOver() ? revokeBlockers(claim, resource) : List.of();
         if (!resource.isPossible(claim)) {
             refusal = Refusal.IMPOSSIBLE;
-        } else if (resource.isGrantable(claim, table.context)) {
+        } else if (resource.isGrantable(claim, table.context) || Upgrades.isGrantable(claim, table.context)) {
             resource.grant(claim, immediate, table.context);
-            if (claim.options.priority() > 0) {
+            if (claim.options.priority() > 0 && (whole == null || !claim.options.takesOver())) {
                 // The grant may have been the last one before a waiter that gets its turn now.
                 resource.serveAll(table.context);
             }
-        } else if (!request.mayWait()) {
-            refusal = Refusal.BUSY;
-        } else if (resource.waitsForItself(claim, table.context)) {
-            refusal = Refusal.WAITS_FOR_ITSELF;
-        } else if (resource.waiterCount() >= table.state.limits.get(TableLimit.WAITERS_PER_RESOURCE)) {
-            refusal = Refusal.TOO_MANY_WAITERS;
         } else {
-            resource.enqueue(List.of(claim), table.context);
-            attachment.addWaiter(claim);
-            table.context.emit(new LockEffect.Enqueued(
-                    session.id, number, request.resource(), mode, immediate, resource.blockingHolder(claim)));
-            if (claim.hasPriority()) {
-                PriorityRules.letHoldersPass(resource, table.context);
-                resource.serveAll(table.context);
-            }
+            refusal = request.mayWait() ? enqueue(claim, immediate) : Refusal.BUSY;
         }
         if (refusal != null) {
-            resource.discard(claim);
-            SessionInfo holder = refusal == Refusal.IMPOSSIBLE ? null : resource.blockingHolder(claim);
-            table.context.emit(new LockEffect.Refused(
-                    session.id, number, request.resource(), mode, refusal, immediate, holder, null));
-            table.context.noteIdle(attachment);
-        } else if (claim.options.group() != null) {
-            replaceGroup(claim, resource);
+            refuse(claim, refusal, immediate);
+        } else if (claim.options.group() != null && whole == null) {
+            table.groups.replaceRivals(claim);
         }
-        if (!revoked.isEmpty()) {
+        if (!revoked.isEmpty() && whole == null) {
             table.sessionCleanup.afterRevoking(revoked, resource, claim.takeOverReason());
+        } else if (!revoked.isEmpty()) {
+            // No waiter may get a lock that the next part takes over.
+            table.later(() -> table.sessionCleanup.afterRevoking(revoked, resource, claim.takeOverReason()));
         }
         table.update(resource);
         return refusal;
     }
 
+    private static Claim newClaim(
+            Attachment attachment, long number, AcquireRequest request, long sinceMicros, long arrival) {
+        Claim claim = new Claim(
+                attachment,
+                number,
+                request.resource(),
+                Resource.effectiveMode(request),
+                Resource.effectiveQuantity(request),
+                sinceMicros,
+                arrival);
+        claim.task = request.task();
+        claim.options = request.options();
+        return claim;
+    }
+
+    /** Returns a claim that belongs to no session, to ask the resource what it would do with the request. */
+    Claim probe(Resource resource, AcquireRequest request) {
+        Session none = new Session(new SessionId(0, 0), new SessionInfo("", "", null, 0), table.liveCounts);
+        return newClaim(new Attachment(none, resource), 0, request, 0, table.state.nextArrival);
+    }
+
+    /** Returns why the claim cannot wait, or null if it waits now. */
+    private @Nullable Refusal enqueue(Claim claim, boolean immediate) {
+        Resource resource = claim.attachment.resource;
+        if (resource.waitsForItself(claim, table.context)) {
+            return Refusal.WAITS_FOR_ITSELF;
+        } else if (resource.waiterCount() >= table.state.limits.get(TableLimit.WAITERS_PER_RESOURCE)) {
+            return Refusal.TOO_MANY_WAITERS;
+        } else if (table.context.upgrades.isFull(claim)) {
+            return Refusal.TOO_MANY_UPGRADES;
+        }
+        resource.enqueue(List.of(claim), table.context);
+        claim.attachment.addWaiter(claim);
+        onAnswered(claim.attachment.session, claim.request, null);
+        table.context.emit(new LockEffect.Enqueued(
+                claim.session(), claim.request, claim.name, claim.mode, immediate, resource.blockingHolder(claim)));
+        if (claim.options.priority() > 0) {
+            table.compounds.yieldTo(claim);
+        }
+        if (claim.hasPriority()) {
+            PriorityRules.letHoldersPass(claim, table.context);
+            resource.serveAll(table.context);
+        }
+        return null;
+    }
+
+    /** Refuses a claim that is not queued, unless its request steps back instead. */
+    private void refuse(Claim claim, Refusal refusal, boolean immediate) {
+        Resource resource = claim.attachment.resource;
+        resource.discard(claim);
+        if (refusal != Refusal.WAITS_FOR_ITSELF || !resource.stepsBack(claim)) {
+            SessionInfo holder = refusal == Refusal.IMPOSSIBLE ? null : resource.blockingHolder(claim);
+            onAnswered(claim.attachment.session, claim.request, refusal);
+            table.context.emit(new LockEffect.Refused(
+                    claim.session(), claim.request, claim.name, claim.mode, refusal, immediate, holder, null));
+        }
+        table.context.noteIdle(claim.attachment);
+    }
+
     /**
-     * Revokes the locks that block the claim. Revokes none if these are more than
-     * {@link LockTable#MAX_LOST_PER_COMMAND}, or if the claim could not be granted without them either. The caller must
-     * then grant the claim and other waiters.
+     * Returns the locks that a claim must revoke to be granted at once. Returns null if these and their children are
+     * more than {@link LockTable#MAX_LOST_PER_COMMAND}, or if the claim could not be granted without them either.
      */
-    private List<Claim> revokeBlockers(Claim claim, Resource resource) {
+    @Nullable
+    List<Claim> revocable(Claim claim) {
+        Resource resource = claim.attachment.resource;
         if (!resource.isPossible(claim) || !resource.isOpen(table.context)) {
-            return List.of();
+            return null;
         }
         List<Claim> blockers = resource.blockersOf(claim);
-        if (blockers.size() > LockTable.MAX_LOST_PER_COMMAND) {
+        if (blockers.size() > LockTable.MAX_LOST_PER_COMMAND + 1) {
+            return null;
+        }
+        int ending = 0;
+        boolean hasParent = false;
+        for (Claim blocker : blockers) {
+            int children = table.families.childrenOf(blocker.token);
+            // A child that blocks the claim is counted with its parent, which blocks it too.
+            ending += table.families.isChild(blocker) ? 0 : 1 + children;
+            hasParent |= children > 0;
+        }
+        // One parent with all its children must always be revocable.
+        return ending > LockTable.MAX_LOST_PER_COMMAND + (hasParent ? 1 : 0) ? null : blockers;
+    }
+
+    /** Revokes the {@link #revocable} locks. The caller must then grant the claim and other waiters. */
+    private List<Claim> revokeBlockers(Claim claim) {
+        List<Claim> blockers = revocable(claim);
+        if (blockers == null) {
             return List.of();
         }
-        claim.prioritize(Claim.TAKES_OVER);
+        claim.prioritize(table.state.level < LockTable.LEVEL_4 ? Claim.TAKES_OVER_AT_LEVEL_3 : Claim.TAKES_OVER);
         blockers.forEach(holder -> table.sessionCleanup.revoke(holder, claim.takeOverReason()));
         return blockers;
     }
 
-    /** Refuses all waiters of the claim's group but the latest one, which may have waited elsewhere before. */
-    private void replaceGroup(Claim claim, Resource resource) {
-        List<Claim> replaced = new ArrayList<>();
-        Claim latest = claim;
-        boolean waits = false;
-        for (Claim waiter : resource.waitersAfter(Long.MIN_VALUE)) {
-            if (waiter == claim) {
-                waits = true;
-            } else if (waiter.name.equals(claim.name)
-                    && Objects.equals(waiter.options.group(), claim.options.group())) {
-                if (waiter.isLaterThan(claim)) {
-                    latest = waiter;
-                } else {
-                    replaced.add(waiter);
-                }
-            }
-        }
-        if (latest != claim && waits) {
-            replaced.add(claim);
-        }
-        SessionInfo successor = latest.client();
-        String reason = "replaced by " + successor.displayName();
-        replaced.forEach(waiter -> resource.refuseWaiter(waiter, Refusal.REPLACED, successor, reason, table.context));
-        resource.serve(replaced, table.context);
-    }
-
-    private Refusal refuse(Session session, long number, AcquireRequest request, Refusal refusal) {
-        table.context.emit(new LockEffect.Refused(
-                session.id, number, request.resource(), Resource.effectiveMode(request), refusal, true));
-        return refusal;
-    }
-
-    private @Nullable Refusal awaitOrRefuse(Session session, long number, AcquireRequest request) {
-        AppendList<CreationWait> waits =
-                table.creationWaits.awaited.get(request.resource().resource());
-        if (!request.mayWait()) {
-            return refuse(session, number, request, Refusal.NO_SUCH_RESOURCE);
-        } else if ((waits == null ? 0 : waits.size()) >= table.state.limits.get(TableLimit.WAITERS_PER_RESOURCE)) {
-            return refuse(session, number, request, Refusal.TOO_MANY_WAITERS);
-        } else if (!table.hasRoomFor(maxBytesOf(session, request))) {
-            return refuse(session, number, request, Refusal.TABLE_FULL);
-        }
+    private void awaitCreation(Session session, long number, AcquireRequest request, boolean immediate) {
         CreationWait wait =
                 new CreationWait(session, number, request, table.context.nowMicros, table.state.nextArrival++);
         table.creationWaits.add(wait);
-        table.context.emit(new LockEffect.AwaitsCreation(session.id, number, request.resource(), wait.mode()));
-        return null;
+        onAnswered(session, number, null);
+        table.context.emit(
+                immediate
+                        ? new LockEffect.AwaitsCreation(session.id, number, request.resource(), wait.mode())
+                        : new LockEffect.Enqueued(session.id, number, request.resource(), wait.mode(), false, null));
     }
 }

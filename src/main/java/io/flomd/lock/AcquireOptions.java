@@ -1,5 +1,6 @@
 package io.flomd.lock;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,11 +52,17 @@ public record AcquireOptions(
         reason = reason == null || reason.isEmpty() ? null : BoundedText.of(reason, MAX_REASON_LENGTH);
     }
 
-    private static void checkLabel(String what, @Nullable String label) {
+    static void checkLabel(String what, @Nullable String label) {
         if (label != null && (label.isEmpty() || label.length() > MAX_LABEL_LENGTH)) {
             throw new IllegalArgumentException(
                     what + " '" + label + "' does not have 1 to " + MAX_LABEL_LENGTH + " characters");
         }
+    }
+
+    AcquireOptions withElement(@Nullable String other) {
+        return Objects.equals(element, other)
+                ? this
+                : new AcquireOptions(priority, group, other, reason, takesOver, waitedMillis);
     }
 
     /** Returns an equal instance, shared if there are no options, to save memory. */

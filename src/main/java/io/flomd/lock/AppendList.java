@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class AppendList<T extends AppendList.Entry> implements Iterable<T> {
     private static final @Nullable Entry[] NONE = {};
 
+    /** Maximum number of entries that are inserted one by one. Sorting the list is faster for more. */
+    private static final int MAX_INSERTED = 8;
+
     /** Entries in order; null where one was removed. */
     private @Nullable Entry[] entries = NONE;
 
@@ -24,19 +27,22 @@ final class AppendList<T extends AppendList.Entry> implements Iterable<T> {
 
     private int size;
 
+    /** Added to the index of an entry to get its slot, so that all entries can move without being touched. */
+    private int offset;
+
     /** An entry, which can be in only one list at a time. */
     abstract static class Entry {
-        int index = -1;
+        int index;
     }
 
-    /**
-     * Adds entries in order. If their numbers are smaller than that of the last one here, this takes linear time,
-     * however many are added together.
-     */
+    /** Adds entries in order. Adding before others takes at most linear time, however many are added together. */
     void add(List<T> added, ToLongFunction<T> numberOf) {
-        T last = size == 0 ? null : at(end - 1);
-        added.forEach(this::add);
-        if (last != null && numberOf.applyAsLong(added.get(0)) < numberOf.applyAsLong(last)) {
+        if (size == 0 || numberOf.applyAsLong(added.get(0)) >= numberOf.applyAsLong(at(end - 1))) {
+            added.forEach(this::add);
+        } else if (added.size() <= MAX_INSERTED) {
+            added.forEach(entry -> insert(entry, firstAfter(numberOf.applyAsLong(entry), numberOf)));
+        } else {
+            added.forEach(this::add);
             List<T> sorted = new ArrayList<>(size);
             forEach(sorted::add);
             sorted.sort(Comparator.comparingLong(numberOf));
@@ -48,6 +54,37 @@ final class AppendList<T extends AppendList.Entry> implements Iterable<T> {
         }
     }
 
+    /** Places the entry before this slot. Only earlier entries move, which usually are few. */
+    private void insert(T entry, int before) {
+        int slot = before - 1;
+        int free = slot;
+        while (free >= 0 && entries[free] != null) {
+            free--;
+        }
+        if (free < 0) {
+            int room = 1 + size / 4;
+            @Nullable Entry[] moved = new Entry[Math.max(entries.length, room + end)];
+            System.arraycopy(entries, 0, moved, room, end);
+            entries = moved;
+            offset += room;
+            start += room;
+            end += room;
+            slot += room;
+            free += room;
+        }
+        start = Math.min(start, free);
+        for (; free < slot; free++) {
+            place(at(free + 1), free);
+        }
+        place(entry, slot);
+        size++;
+    }
+
+    private void place(Entry entry, int slot) {
+        entries[slot] = entry;
+        entry.index = slot - offset;
+    }
+
     void add(T entry) {
         if (end == entries.length) {
             if (size > entries.length / 2) {
@@ -57,19 +94,17 @@ final class AppendList<T extends AppendList.Entry> implements Iterable<T> {
                 move(Math.max(1, entries.length));
             }
         }
-        entries[end] = entry;
-        entry.index = end++;
+        place(entry, end++);
         size++;
     }
 
     /** @throws IllegalStateException if the entry is not in this list */
     void remove(T entry) {
-        int index = entry.index;
+        int index = entry.index + offset;
         if (index < 0 || index >= end || entries[index] != entry) {
             throw new IllegalStateException(entry + " is not in the list");
         }
         entries[index] = null;
-        entry.index = -1;
         size--;
         if (size == 0) {
             entries = NONE;
@@ -142,7 +177,7 @@ final class AppendList<T extends AppendList.Entry> implements Iterable<T> {
         for (int index = start; index < end; index++) {
             Entry entry = entries[index];
             if (entry != null) {
-                entry.index = count;
+                entry.index = count - offset;
                 moved[count++] = entry;
             }
         }

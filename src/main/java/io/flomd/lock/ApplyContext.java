@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 final class ApplyContext {
     final TableState state;
     final DeadlineQueue<Resource> deadlines;
+    final Upgrades upgrades = new Upgrades();
     long nowMicros;
     private List<LockEffect> effects = List.of();
     private int served;

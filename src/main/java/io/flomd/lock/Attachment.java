@@ -128,12 +128,18 @@ final class Attachment {
         waiters.put(claim);
         session.liveCounts.addWaiter(claim.name.type(), claim.mode, claim.sinceMicros);
         session.liveCounts.waitingTasks.add(claim);
+        if (claim.options.group() != null && claim.whole() == null) {
+            session.liveCounts.groupWaiters.add(claim.name, claim.options.group(), claim.arrival, claim);
+        }
         onAdded(claim);
     }
 
     private void onAdded(Claim claim) {
         count(claim, 1);
-        if (session.lease != null) {
+        CompoundRequest whole = claim.whole();
+        if (whole != null) {
+            whole.onAdded(claim);
+        } else if (session.lease != null) {
             session.lease.onAdded(claim);
         }
     }
@@ -148,6 +154,7 @@ final class Attachment {
         waiters.take(claim);
         session.liveCounts.removeWaiter(claim.name.type(), claim.mode, claim.sinceMicros);
         session.liveCounts.waitingTasks.remove(claim);
+        session.liveCounts.groupWaiters.remove(claim.name, claim.options.group(), claim.arrival);
         count(claim, -1);
     }
 

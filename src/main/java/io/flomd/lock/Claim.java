@@ -6,24 +6,27 @@ import io.flomd.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /** A request for a lock, as a waiter and then as a holder. A held claim may move to another session. */
-final class Claim extends AppendList.Entry {
-    /** Priority of a request whose session or task has a lock of the resource ({@link PriorityRules#isOfHolder}). */
+final class Claim extends AppendList.Entry implements Groups.Member {
+    /** Highest priority that a request inherits from a waiter that it blocks ({@link PriorityRules}). */
     static final int OF_HOLDER = AcquireOptions.MAX_PRIORITY + 1;
+    /** Priority of a request that takes locks over below {@link LockTable#LEVEL_4}. */
+    static final int TAKES_OVER_AT_LEVEL_3 = OF_HOLDER + 1;
+    /** Added to all priorities of a child, because waiters outside its family may wait for its parent. */
+    static final int OF_CHILD = TAKES_OVER_AT_LEVEL_3 + 1;
     /** Priority of a request that takes locks over, so that no waiter comes between. */
-    static final int TAKES_OVER = OF_HOLDER + 1;
-
-    /** How much two sendings of one request may seem to differ in their begin, because of delays and clocks. */
-    static final long SAME_REQUEST_MICROS = 1_000_000;
+    static final int TAKES_OVER = OF_CHILD + OF_HOLDER + 1;
 
     /** More than all arrival numbers. */
-    static final long ARRIVALS = 1L << 55;
+    static final long ARRIVALS = 1L << 53;
 
     private static final int[] NONE = {};
 
     Attachment attachment;
     long request;
     final ResourceName name;
-    final LockMode mode;
+    /** Changes only by {@link Resource#changeMode}. */
+    LockMode mode;
+
     final int quantity;
     final long sinceMicros;
     /** Arrival number, which grows with each request to the table. */
@@ -41,7 +44,7 @@ final class Claim extends AppendList.Entry {
 
     AcquireOptions options = AcquireOptions.NONE;
 
-    /** Index in the {@link WaitQueue}; -1 if the claim does not wait. */
+    /** Number by which the {@link WaitQueue} finds the claim; -1 if the claim does not wait. */
     int queueIndex = -1;
     /** Node of the path in a hierarchical resource. */
     @Nullable
@@ -109,27 +112,67 @@ final class Claim extends AppendList.Entry {
         return attachment.session.id;
     }
 
-    /** Describes the client to others, with the reason of the request. */
-    SessionInfo client() {
+    /** Returns {@link #OF_CHILD} for a child, and 0 otherwise. */
+    int basePriority() {
+        return priority() >= OF_CHILD && priority() < TAKES_OVER ? OF_CHILD : 0;
+    }
+
+    /** Whether the claim has inherited a priority, or has got its turn after many grants to others. */
+    boolean wasRaised() {
+        return !options.takesOver() && priority() - basePriority() > options.priority();
+    }
+
+    /** Returns the request of which this is a part; null for a plain request. */
+    @Nullable
+    CompoundRequest whole() {
+        return attachment.session.compound(request);
+    }
+
+    /** Whether this is a part of a request that does not have all its locks, so that the client does not know it. */
+    boolean isProvisional() {
+        CompoundRequest whole = whole();
+        return whole != null && whole.state != CompoundRequest.State.HELD;
+    }
+
+    /** Notifies the compound request or the lease that the claim no longer waits or holds its lock. */
+    void notifyEnd(RequestOutcome outcome) {
+        CompoundRequest whole = whole();
+        Lease lease = attachment.session.lease;
+        if (whole != null) {
+            whole.onEnded(this, outcome);
+        } else if (lease != null) {
+            lease.onEnded(request, outcome);
+        }
+    }
+
+    @Override
+    public Session owningSession() {
+        return attachment.session;
+    }
+
+    /** Describes the client to others, without the reason of the request. */
+    SessionInfo owner() {
         SessionInfo info = attachment.session.info;
-        return (attachment.session.id.isKept() ? info.afterItsEnd() : info).withReason(options.reason());
+        return attachment.session.id.isKept() ? info.afterItsEnd() : info;
     }
 
-    /**
-     * Whether this waiter's client began to want the lock after that of a new claim. False if the waiter may be the
-     * same request at a failed server, because the request would otherwise be replaced by itself.
-     */
-    boolean isLaterThan(Claim arriving) {
-        String process = client().process();
-        boolean mayBeTheSame = attachment.session != arriving.attachment.session
-                && process != null
-                && process.equals(arriving.client().process());
-        return begunMicros() - arriving.begunMicros() > (mayBeTheSame ? SAME_REQUEST_MICROS : 0);
+    @Override
+    public SessionInfo client() {
+        return owner().withReason(options.reason());
     }
 
-    /** Returns since when the client has wanted the lock, also from other servers. */
-    private long begunMicros() {
+    @Override
+    public long begunMicros() {
         return sinceMicros - 1_000L * options.waitedMillis();
+    }
+
+    /** Returns this lock as views show it. */
+    LockView.Holder view() {
+        return new LockView.Holder(session(), request, name, mode, quantity, element, token, grantedMicros, options);
+    }
+
+    LeasedLock asLeased() {
+        return new LeasedLock(name, mode, quantity, element, token, token == 0 ? sinceMicros : grantedMicros, options);
     }
 
     /** Returns the reason for which holders lose their locks to this request. */

@@ -80,7 +80,11 @@ final class CommandApplier implements LockCommand.Handler {
     }
 
     private void release(Session session, ResourceName name, boolean rollback) {
-        if (table.creationWaits.cancel(session, name)) {
+        CompoundRequest whole = session.compoundWith(name);
+        if (whole != null) {
+            table.compounds.release(whole, rollback);
+            return;
+        } else if (table.creationWaits.cancel(session, name)) {
             return;
         }
         Attachment attachment = session.attachments().get(name.resource());
@@ -95,7 +99,8 @@ final class CommandApplier implements LockCommand.Handler {
         } else if (claim == null && attachment != null) {
             claim = attachment.waiters.oldest(name);
         }
-        if (claim != null) {
+        // The filed name of a child does not release it, because the client has not asked for that name.
+        if (claim != null && claim.whole() == null) {
             sessionCleanup.release(claim, rollback);
         }
     }
@@ -136,7 +141,10 @@ final class CommandApplier implements LockCommand.Handler {
     private void revokeLock(Session session, ResourceName name, long number, String reason) {
         CreationWait wait = session.creationWaits().get(name);
         Attachment attachment = session.attachments().get(name.resource());
-        if (wait != null && wait.number == number) {
+        CompoundRequest whole = session.compound(number);
+        if (whole != null && whole.isIncomplete()) {
+            table.compounds.refuse(whole, Refusal.REVOKED, null, null);
+        } else if (wait != null && wait.number == number) {
             sessionCleanup.refuse(wait, Refusal.REVOKED);
         } else if (attachment != null) {
             Claim holder = attachment.holders.of(name, number);
@@ -150,14 +158,17 @@ final class CommandApplier implements LockCommand.Handler {
         }
     }
 
-    /** Refuses the latest request of the deadlock cycle, if the cycle still exists. */
+    /** Ends a deadlock cycle that still exists: a compound request steps back, or else the latest one is refused. */
     @Override
     public void onEndDeadlock(LockCommand.EndDeadlock command) {
         if (begin(command, state.level >= LockTable.TASKS_LEVEL && table.sessions.containsKey(command.session()))) {
             DeadlockSearch search =
                     DeadlockSearch.from(table, command.session(), command.resource(), command.request());
             Deadlock deadlock = search == null ? null : search.findCertain();
-            if (deadlock != null) {
+            CompoundRequest yielding = search == null || deadlock == null ? null : search.ableToStepBack();
+            if (yielding != null) {
+                yielding.stepBack();
+            } else if (deadlock != null) {
                 Claim latest = DeadlockSearch.waiter(table, deadlock.waits().get(0));
                 Resource resource = latest.attachment.resource;
                 String reason = BoundedText.of(deadlock.describeToFirst());

@@ -51,6 +51,10 @@ public final class CommandCodec {
     private static final int WITH_OPTIONS = 28;
 
     private static final int RECOVER = 29;
+    /** Parts of the lock request in the command that follows; before {@link #OF_TASK}. */
+    private static final int COMPOUND = 30;
+
+    private static final int OPEN_OR_SHORTEN_LEASE = 31;
 
     private CommandCodec() {}
 
@@ -128,6 +132,15 @@ public final class CommandCodec {
                                 ? request.with(options)
                                 : null);
             }
+            case COMPOUND -> {
+                Compound compound = in.readCompound();
+                yield readRequest(
+                        in,
+                        time,
+                        request -> request.compound() == null
+                                ? AcquireRequest.of(compound, request.mayWait(), request.task(), request.options())
+                                : null);
+            }
             case LOSE_NODE -> new LockCommand.LoseNode(in.readInt(), in.readLong(), readTime(in, time));
             case CONFIGURE, CONFIGURE_6, CONFIGURE_7, CONFIGURE_8 ->
                 new LockCommand.Configure(in.readLong(), readTime(in, time), readLimits(in, kind), in.readZone());
@@ -135,7 +148,9 @@ public final class CommandCodec {
             case RECOVER -> new LockCommand.Recover(readTime(in, time));
             case TICK -> new LockCommand.Tick(readTime(in, time));
             case MONOTONIC_TICK -> new LockCommand.Tick(readTime(in, time), in.readLong(), in.readBoolean());
-            case OPEN_LEASE -> new LeaseCommand.Open(in.readKey(), readTime(in, time), in.readInfo(), in.readLong());
+            case OPEN_LEASE, OPEN_OR_SHORTEN_LEASE ->
+                new LeaseCommand.Open(
+                        in.readKey(), readTime(in, time), in.readInfo(), in.readLong(), kind != OPEN_LEASE);
             case RENEW_LEASE -> new LeaseCommand.Renew(in.readKey(), readTime(in, time));
             case ACQUIRE_BY_LEASE ->
                 new LeaseCommand.Acquire(
@@ -167,7 +182,7 @@ public final class CommandCodec {
                 return new LeaseCommand.Acquire(of.key(), of.number(), of.nowMicros(), request, of.times());
             }
         }
-        throw in.damaged("a task or options are not followed by a lock request");
+        throw in.damaged("a task, options or parts are not followed by a lock request");
     }
 
     private static LockLimits readLimits(SnapshotReader in, int kind) {
@@ -208,7 +223,7 @@ public final class CommandCodec {
 
         @Override
         public void onAcquire(LockCommand.Acquire command) {
-            writeTaskAndOptions(command.request());
+            writeExtensions(command.request());
             begin(ACQUIRE, command);
             out.writeRequest(command.request());
         }
@@ -305,7 +320,7 @@ public final class CommandCodec {
 
         @Override
         public SnapshotWriter onOpen(LeaseCommand.Open command) {
-            begin(OPEN_LEASE, command.key());
+            begin(command.shortens() ? OPEN_OR_SHORTEN_LEASE : OPEN_LEASE, command.key());
             out.writeLong(command.nowMicros());
             out.writeInfo(command.info());
             out.writeLong(command.ttlMicros());
@@ -321,7 +336,7 @@ public final class CommandCodec {
 
         @Override
         public SnapshotWriter onAcquire(LeaseCommand.Acquire command) {
-            writeTaskAndOptions(command.request());
+            writeExtensions(command.request());
             begin(ACQUIRE_BY_LEASE, command.key());
             out.writeLong(command.number());
             out.writeLong(command.nowMicros());
@@ -353,7 +368,11 @@ public final class CommandCodec {
             return out;
         }
 
-        private void writeTaskAndOptions(AcquireRequest request) {
+        private void writeExtensions(AcquireRequest request) {
+            if (request.compound() != null) {
+                begin(COMPOUND);
+                out.writeCompound(request.compound());
+            }
             if (request.task() != null) {
                 begin(OF_TASK);
                 out.writeText(request.task());

@@ -53,10 +53,18 @@ final class CreationWaits {
         CreationWait wait = session.removeCreationWait(name);
         if (wait != null) {
             forget(wait);
-            table.context.emit(new LockEffect.WaitEnded(
-                    session.id, wait.number, name, wait.mode(), table.context.nowMicros - wait.sinceMicros));
+            wait.notifyEnd(RequestOutcome.RELEASED);
+            emitEnd(wait);
         }
         return wait != null;
+    }
+
+    void emitEnd(CreationWait wait) {
+        long waitedMicros = table.context.nowMicros - wait.sinceMicros;
+        table.context.emit(CompoundRequest.ofWaitEnded(
+                wait.session.compound(wait.number),
+                new LockEffect.WaitEnded(
+                        wait.session.id, wait.number, wait.request.resource(), wait.mode(), waitedMicros)));
     }
 
     /** Removes and returns the first requests for this resource, as many as one command may handle. */

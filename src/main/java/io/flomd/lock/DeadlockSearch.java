@@ -92,7 +92,20 @@ final class DeadlockSearch {
     /** Returns a cycle of requests whose tasks are known, or null. */
     @Nullable
     Deadlock findCertain() {
-        return first.task == null ? null : find(Edges.CERTAIN);
+        return first.task == null && first.whole() == null ? null : find(Edges.CERTAIN);
+    }
+
+    /** Returns the latest request that can end the cycle just found by releasing its provisional parts, or null. */
+    @Nullable
+    CompoundRequest ableToStepBack() {
+        CompoundRequest latest = null;
+        for (Edge edge : edgesOfCycle()) {
+            CompoundRequest whole = edge.blocker.isWaiting() ? null : edge.blocker.whole();
+            if (whole != null && whole.canStepBack() && (latest == null || whole.arrival > latest.arrival)) {
+                latest = whole;
+            }
+        }
+        return latest;
     }
 
     private @Nullable Deadlock find(Edges graph) {
@@ -128,20 +141,29 @@ final class DeadlockSearch {
             steps = LockTable.MAX_DEADLOCK_STEPS + 1;
             return;
         }
+        List<Claim> own = Upgrades.ownLocks(waiter);
         for (Claim holder : holders) {
             steps++;
             if (isFound() || isOverLimit()) {
                 return;
-            } else if (blocks(holder, waiter)) {
+            } else if (blocks(holder, waiter) && !own.contains(holder)) {
                 followHolder(new Edge(waiter, holder));
             }
         }
-        for (Claim earlier : isFuture ? List.<Claim>of() : resource.waitersBefore(waiter, table.context)) {
+        for (Claim earlier : isFuture ? List.<Claim>of() : barriersOf(waiter, own)) {
             reach(earlier, new Edge(waiter, earlier));
             if (isOld) {
                 return;
             }
         }
+    }
+
+    private Iterable<Claim> barriersOf(Claim waiter, List<Claim> own) {
+        if (own.isEmpty()) {
+            return waiter.attachment.resource.waitersBefore(waiter, table.context);
+        }
+        Claim barrier = Upgrades.barrierOf(waiter, own, table.context);
+        return barrier == null ? List.of() : List.of(barrier);
     }
 
     private boolean blocks(Claim holder, Claim waiter) {
@@ -156,6 +178,11 @@ final class DeadlockSearch {
     private void followHolder(Edge edge) {
         Claim holder = edge.blocker;
         Session session = holder.attachment.session;
+        CompoundRequest whole = holder.whole();
+        Claim nextPart = whole == null ? null : whole.waiter();
+        if (nextPart != null) {
+            reach(nextPart, edge);
+        }
         for (Claim next : session.liveCounts.waitingTasks.of(holder.task)) {
             if (edges != Edges.CERTAIN || WaitingTasks.waits(String.valueOf(holder.task), next)) {
                 reach(next, edge);
@@ -184,12 +211,17 @@ final class DeadlockSearch {
         }
     }
 
-    private Deadlock cycle() {
+    private List<Edge> edgesOfCycle() {
         List<Edge> cycle = new ArrayList<>();
         for (Claim waiter = first; waiter != first || cycle.isEmpty(); waiter = cycle.get(cycle.size() - 1).waiter) {
             cycle.add(Objects.requireNonNull(reached.get(waiter.arrival)));
         }
         Collections.reverse(cycle);
+        return cycle;
+    }
+
+    private Deadlock cycle() {
+        List<Edge> cycle = edgesOfCycle();
         Edge latest = Collections.max(cycle, Comparator.comparingLong(edge -> edge.waiter.arrival));
         Collections.rotate(cycle, -cycle.indexOf(latest));
         List<Deadlock.Wait> waits = new ArrayList<>(cycle.size());

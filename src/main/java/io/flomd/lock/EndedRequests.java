@@ -52,7 +52,7 @@ final class EndedRequests {
         List<Long> lost = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             LeaseStatus status = at(i).standing();
-            if (status == LeaseStatus.REVOKED || status == LeaseStatus.EXPIRED) {
+            if (status == LeaseStatus.REVOKED || status == LeaseStatus.EXPIRED || status == LeaseStatus.PARENT_ENDED) {
                 lost.add(numbers[i]);
             }
         }

@@ -1,5 +1,6 @@
 package io.flomd.lock;
 
+import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -55,6 +56,29 @@ final class HierarchicalResource extends Resource {
             node = child;
         }
         return node.isGrantable(claim);
+    }
+
+    @Override
+    boolean fitsWithout(List<Claim> ignored, Claim claim) {
+        ignored.forEach(holder -> holder.path().uncount(holder.mode));
+        PathNode node = root;
+        boolean exists = true;
+        for (PathLevels levels = new PathLevels(claim.name); exists && levels.hasNext(); ) {
+            PathNode child = node.existingChild(levels.next());
+            exists = child != null;
+            node = child == null ? node : child;
+        }
+        int modes = exists ? node.grantableModes() : node.compatibleHereAndAbove();
+        ignored.forEach(holder -> holder.path().count(holder.mode));
+        return (modes & claim.mode.bit()) != 0;
+    }
+
+    @Override
+    void changeMode(Claim holder, LockMode mode) {
+        holder.path().uncount(holder.mode);
+        holder.mode = mode;
+        holder.path().count(mode);
+        recordChange(holder.path());
     }
 
     @Override
@@ -341,7 +365,7 @@ final class HierarchicalResource extends Resource {
     }
 
     private void suspectAround(List<PathNode> barriers, ApplyContext context) {
-        if (barriers.isEmpty()) {
+        if (barriers.isEmpty() || holdingAndWaiting == null) {
             return;
         }
         Set<PathNode> seen = new LinkedHashSet<>();

@@ -21,9 +21,16 @@ public sealed interface LeaseCommand extends LockCommand {
      * Opens a lease, or renews it if it is open. A lease that has ended cannot be opened again while the table
      * remembers it.
      *
-     * @param ttlMicros time to live after each renewal; never shortens that of an open lease
+     * @param ttlMicros time to live after each renewal
+     * @param shortens whether a shorter time replaces that of an open lease, from {@link LockTable#LEVEL_4} on. False
+     *     for commands that a client repeats by itself, because a late duplicate must not shorten the lease
      */
-    record Open(LeaseKey key, long nowMicros, SessionInfo info, long ttlMicros) implements LeaseCommand {
+    record Open(LeaseKey key, long nowMicros, SessionInfo info, long ttlMicros, boolean shortens)
+            implements LeaseCommand {
+        public Open(LeaseKey key, long nowMicros, SessionInfo info, long ttlMicros) {
+            this(key, nowMicros, info, ttlMicros, false);
+        }
+
         /** @throws IllegalArgumentException if the time to live is not positive */
         public Open {
             if (ttlMicros <= 0) {
@@ -45,7 +52,8 @@ public sealed interface LeaseCommand extends LockCommand {
     }
 
     /**
-     * Requests a lock. A repeated command returns the state of the request and may extend its times.
+     * Requests a lock. A repeated command returns the state of the request, and may extend its times and weaken its
+     * modes.
      *
      * @param number request number, 1 or more; greater than those of earlier requests
      */
@@ -59,11 +67,13 @@ public sealed interface LeaseCommand extends LockCommand {
             if (number <= 0) {
                 throw new IllegalArgumentException("request " + number + " of a lease is not positive");
             }
-            if (request.mayWait() && !request.mayCreate()) {
-                throw new IllegalArgumentException("a lease does not wait until others create " + request.resource());
-            }
-            if (times.keepMicros() > 0 && !canKeep(request.resource())) {
-                throw new IllegalArgumentException(request.resource() + " cannot be kept");
+            for (AcquireRequest lock : request.locks()) {
+                if (lock.mayWait() && !lock.mayCreate()) {
+                    throw new IllegalArgumentException("a lease does not wait until others create " + lock.resource());
+                }
+                if (times.keepMicros() > 0 && !canKeep(lock.resource())) {
+                    throw new IllegalArgumentException(lock.resource() + " cannot be kept");
+                }
             }
         }
 

@@ -21,6 +21,8 @@ public enum LeaseStatus {
     EXPIRED,
     /** An operator revoked the lock. */
     REVOKED,
+    /** The lock under which the request runs has ended. Other clients wait until the request is released. */
+    PARENT_ENDED,
     REFUSED,
     /**
      * The node does not know the state of the request, or whether the command was applied. The client must ask again,

@@ -1,9 +1,6 @@
 package io.flomd.lock;
 
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -18,7 +15,11 @@ import org.jspecify.annotations.Nullable;
 final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     private static final String RECOVERED = "the cluster was recovered, and may have lost locks of this lease";
 
+    /** Maximum number of requests of a lease of which the table remembers the reason for their end. */
+    static final int MAX_END_REASONS = 4;
+
     private final LockTable table;
+    final LeaseViews views;
     /** Leases, and requests with a timeout, by monotonic time. */
     final DeadlineQueue<DeadlineQueue.Item> deadlines = new DeadlineQueue<>();
 
@@ -28,7 +29,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     /** Whether the last tick could end leases; not part of the state. */
     private boolean mayEndLeases;
     /** Leases of clients. */
-    private final NavigableMap<SessionId, Lease> byId = new TreeMap<>();
+    final NavigableMap<SessionId, Lease> byId = new TreeMap<>();
 
     private int kept;
     /** Number of waiting and held requests, including kept locks. */
@@ -38,36 +39,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
 
     Leases(LockTable table) {
         this.table = table;
-    }
-
-    /** Implements {@link LockTable#leases}. */
-    LockPage page(@Nullable SessionId after, int limit) {
-        Map<SessionId, SessionInfo> clients = new TreeMap<>();
-        Map<SessionId, Long> left = new TreeMap<>();
-        for (Lease lease : from(after)) {
-            if (clients.size() == limit) {
-                break;
-            }
-            clients.put(lease.session.id, lease.session.info);
-            left.put(lease.session.id, remainingMicros(lease));
-        }
-        return new LockPage(new LockView(table.state.nowMicros, List.of(), List.of()), clients, left, null);
-    }
-
-    /** Implements {@link LockTable#leaseKeys}. */
-    List<LeaseKey> keys(@Nullable SessionId after, int limit) {
-        List<LeaseKey> keys = new ArrayList<>();
-        for (Lease lease : from(after)) {
-            if (keys.size() == limit) {
-                break;
-            }
-            keys.add(Objects.requireNonNull(lease.key));
-        }
-        return keys;
-    }
-
-    private Collection<Lease> from(@Nullable SessionId after) {
-        return (after == null ? byId : byId.tailMap(after, false)).values();
+        this.views = new LeaseViews(table);
     }
 
     int count() {
@@ -93,9 +65,9 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         return lease;
     }
 
-    /** Restores the times of a claim from a snapshot. */
-    void restore(Lease lease, Claim claim, LockTimes times, long keptUntilMicros, long deadlineMicros) {
-        Lease.Request request = Objects.requireNonNull(lease.requests.get(claim.request));
+    /** Restores the times of a request from a snapshot. */
+    void restore(Lease lease, long number, LockTimes times, long keptUntilMicros, long deadlineMicros) {
+        Lease.Request request = Objects.requireNonNull(lease.requests.get(number));
         request.times = times;
         request.keptUntilMicros = keptUntilMicros;
         deadlines.schedule(request, deadlineMicros);
@@ -105,6 +77,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     void remove(Lease lease) {
         deadlines.schedule(lease, Long.MAX_VALUE);
         skipped -= lease.ended.skippedRanges();
+        setEndReasons(lease, List.of());
         if (lease.key == null) {
             kept--;
         } else {
@@ -116,6 +89,22 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
 
     void count(int change) {
         requests += change;
+    }
+
+    /** Remembers why a request was refused or lost, unless the lease is ending or has no client. */
+    void noteEndReason(Lease lease, long number, String reason) {
+        if (table.state.level >= LockTable.LEVEL_4 && byId.get(lease.session.id) == lease) {
+            List<Lease.EndReason> reasons = new ArrayList<>(lease.endReasons);
+            reasons.removeIf(earlier -> earlier.request() == number);
+            reasons.add(new Lease.EndReason(number, BoundedText.of(reason)));
+            setEndReasons(lease, reasons.subList(Math.max(0, reasons.size() - MAX_END_REASONS), reasons.size()));
+        }
+    }
+
+    private void setEndReasons(Lease lease, List<Lease.EndReason> reasons) {
+        lease.endReasons.forEach(reason -> table.count(-MemoryEstimate.ofEndReason(reason.text())));
+        lease.endReasons = List.copyOf(reasons);
+        lease.endReasons.forEach(reason -> table.count(MemoryEstimate.ofEndReason(reason.text())));
     }
 
     boolean rememberSkipped() {
@@ -137,13 +126,14 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     public LockEffect.LeaseReply onOpen(LeaseCommand.Open command) {
         Lease lease = find(command.key());
         if (lease != null) {
-            lease.ttlMicros = Math.max(lease.ttlMicros, command.ttlMicros());
+            boolean shortens = command.shortens() && table.state.level >= LockTable.LEVEL_4;
+            lease.ttlMicros = Math.max(shortens ? 0 : lease.ttlMicros, command.ttlMicros());
             return renewed(lease, LeaseStatus.RENEWED);
         }
         SessionId id = command.key().session();
         Refusal refusal = refusalOf(command);
         if (ended.all().containsKey(command.key()) || table.sessions.containsKey(id)) {
-            return noLease(command.key(), 0);
+            return views.noLease(command.key(), 0);
         } else if (refusal != null) {
             return new LockEffect.LeaseReply(id, 0, LeaseStatus.REFUSED, null, refusal, 0);
         }
@@ -164,7 +154,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     @Override
     public LockEffect.LeaseReply onRenew(LeaseCommand.Renew command) {
         Lease lease = find(command.key());
-        return lease == null ? noLease(command.key(), 0) : renewed(lease, LeaseStatus.RENEWED);
+        return lease == null ? views.noLease(command.key(), 0) : renewed(lease, LeaseStatus.RENEWED);
     }
 
     private LockEffect.LeaseReply renewed(Lease lease, LeaseStatus status) {
@@ -176,18 +166,30 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     public LockEffect.LeaseReply onAcquire(LeaseCommand.Acquire command) {
         Lease lease = find(command.key());
         if (lease == null) {
-            return noLease(command.key(), command.number());
+            return views.noLease(command.key(), command.number());
         }
         renew(lease);
         Lease.Request known = lease.requests.get(command.number());
-        if (known != null && !known.matches(command.request().atLevel(table.state.level))) {
-            return statusOf(known, LeaseStatus.OTHER_REQUEST);
+        if (known != null && !isRepeatedBy(known, command.request().atLevel(table.state.level))) {
+            return views.statusOf(known, LeaseStatus.OTHER_REQUEST);
         } else if (known != null) {
             extend(known, command.times());
         } else if (lease.ended.of(command.number()) == null) {
             acquire(lease, command);
         }
-        return reply(lease, command.number());
+        return views.reply(lease, command.number());
+    }
+
+    /** Whether the other request is the known one. Downgrades held locks if it only has weaker modes. */
+    private boolean isRepeatedBy(Lease.Request known, AcquireRequest other) {
+        if (!known.isFor(other)) {
+            return false;
+        }
+        // A request that has lost a lock reports that, whatever its modes are.
+        return known.hasModesOf(other)
+                || (known.isHeld()
+                        && (known.status() != LeaseStatus.HELD
+                                || table.downgrades.apply(known.holders(), other.parts()) == null));
     }
 
     private void acquire(Lease lease, LeaseCommand.Acquire command) {
@@ -205,17 +207,17 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     public LockEffect.LeaseReply onRelease(LeaseCommand.Release command) {
         Lease lease = find(command.key());
         if (lease == null) {
-            return noLease(command.key(), command.number());
+            return views.noLease(command.key(), command.number());
         }
         renew(lease);
         Lease.Request request = lease.requests.get(command.number());
         if (request != null) {
-            release(lease, request, command.rollback());
+            release(request, command.rollback());
         } else if (lease.ended.of(command.number()) == null) {
             // The request may arrive after its release, and must not take a lock then.
             lease.ended.add(command.number(), RequestOutcome.RELEASED);
         }
-        return reply(lease, command.number());
+        return views.reply(lease, command.number());
     }
 
     @Override
@@ -224,7 +226,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         if (lease != null) {
             end(lease, SessionEnd.CLOSED, null);
         }
-        return noLease(command.key(), 0);
+        return views.noLease(command.key(), 0);
     }
 
     @Override
@@ -234,7 +236,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
             table.sessionCleanup.drain(lease.session);
         }
         return lease == null || lease.session.locks() == 0
-                ? noLease(command.key(), 0)
+                ? views.noLease(command.key(), 0)
                 : new LockEffect.LeaseReply(
                         lease.session.id, 0, LeaseStatus.RENEWED, null, null, remainingMicros(lease));
     }
@@ -256,20 +258,43 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     private int runDeadline(DeadlineQueue.Item due) {
         if (due instanceof Lease lease) {
             int work = 1 + lease.session.locks();
-            end(lease, lease.key == null ? SessionEnd.KEPT_LONG_ENOUGH : SessionEnd.EXPIRED, null);
+            if (!keepsParent(lease)) {
+                end(lease, lease.key == null ? SessionEnd.KEPT_LONG_ENOUGH : SessionEnd.EXPIRED, null);
+            }
             return work;
         }
         Lease.Request request = (Lease.Request) due;
-        Claim claim = request.claim;
-        Lease lease = Objects.requireNonNull(claim.attachment.session.lease);
+        CompoundRequest whole = request.whole();
         if (request.isHeld()) {
-            table.context.emit(new LockEffect.Expired(claim.session(), claim.request, claim.name, claim.mode));
-            release(lease, request, true);
-            lease.ended.add(claim.request, RequestOutcome.EXPIRED);
+            expire(request);
+        } else if (whole == null) {
+            table.sessionCleanup.refuse(request.claim(), Refusal.TIMED_OUT);
         } else {
-            table.sessionCleanup.refuse(claim, Refusal.TIMED_OUT);
+            table.compounds.refuse(whole, Refusal.TIMED_OUT, null, null);
         }
-        return 1;
+        return whole == null ? 1 : whole.parts.size();
+    }
+
+    /** Whether the lease keeps a lock under which requests still run. The last of these ends the lease. */
+    private boolean keepsParent(Lease lease) {
+        Map.Entry<Long, Lease.Request> only = lease.key == null ? lease.requests.firstEntry() : null;
+        return only != null && table.families.hasRunningChild(only.getValue().claim());
+    }
+
+    private void expire(Lease.Request request) {
+        Lease lease = Objects.requireNonNull(request.session().lease);
+        long number = request.number();
+        boolean isLost = request.status() != LeaseStatus.HELD;
+        boolean isNotified = isLost;
+        for (Claim claim : request.holders()) {
+            LockEffect expired = new LockEffect.Expired(claim.session(), number, claim.name, claim.mode);
+            table.context.emit(isNotified ? new LockEffect.OfPart(expired) : expired);
+            isNotified = true;
+        }
+        release(request, true);
+        if (!isLost) {
+            lease.ended.add(number, RequestOutcome.EXPIRED);
+        }
     }
 
     /** Implements {@link LockCommand.Recover}. */
@@ -285,17 +310,20 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     private void end(Lease lease, SessionEnd end, @Nullable String reason) {
         for (Lease.Request request : List.copyOf(lease.requests.values())) {
             if (mustBeKept(request)) {
-                keep(lease, request);
+                keep(request);
             }
         }
         table.sessionCleanup.end(lease.session, end, null, reason);
     }
 
-    private void release(Lease lease, Lease.Request request, boolean rollback) {
+    private void release(Lease.Request request, boolean rollback) {
+        CompoundRequest whole = request.whole();
         if (mustBeKept(request)) {
-            keep(lease, request);
+            keep(request);
+        } else if (whole != null) {
+            table.compounds.release(whole, rollback);
         } else {
-            table.sessionCleanup.release(request.claim, rollback);
+            table.sessionCleanup.release(request.claim(), rollback);
         }
     }
 
@@ -303,32 +331,47 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         return request.isHeld() && request.keptUntilMicros > now();
     }
 
-    /** Moves the lock to a lease without a client, which expires at the end of the lock's minimum hold time. */
-    private void keep(Lease lease, Lease.Request request) {
-        Claim claim = request.claim;
+    private void keep(Lease.Request request) {
+        for (Claim claim : request.holders()) {
+            keep(claim, request.keptUntilMicros);
+            table.update(claim.attachment.resource);
+        }
+    }
+
+    /**
+     * Moves the lock to a lease without a client. The caller must update the resource afterwards.
+     *
+     * @param untilMicros when that lease expires; {@link Long#MAX_VALUE} if it ends with the lock's last running child
+     */
+    void keep(Claim claim, long untilMicros) {
         Resource resource = claim.attachment.resource;
-        Session keeper = table.open(new SessionId(SessionId.KEPT, claim.token), lease.session.info);
+        Session owner = claim.attachment.session;
+        Session keeper = table.open(new SessionId(SessionId.KEPT, claim.token), owner.info);
+        boolean hasEnd = untilMicros != Long.MAX_VALUE;
+        long leftMicros = hasEnd ? untilMicros - now() : 0;
         table.context.emit(new LockEffect.Kept(
-                lease.session.id,
+                owner.id,
                 claim.request,
                 claim.name,
                 claim.mode,
                 keeper.id,
                 table.context.nowMicros - claim.grantedMicros,
-                request.keptUntilMicros - now()));
-        lease.onEnded(claim, RequestOutcome.kept(request.keptUntilMicros));
+                leftMicros));
+        table.families.onKept(claim);
+        claim.notifyEnd(hasEnd ? RequestOutcome.kept(untilMicros) : RequestOutcome.RELEASED);
         resource.updateSessionUsage(claim, -1);
         claim.attachment.removeHolder(claim);
         table.context.noteIdle(claim.attachment);
-        Lease keptLease = add(keeper, null, request.keptUntilMicros - now(), table.state.nextArrival++);
-        renew(keptLease);
+        Lease keptLease = add(keeper, null, leftMicros, table.state.nextArrival++);
+        if (hasEnd) {
+            renew(keptLease);
+        }
         claim.attachment = table.attach(keeper, resource);
         claim.request = claim.token;
         // The lock ends by time, even if the task is blocked.
         claim.task = null;
         resource.updateSessionUsage(claim, 1);
         claim.attachment.addHolder(claim);
-        table.update(resource);
     }
 
     void startTimes(Lease.Request request) {
@@ -356,34 +399,9 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         }
     }
 
-    /** Implements {@link LockTable#lease(LeaseKey)}. */
-    @Nullable
-    LeaseView view(LeaseKey key) {
-        Lease lease = find(key);
-        if (lease == null) {
-            return null;
-        }
-        List<LockEffect.LeaseReply> statuses = new ArrayList<>(lease.requests.size());
-        for (Lease.Request request : lease.requests.values()) {
-            statuses.add(statusOf(request));
-        }
-        return new LeaseView(lease.session.id, lease.session.info, lease.ttlMicros, remainingMicros(lease), statuses);
-    }
-
-    /** Implements {@link LockTable#lostLocks}. */
-    List<LockEffect.LeaseReply> lost(LeaseKey key) {
-        Lease lease = find(key);
-        List<LockEffect.LeaseReply> lost = new ArrayList<>();
-        if (lease != null) {
-            for (long number : lease.ended.lost()) {
-                lost.add(statusOfEnded(lease, number));
-            }
-        }
-        return lost;
-    }
-
+    /** Returns 0 for a lock that is kept for its children. */
     long remainingMicros(Lease lease) {
-        return Math.max(0, lease.deadlineMicros - now());
+        return lease.deadlineMicros == Long.MAX_VALUE ? 0 : Math.max(0, lease.deadlineMicros - now());
     }
 
     private void renew(Lease lease) {
@@ -408,87 +426,5 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     Lease.@Nullable Request find(LeaseKey key, long number) {
         Lease lease = find(key);
         return lease == null ? null : lease.requests.get(number);
-    }
-
-    private LockEffect.LeaseReply noLease(LeaseKey key, long number) {
-        LeaseStatus status = ended.all().containsKey(key) ? LeaseStatus.LEASE_OVER : LeaseStatus.NO_LEASE;
-        return new LockEffect.LeaseReply(key.session(), number, status, null, null, 0);
-    }
-
-    private LockEffect.LeaseReply reply(Lease lease, long number) {
-        Lease.Request request = lease.requests.get(number);
-        return request == null ? statusOfEnded(lease, number) : statusOf(request);
-    }
-
-    LockEffect.LeaseReply statusOfEnded(Lease lease, long number) {
-        RequestOutcome end = Objects.requireNonNull(lease.ended.of(number), "the request has vanished");
-        boolean isFree = end.standing() == LeaseStatus.KEPT && end.keptUntilMicros() <= now();
-        return new LockEffect.LeaseReply(
-                lease.session.id,
-                number,
-                isFree ? LeaseStatus.RELEASED : end.standing(),
-                null,
-                end.refusal(),
-                Math.max(0, end.keptUntilMicros() - now()));
-    }
-
-    LockEffect.LeaseReply statusOf(Lease.Request request) {
-        return statusOf(request, request.isHeld() ? LeaseStatus.HELD : LeaseStatus.WAITING);
-    }
-
-    private LockEffect.LeaseReply statusOf(Lease.Request request, LeaseStatus status) {
-        Claim claim = request.claim;
-        long dueMicros = request.deadlineMicros;
-        return new LockEffect.LeaseReply(
-                claim.session(),
-                claim.request,
-                status,
-                new LeasedLock(
-                        claim.name,
-                        claim.mode,
-                        claim.quantity,
-                        claim.element,
-                        claim.token,
-                        request.isHeld() ? claim.grantedMicros : claim.sinceMicros,
-                        claim.options),
-                null,
-                dueMicros == Long.MAX_VALUE ? 0 : Math.max(1, dueMicros - now()));
-    }
-
-    /**
-     * Leases that ended recently. Their clients must learn of the end, and a late duplicate of a request must not take
-     * a lock again. Not thread-safe.
-     */
-    static final class EndedLeases {
-        static final long MEMORY_MICROS = 3_600_000_000L;
-        /** Maximum number of leases that one call forgets. */
-        private static final int MAX_AT_ONCE = 1_000;
-
-        /** End of each lease in microseconds of monotonic time, oldest first. */
-        private final Map<LeaseKey, Long> endings = new LinkedHashMap<>();
-
-        /** Returns the end of each lease, oldest first. Must not be changed. */
-        Map<LeaseKey, Long> all() {
-            return endings;
-        }
-
-        /** Adds a lease. If there are too many, forgets the oldest ones. */
-        void add(LeaseKey key, long monotonicMicros, long max) {
-            endings.put(key, monotonicMicros);
-            Iterator<LeaseKey> first = endings.keySet().iterator();
-            while (endings.size() > max) {
-                first.next();
-                first.remove();
-            }
-        }
-
-        void forget(long monotonicMicros) {
-            Iterator<Long> first = endings.values().iterator();
-            for (int i = 0;
-                    i < MAX_AT_ONCE && first.hasNext() && first.next() + MEMORY_MICROS <= monotonicMicros;
-                    i++) {
-                first.remove();
-            }
-        }
     }
 }

@@ -12,6 +12,9 @@ final class LiveCounts {
     /** Number of waiting requests by the time at which they were made. */
     private final TreeMap<Long, Integer> waitingSince = new TreeMap<>();
 
+    /** Waiters with a group that are not parts of compound requests. */
+    final GroupIndex<Claim> groupWaiters = new GroupIndex<>();
+
     final WaitingTasks waitingTasks = new WaitingTasks();
 
     LiveCounts() {

@@ -2,6 +2,7 @@ package io.flomd.lock;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** An output of the {@link LockTable}, for clients and observers. */
@@ -61,6 +62,51 @@ public sealed interface LockEffect {
             handler.onGranted(this);
         }
     }
+
+    /**
+     * A {@linkplain Compound compound} request has all its locks, or a connection has downgraded its locks.
+     *
+     * @param locks the locks in the order of the request's parts
+     * @param immediate whether this is the direct reply to the command; false if the request has waited
+     */
+    record AllGranted(SessionId session, long request, List<LeasedLock> locks, boolean immediate)
+            implements SessionEffect {
+        @Override
+        public ResourceName resource() {
+            return locks.get(0).name();
+        }
+
+        @Override
+        public void deliverTo(SessionHandler handler) {
+            handler.onAllGranted(this);
+        }
+    }
+
+    /**
+     * A compound request has lost a lock or its parent. It holds its other locks until the client releases it.
+     *
+     * @param loss {@link LeaseStatus#REVOKED} or {@link LeaseStatus#PARENT_ENDED}
+     * @param reason human-readable details
+     */
+    record Lost(SessionId session, long request, ResourceName resource, LeaseStatus loss, String reason)
+            implements SessionEffect {
+        @Override
+        public void deliverTo(SessionHandler handler) {
+            handler.onLost(this);
+        }
+    }
+
+    /** An effect on one lock of a compound request. Observers receive it, but the client does not. */
+    record OfPart(LockEffect effect) implements LockEffect {
+        @Override
+        public @Nullable ResourceName resource() {
+            return effect.resource();
+        }
+    }
+
+    /** A held lock has a weaker mode now. Only observers receive this effect. */
+    record Downgraded(SessionId session, long request, ResourceName resource, LockMode from, LockMode mode)
+            implements LockEffect {}
 
     /**
      * The request is queued.
@@ -158,6 +204,7 @@ public sealed interface LockEffect {
      * @param lock lock that the request holds or waits for, or null
      * @param leftMicros time until the lease expires, the wait times out, the lock ends or a kept lock is free; 0 if
      *     there is no such deadline
+     * @param parts all locks of a compound request, of which {@code lock} is the first; empty for a plain request
      */
     record LeaseReply(
             SessionId session,
@@ -165,8 +212,26 @@ public sealed interface LockEffect {
             LeaseStatus standing,
             @Nullable LeasedLock lock,
             @Nullable Refusal refusal,
-            long leftMicros)
+            long leftMicros,
+            List<LeasedLock> parts)
             implements SessionEffect {
+
+        /** Creates a reply about a lease or a plain request. */
+        public LeaseReply(
+                SessionId session,
+                long request,
+                LeaseStatus standing,
+                @Nullable LeasedLock lock,
+                @Nullable Refusal refusal,
+                long leftMicros) {
+            this(session, request, standing, lock, refusal, leftMicros, List.of());
+        }
+
+        /** Returns all locks that the request holds or waits for. */
+        public List<LeasedLock> locks() {
+            return lock == null || !parts.isEmpty() ? parts : List.of(lock);
+        }
+
         @Override
         public @Nullable ResourceName resource() {
             return lock == null ? null : lock.name();
@@ -192,7 +257,7 @@ public sealed interface LockEffect {
      *
      * @param keeper the new session
      * @param heldMicros time for which the lease held the lock
-     * @param leftMicros time until the lock is free
+     * @param leftMicros time until the lock is free; 0 if it is kept for as long as requests run under it
      */
     record Kept(
             SessionId session,
@@ -239,6 +304,10 @@ public sealed interface LockEffect {
 
     interface SessionHandler {
         void onGranted(Granted effect);
+
+        void onAllGranted(AllGranted effect);
+
+        void onLost(Lost effect);
 
         void onEnqueued(Enqueued effect);
 

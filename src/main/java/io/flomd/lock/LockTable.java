@@ -1,6 +1,8 @@
 package io.flomd.lock;
 
 import io.flomd.resource.ResourceName;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,6 +10,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +54,7 @@ public final class LockTable {
      * different releases must do this equally. Each new command or changed effect needs a new level, which counts when
      * all nodes know it.
      */
-    public static final int NEWEST_LEVEL = 3;
+    public static final int NEWEST_LEVEL = 4;
 
     /**
      * Level of tables written by releases that predate levels. Such tables may differ between nodes, so they are read
@@ -65,6 +68,18 @@ public final class LockTable {
      * First level that remembers unused request numbers of leases, and follows each task only in its latest request.
      */
     public static final int LEVEL_3 = 3;
+
+    /** First level with {@linkplain Compound compound} requests, downgrades and inherited priorities. */
+    public static final int LEVEL_4 = 4;
+
+    /** Maximum number of times that a compound request releases its provisional parts for other requests. */
+    public static final int MAX_STEPS_BACK = 16;
+
+    /** Maximum number of locks that wait, run or are kept under one lock. */
+    public static final int MAX_CHILDREN = 1_000;
+
+    /** Maximum number of waiters of a resource that name {@linkplain Compound#beside locks beside them}. */
+    public static final int MAX_UPGRADES = 200;
 
     /** Number of grants to requests with a priority after which the waiter that has waited longest gets its turn. */
     public static final int MAX_PRIORITY_GRANTS = 16;
@@ -91,6 +106,13 @@ public final class LockTable {
     final Leases leases = new Leases(this);
     final AcquireHandler acquireHandler = new AcquireHandler(this);
     final SessionCleanup sessionCleanup = new SessionCleanup(this);
+    final CompoundRequests compounds = new CompoundRequests(this);
+    final Families families = new Families(this);
+    final Groups groups = new Groups(this);
+    final Downgrades downgrades = new Downgrades(this);
+
+    /** Work that the present command has deferred to its end; empty between commands. */
+    private final Deque<Runnable> followUps = new ArrayDeque<>();
     /** Number of accepted commands; not part of the state. */
     long commandsTaken;
 
@@ -142,8 +164,38 @@ public final class LockTable {
     /** Applies a command and returns its effects in order. A command that is not the next one has no effect. */
     public List<LockEffect> apply(LockCommand command) {
         context.begin();
+        long taken = commandsTaken;
         command.accept(handler);
+        runFollowUps();
+        int work = 0;
+        while (taken != commandsTaken && work < MAX_SERVED_PER_COMMAND && compounds.hasOverdueWork()) {
+            work += compounds.advanceNext();
+            runFollowUps();
+        }
         return context.effects();
+    }
+
+    /** Defers work until no resource is in the middle of a change, at the latest to the end of the command. */
+    void later(Runnable work) {
+        followUps.add(work);
+    }
+
+    /** Grants the waiters of a resource and updates it, {@linkplain #later later}. */
+    void serveLater(Resource resource) {
+        if (!resource.isServedLater) {
+            resource.isServedLater = true;
+            later(() -> {
+                resource.isServedLater = false;
+                resource.serveAll(context);
+                update(resource);
+            });
+        }
+    }
+
+    void runFollowUps() {
+        for (Runnable next = followUps.poll(); next != null; next = followUps.poll()) {
+            next.run();
+        }
     }
 
     /** Advances the time to that of an accepted command, and lets due deadlines take effect. */
@@ -162,6 +214,7 @@ public final class LockTable {
             deadlines.schedule(own, Long.MAX_VALUE);
             runDeadline(own);
         }
+        runFollowUps();
     }
 
     /**
@@ -173,11 +226,14 @@ public final class LockTable {
     }
 
     /**
-     * Whether the last command left due work, because it reached {@link #MAX_DEADLINES_PER_COMMAND} or
-     * {@link #MAX_LOST_PER_COMMAND}. A {@link LockCommand.Tick} continues it.
+     * Whether the last command left due work, because it reached {@link #MAX_DEADLINES_PER_COMMAND},
+     * {@link #MAX_SERVED_PER_COMMAND} or {@link #MAX_LOST_PER_COMMAND}. A {@link LockCommand.Tick} continues it.
      */
     public boolean hasOverdueWork() {
-        return deadlines.isDue(state.nowMicros) || !lostSessions.isEmpty() || leases.haveOverdueWork();
+        return deadlines.isDue(state.nowMicros)
+                || !lostSessions.isEmpty()
+                || leases.haveOverdueWork()
+                || compounds.hasOverdueWork();
     }
 
     /**
@@ -266,12 +322,12 @@ public final class LockTable {
      * @param limit maximum number of leases
      */
     public List<LeaseKey> leaseKeys(@Nullable SessionId after, int limit) {
-        return leases.keys(after, limit);
+        return leases.views.keys(after, limit);
     }
 
     /** Like {@link #leaseKeys}, but returns the clients of the leases and their remaining time. */
     public LockPage leases(@Nullable SessionId after, int limit) {
-        return leases.page(after, limit);
+        return leases.views.page(after, limit);
     }
 
     /** Returns the key of the client's lease that has this session, or null. */
@@ -281,13 +337,13 @@ public final class LockTable {
     }
 
     public @Nullable LeaseView lease(LeaseKey key) {
-        return leases.view(key);
+        return leases.views.view(key);
     }
 
     /** Returns the state of a request that waits or holds its lock, or null. */
     public LockEffect.@Nullable LeaseReply lease(LeaseKey key, long request) {
         Lease.Request found = leases.find(key, request);
-        return found == null ? null : leases.statusOf(found);
+        return found == null ? null : leases.views.statusOf(found);
     }
 
     /** Returns how a request has ended; null if it has not, or if the lease is not open. */
@@ -295,7 +351,7 @@ public final class LockTable {
         Lease lease = leases.find(key);
         return lease == null || lease.requests.containsKey(request) || lease.ended.of(request) == null
                 ? null
-                : leases.statusOfEnded(lease, request);
+                : leases.views.statusOfEnded(lease, request);
     }
 
     /**
@@ -306,12 +362,31 @@ public final class LockTable {
         Lease.Request found = leases.find(key, request);
         return found == null || found.times.waitMicros() == 0
                 ? Long.MAX_VALUE
-                : found.claim.sinceMicros + found.times.waitMicros();
+                : found.sinceMicros() + found.times.waitMicros();
     }
 
-    /** Returns the latest requests of the lease whose lock was revoked or expired. */
+    /** Returns why a request of the lease was refused or lost, as text for its client; null if that is unknown. */
+    public @Nullable String endReason(LeaseKey key, long request) {
+        return leases.views.endReason(key, request);
+    }
+
+    /** Returns the client that the reason of a {@link Refusal#REPLACED replaced} request names. */
+    public static String successorIn(String reason) {
+        return reason.substring(Groups.REPLACED_BY.length());
+    }
+
+    /**
+     * Returns what keeps a request from being granted; null if all its locks are free.
+     *
+     * @param isOwn whether a session belongs to the client, which may already wait with this request
+     */
+    public @Nullable Obstacle obstacle(AcquireRequest request, Predicate<SessionId> isOwn) {
+        return new Obstacles(this, isOwn).of(request);
+    }
+
+    /** Returns the latest requests of the lease that have lost a lock or their parent, or that have expired. */
     public List<LockEffect.LeaseReply> lostLocks(LeaseKey key) {
-        return leases.lost(key);
+        return leases.views.lost(key);
     }
 
     /**

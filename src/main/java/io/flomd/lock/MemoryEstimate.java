@@ -60,7 +60,41 @@ public final class MemoryEstimate {
     /** A text, without its characters. */
     private static final long TEXT = 56;
 
+    /** A compound request with its lists and its entries in the session and among the ready requests. */
+    private static final long COMPOUND = 560;
+    /** A part with its parent, and its entries in a family, a group and the upgrades; without its texts. */
+    private static final long PART = 320;
+    /** A lock with children, without them. */
+    static final long FAMILY = 200;
+
+    private static final long KEPT_CHILD = 160;
+    /** A token that a request names beside it. */
+    private static final long TOKEN = 32;
+
     private MemoryEstimate() {}
+
+    /** Returns the bytes of a compound request without its claims. Those of a part include a session that keeps it. */
+    static long ofCompound(AcquireRequest request) {
+        String group = request.options().group();
+        long bytes = COMPOUND + ofOptions(request.options()) + ofText(request.task());
+        for (RequestPart part : request.parts()) {
+            ResourceName name = part.resource();
+            bytes += PART + LEASE_REQUEST + ofName(name) + ofText(part.element());
+            bytes += group == null ? 0 : ofText(group) + 2L * name.bytesAsText().length();
+            // A child also has a filed name and the elements of its parent.
+            bytes += part.parent() == null ? 0 : 2 * ofName(name) + 2 * TEXT;
+        }
+        Compound compound = request.compound();
+        return bytes + (compound == null ? 0 : TOKEN * compound.beside().size());
+    }
+
+    static long ofKeptChild(ResourceName name) {
+        return KEPT_CHILD + ofName(name);
+    }
+
+    static long ofEndReason(String reason) {
+        return OPTIONS + ofText(reason);
+    }
 
     /** Returns the bytes of a new resource without holders and waiters. */
     public static long ofResource(ResourceName name) {

@@ -252,16 +252,7 @@ final class PageBuilder {
 
     private LockView.Holder holder(Claim claim) {
         addSession(claim.attachment.session);
-        return new LockView.Holder(
-                claim.session(),
-                claim.request,
-                claim.name,
-                claim.mode,
-                claim.quantity,
-                claim.element,
-                claim.token,
-                claim.grantedMicros,
-                claim.options);
+        return claim.view();
     }
 
     private LockView.Waiter waiter(Claim claim) {

@@ -79,7 +79,7 @@ final class PathNode {
 
     WaitQueue queue() {
         if (queue == null) {
-            queue = new WaitQueue(WaitQueue.Demand.MODES);
+            queue = new WaitQueue(Demand.MODES);
         }
         return queue;
     }
@@ -114,18 +114,27 @@ final class PathNode {
             holders = new DoublyLinkedList<>();
         }
         claim.linkAtNode = holders.add(claim);
-        held.add(claim.mode);
-        for (PathNode above = parent; above != null; above = above.parent) {
-            above.heldBelow.add(claim.mode);
-        }
+        count(claim.mode);
     }
 
     void removeHolder(Claim claim) {
         Objects.requireNonNull(holders).remove(claim.linkAtNode);
         claim.linkAtNode = null;
-        held.remove(claim.mode);
+        uncount(claim.mode);
+    }
+
+    /** Adds a lock to the modes that are held here, and below the nodes above. */
+    void count(LockMode mode) {
+        held.add(mode);
         for (PathNode above = parent; above != null; above = above.parent) {
-            above.heldBelow.remove(claim.mode);
+            above.heldBelow.add(mode);
+        }
+    }
+
+    void uncount(LockMode mode) {
+        held.remove(mode);
+        for (PathNode above = parent; above != null; above = above.parent) {
+            above.heldBelow.remove(mode);
         }
     }
 

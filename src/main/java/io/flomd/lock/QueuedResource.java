@@ -6,18 +6,18 @@ import org.jspecify.annotations.Nullable;
 
 /** A resource with a single wait queue (all types but hierarchical ones). */
 abstract sealed class QueuedResource extends Resource permits SimpleResource, SlotResource {
-    private final WaitQueue.Demand demand;
+    private final Demand demand;
     private @Nullable WaitQueue queue;
 
-    QueuedResource(ResourceName name, long order, int lifespanMillis, WaitQueue.Demand demand) {
+    QueuedResource(ResourceName name, long order, int lifespanMillis, Demand demand) {
         super(name, order, lifespanMillis);
         this.demand = demand;
     }
 
-    /** Returns what can be granted now, as an offer for {@link WaitQueue.Demand}. */
+    /** Returns what can be granted now, as an offer for {@link Demand}. */
     abstract int offer(ApplyContext context);
 
-    /** Returns what the claim needs, in terms of {@link WaitQueue.Demand}. */
+    /** Returns what the claim needs, in terms of {@link Demand}. */
     abstract int demandOf(Claim claim);
 
     /** Whether a barrier in the queue must be granted before this order. */

@@ -37,7 +37,15 @@ public enum Refusal {
     /** The request was the latest one in a deadlock cycle. */
     DEADLOCK(Kind.WAIT_ENDED),
     /** A later request of the same {@linkplain AcquireOptions#group() group} has replaced this one. */
-    REPLACED(Kind.WAIT_ENDED);
+    REPLACED(Kind.WAIT_ENDED),
+    /** The held lock that the request names does not exist or does not allow the request. */
+    NOT_COVERED(Kind.IMPOSSIBLE),
+    /** The parent has {@link LockTable#MAX_CHILDREN} children. */
+    TOO_MANY_CHILDREN(Kind.BUSY),
+    /** {@link LockTable#MAX_UPGRADES} requests that name locks beside them wait for the resource. */
+    TOO_MANY_UPGRADES(Kind.BUSY),
+    /** The lock under which the request was to run has ended. */
+    PARENT_ENDED(Kind.WAIT_ENDED);
 
     /** Meaning of a refusal for the client. */
     public enum Kind {

@@ -14,6 +14,7 @@ record RequestOutcome(LeaseStatus standing, @Nullable Refusal refusal, long kept
     static final RequestOutcome RELEASED = new RequestOutcome(LeaseStatus.RELEASED, null, 0);
     static final RequestOutcome EXPIRED = new RequestOutcome(LeaseStatus.EXPIRED, null, 0);
     static final RequestOutcome REVOKED = new RequestOutcome(LeaseStatus.REVOKED, null, 0);
+    static final RequestOutcome PARENT_ENDED = new RequestOutcome(LeaseStatus.PARENT_ENDED, null, 0);
     static final RequestOutcome FORGOTTEN = new RequestOutcome(LeaseStatus.FORGOTTEN, null, 0);
     /** A kept lock without its time. */
     static final RequestOutcome KEPT = new RequestOutcome(LeaseStatus.KEPT, null, 0);
@@ -36,6 +37,7 @@ record RequestOutcome(LeaseStatus standing, @Nullable Refusal refusal, long kept
             case RELEASED -> RELEASED;
             case EXPIRED -> EXPIRED;
             case REVOKED -> REVOKED;
+            case PARENT_ENDED -> PARENT_ENDED;
             case KEPT -> kept(keptUntilMicros);
             case REFUSED -> {
                 if (refusal == null) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,9 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     private long textBytes;
     /** Number of grants before waiters of a lower priority, since one of these got the highest priority. */
     int priorityGrants;
+    /** Whether {@link LockTable#serveLater} is pending; false between commands. */
+    boolean isServedLater;
+
     /** Bytes that the table has counted for this resource with its holders and waiters. */
     long countedBytes;
 
@@ -85,9 +89,13 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
 
     /** Returns the requested units, or elements if there are several; 0 for one element and for other types. */
     static int effectiveQuantity(AcquireRequest request) {
-        return switch (request.resource().type()) {
-            case NUMERIC -> request.quantity();
-            case SET -> request.quantity() > 1 ? request.quantity() : 0;
+        return effectiveQuantity(request.resource(), request.quantity());
+    }
+
+    static int effectiveQuantity(ResourceName name, int quantity) {
+        return switch (name.type()) {
+            case NUMERIC -> quantity;
+            case SET -> quantity > 1 ? quantity : 0;
             case SIMPLE, HIERARCHICAL, SEQUENCE, TIMESTAMP -> 0;
         };
     }
@@ -110,12 +118,39 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
         return holder.blocks(claim);
     }
 
+    /** Whether enough units are free for the claim. False if only {@link #blocks} can tell. */
+    boolean hasRoomFor(Claim claim) {
+        return false;
+    }
+
+    /** Whether no holder but these blocks the claim. Only for types with modes. */
+    boolean fitsWithout(List<Claim> ignored, Claim claim) {
+        throw new IllegalStateException(name + " has no modes");
+    }
+
+    /** Changes the mode of a holder. Only for types with modes. The caller must grant waiters afterwards. */
+    void changeMode(Claim holder, LockMode mode) {
+        throw new IllegalStateException(name + " has no modes");
+    }
+
+    /** Returns the lock with this token, or null. */
+    final @Nullable Claim holder(long token) {
+        Iterator<Claim> from = holders.after(token - 1, holder -> holder.token).iterator();
+        Claim next = from.hasNext() ? from.next() : null;
+        return next != null && next.token == token ? next : null;
+    }
+
     /** Returns the locks that must end so that the claim can be granted, newest first and no more than necessary. */
     List<Claim> blockersOf(Claim claim) {
         List<Claim> blockers = new ArrayList<>();
         for (Claim holder : holders) {
             if (blocks(holder, claim)) {
                 blockers.add(holder);
+            }
+            if (blockers.size() > LockTable.MAX_LOST_PER_COMMAND + 1
+                    && name.type().hasModes()) {
+                // No take-over revokes that many.
+                break;
             }
         }
         Collections.reverse(blockers);
@@ -132,6 +167,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     final boolean waitsForItself(Claim claim, ApplyContext context) {
         return claim.attachment.session.lease == null
                 && !claim.attachment.holders.isEmpty()
+                && !Upgrades.isUpgrade(claim)
                 && (excludes(claim.attachment, claim) || isBehindBarrierForOwnLock(claim, context));
     }
 
@@ -167,12 +203,20 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
             suspects.forEach(attachment -> attachment.isSuspect = false);
             suspects = List.of();
             allAreSuspects = false;
+            // Nothing notifies this method when the locks that a waiter names beside it end.
+            selfBlocked.removeIf(claim -> Upgrades.namesLocks(claim.whole()) || stepsBack(claim));
             if (!selfBlocked.isEmpty()) {
                 selfBlocked.sort(Comparator.comparingLong(claim -> claim.order));
                 selfBlocked.forEach(claim -> refuseWaiter(claim, Refusal.WAITS_FOR_ITSELF, context));
                 serve(selfBlocked, context);
             }
         }
+    }
+
+    /** Whether the claim is a part of a request that steps back instead of waiting for itself. */
+    final boolean stepsBack(Claim claim) {
+        CompoundRequest whole = claim.whole();
+        return whole != null && whole.stepsBackFrom(this);
     }
 
     /** Marks the session for {@link #refuseSelfBlockedWaits}, if it holds a lock here and waits for another. */
@@ -210,6 +254,12 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
      * @return null if more than {@link LockTable#MAX_DEADLOCK_STEPS} holders and paths must be checked
      */
     abstract @Nullable Iterable<Claim> holdersAround(Claim waiter, boolean withEarlierWaiters);
+
+    /** Returns {@link #holdersAround} the waiter, or all locks if those are too many. */
+    final Iterable<Claim> holdersNear(Claim waiter) {
+        Iterable<Claim> around = holdersAround(waiter, false);
+        return around == null ? holders : around;
+    }
 
     /**
      * Returns earlier barriers that must be granted before the waiter. Of those in one queue, only the last is
@@ -256,7 +306,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     /** Returns false if one command cannot grant all waiters. */
     boolean grantWaiters(ApplyContext context) {
         boolean isFirst = true;
-        for (Claim next = nextWaiter(context); next != null; next = nextWaiter(context)) {
+        for (Claim next = nextToGrant(context); next != null; next = nextToGrant(context)) {
             if (!context.mayServe(isFirst)) {
                 return false;
             }
@@ -266,7 +316,11 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
         return true;
     }
 
-    /** Returns the first waiter that can be granted now, or null. */
+    private @Nullable Claim nextToGrant(ApplyContext context) {
+        return NextWaiters.earlier(nextWaiter(context), context.upgrades.next(this, context));
+    }
+
+    /** Returns the first waiter that no holder and no barrier blocks, or null. */
     @Nullable
     abstract Claim nextWaiter(ApplyContext context);
 
@@ -356,7 +410,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
         addUsage(claim, context);
         addHolder(claim);
         suspect(claim.attachment);
-        context.emit(new LockEffect.Granted(
+        LockEffect granted = new LockEffect.Granted(
                 claim.session(),
                 claim.request,
                 claim.name,
@@ -365,7 +419,13 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
                 claim.element,
                 claim.token,
                 immediate,
-                context.nowMicros - claim.sinceMicros));
+                context.nowMicros - claim.sinceMicros);
+        CompoundRequest whole = claim.whole();
+        context.emit(whole == null ? granted : new LockEffect.OfPart(granted));
+        if (Upgrades.namesLocks(whole)) {
+            // The claim may have passed barriers, and made barriers of the waiters after them.
+            onNewBarriers();
+        }
         if (context.state.limits.get(TableLimit.OVERTAKES) >= 0) {
             countOvertaking(claim, context);
         }
@@ -392,7 +452,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
         holders.remove(claim);
         claim.attachment.removeHolder(claim);
         removeUsage(claim, rollback);
-        notifyLease(claim, RequestOutcome.RELEASED);
+        claim.notifyEnd(RequestOutcome.RELEASED);
         context.noteIdle(claim.attachment);
         context.emit(new LockEffect.Released(
                 claim.session(),
@@ -406,8 +466,14 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     /** Removes a waiter whose client no longer wants the lock. The caller must grant other waiters afterwards. */
     final void removeWaiter(Claim claim, ApplyContext context) {
         forgetWaiter(claim, RequestOutcome.RELEASED, context);
-        context.emit(new LockEffect.WaitEnded(
-                claim.session(), claim.request, claim.name, claim.mode, context.nowMicros - claim.sinceMicros));
+        context.emit(CompoundRequest.ofWaitEnded(
+                claim.whole(),
+                new LockEffect.WaitEnded(
+                        claim.session(),
+                        claim.request,
+                        claim.name,
+                        claim.mode,
+                        context.nowMicros - claim.sinceMicros)));
     }
 
     /** Refuses a waiter. The caller must grant other waiters afterwards. */
@@ -421,7 +487,14 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
      */
     final void refuseWaiter(
             Claim claim, Refusal refusal, @Nullable SessionInfo other, @Nullable String reason, ApplyContext context) {
+        CompoundRequest whole = claim.whole();
+        if (whole != null && whole.state == CompoundRequest.State.ENDED) {
+            // The request has had its outcome.
+            removeWaiter(claim, context);
+            return;
+        }
         forgetWaiter(claim, RequestOutcome.refused(refusal), context);
+        claim.attachment.session.noteEndReason(claim.request, reason);
         context.emit(new LockEffect.Refused(
                 claim.session(), claim.request, claim.name, claim.mode, refusal, false, other, reason));
     }
@@ -430,14 +503,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
         dequeue(claim, context);
         discard(claim);
         claim.attachment.removeWaiter(claim);
-        notifyLease(claim, end);
+        claim.notifyEnd(end);
         context.noteIdle(claim.attachment);
-    }
-
-    private static void notifyLease(Claim claim, RequestOutcome end) {
-        Lease lease = claim.attachment.session.lease;
-        if (lease != null) {
-            lease.onEnded(claim, end);
-        }
     }
 }

@@ -2,7 +2,10 @@ package io.flomd.lock;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 final class Session {
@@ -26,6 +29,9 @@ final class Session {
     boolean wasDetached;
     /** Waits for creation by requested name, in order of arrival. */
     private @Nullable ShrinkingMap<ResourceName, CreationWait> creationWaits;
+
+    /** Compound requests by number; null if there are none. */
+    private @Nullable NavigableMap<Long, CompoundRequest> compounds;
 
     Session(SessionId id, SessionInfo info, LiveCounts liveCounts) {
         this.id = id;
@@ -64,6 +70,53 @@ final class Session {
     boolean forget(Attachment attachment) {
         ResourceName name = attachment.resource.name;
         return attachments.get(name) == attachment && attachments.remove(name) != null;
+    }
+
+    /** Returns the compound request with this number, or null. */
+    @Nullable
+    CompoundRequest compound(long number) {
+        return compounds == null ? null : compounds.get(number);
+    }
+
+    /** Returns the oldest compound request that has asked for this name, or null. */
+    @Nullable
+    CompoundRequest compoundWith(ResourceName name) {
+        if (compounds == null) {
+            return null;
+        }
+        for (CompoundRequest whole : compounds.values()) {
+            for (CompoundRequest.Part part : whole.parts) {
+                if (part.wanted.resource().equals(name)) {
+                    return whole;
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Returns a copy of the compound requests, in order of their numbers. */
+    List<CompoundRequest> compounds() {
+        return compounds == null ? List.of() : List.copyOf(compounds.values());
+    }
+
+    void addCompound(CompoundRequest whole) {
+        if (compounds == null) {
+            compounds = new TreeMap<>();
+        }
+        compounds.put(whole.number, whole);
+    }
+
+    void removeCompound(CompoundRequest whole) {
+        if (compounds != null && compounds.remove(whole.number) != null && compounds.isEmpty()) {
+            compounds = null;
+        }
+    }
+
+    /** Records why a request was refused or lost, if this is a lease and there is a reason. */
+    void noteEndReason(long number, @Nullable String reason) {
+        if (lease != null && reason != null) {
+            lease.leases.noteEndReason(lease, number, reason);
+        }
     }
 
     Map<ResourceName, CreationWait> creationWaits() {
@@ -109,6 +162,14 @@ final class Session {
             this.request = request;
             this.sinceMicros = sinceMicros;
             this.arrival = arrival;
+        }
+
+        /** Notifies the compound request, if there is one, that this part no longer waits. */
+        void notifyEnd(RequestOutcome outcome) {
+            CompoundRequest whole = session.compound(number);
+            if (whole != null) {
+                whole.onNotQueued(outcome);
+            }
         }
 
         LockMode mode() {

@@ -58,6 +58,14 @@ final class SessionCleanup {
             table.leases.remove(session.lease);
         }
         Steps steps = new Steps();
+        for (CompoundRequest whole : session.compounds()) {
+            if (whole.isIncomplete()) {
+                steps.run(() -> table.compounds.end(whole, RequestOutcome.RELEASED));
+            }
+        }
+        if (end == SessionEnd.REVOKED && !table.families.byParent.isEmpty()) {
+            steps.run(() -> revokeChildren(session, reason == null ? "" : reason));
+        }
         for (CreationWait wait : List.copyOf(session.creationWaits().values())) {
             steps.run(() -> table.creationWaits.cancel(session, wait.request.resource()));
         }
@@ -77,8 +85,10 @@ final class SessionCleanup {
     private void remove(Claim claim, boolean rollback) {
         if (claim.isWaiting()) {
             claim.attachment.resource.removeWaiter(claim, table.context);
-        } else {
+        } else if (table.families.byParent.isEmpty()) {
             claim.attachment.resource.removeHolder(claim, rollback, table.context);
+        } else {
+            table.families.release(claim, rollback);
         }
     }
 
@@ -91,19 +101,60 @@ final class SessionCleanup {
     /** Refuses a request that waits until another client creates the resource. */
     void refuse(CreationWait wait, Refusal refusal) {
         ResourceName name = wait.request.resource();
+        CompoundRequest whole = wait.session.compound(wait.number);
+        if (whole != null && whole.state == CompoundRequest.State.ENDED) {
+            // The request has had its outcome.
+            table.creationWaits.cancel(wait.session, name);
+            return;
+        }
         wait.session.removeCreationWait(name);
         table.creationWaits.forget(wait);
+        wait.notifyEnd(RequestOutcome.refused(refusal));
         table.context.emit(new LockEffect.Refused(wait.session.id, wait.number, name, wait.mode(), refusal, false));
     }
 
-    /** Revokes a lock. The caller must then call {@link #afterRevoking}. */
+    /** Revokes a lock with its children, unless it has ended. The caller must then call {@link #afterRevoking}. */
     void revoke(Claim holder, String reason) {
+        if (holder.attachment.resource.holder(holder.token) == holder) {
+            revokeChildren(holder, reason);
+            revokeAlone(holder, BoundedText.of(reason));
+        }
+    }
+
+    private void revokeChildren(Session session, String reason) {
+        List<Claim> holders = new ArrayList<>();
+        session.attachments().values().forEach(attachment -> attachment.holders.forEach(holders::add));
+        holders.forEach(holder -> revokeChildren(holder, reason));
+    }
+
+    private void revokeChildren(Claim parent, String reason) {
+        String text = BoundedText.of(reason);
+        List<Claim> children = table.families.beforeRevoking(parent, text);
+        children.forEach(child -> revokeAlone(child, text));
+        if (!children.isEmpty()) {
+            // All children of a parent are filed in the same tree.
+            table.later(() -> afterRevoking(children, children.get(0).attachment.resource, reason));
+        }
+    }
+
+    /** A provisional part is only released, because its client does not know it. Its request begins again. */
+    private void revokeAlone(Claim holder, String reason) {
         Session session = holder.attachment.session;
-        table.context.emit(
-                new LockEffect.Revoked(session.id, holder.request, holder.name, holder.mode, BoundedText.of(reason)));
-        holder.attachment.resource.removeHolder(holder, true, table.context);
-        if (session.lease != null) {
+        CompoundRequest whole = holder.whole();
+        LockEffect revoked = new LockEffect.Revoked(session.id, holder.request, holder.name, holder.mode, reason);
+        if (whole == null) {
+            table.context.emit(revoked);
+        } else if (holder.isProvisional()) {
+            whole.stepBack();
+        } else {
+            table.context.emit(new LockEffect.OfPart(revoked));
+            table.compounds.lose(whole, whole.partOf(holder), LeaseStatus.REVOKED, reason);
+        }
+        // A kept parent stays committed if its client has committed it.
+        remove(holder, true);
+        if (whole == null && session.lease != null) {
             session.lease.ended.add(holder.request, RequestOutcome.REVOKED);
+            session.noteEndReason(holder.request, reason);
         }
     }
 
@@ -111,7 +162,7 @@ final class SessionCleanup {
     void afterRevoking(List<Claim> holders, Resource resource, String reason) {
         serve(resource, holders);
         for (Claim holder : holders) {
-            if (holder.session().isKept()) {
+            if (holder.session().isKept() && table.sessions.containsKey(holder.session())) {
                 end(holder.attachment.session, SessionEnd.REVOKED, null, reason);
             }
         }
@@ -129,6 +180,7 @@ final class SessionCleanup {
 
     /** Refuses everything that the session waits for, and ends it if it holds no lock. */
     void drain(Session session) {
+        session.compounds().forEach(whole -> table.compounds.refuse(whole, Refusal.RETIRED, null, null));
         List.copyOf(session.creationWaits().values()).forEach(wait -> refuse(wait, Refusal.RETIRED));
         for (Attachment attachment : List.copyOf(session.attachments().values())) {
             List<Claim> waiters = new ArrayList<>();
@@ -138,13 +190,17 @@ final class SessionCleanup {
                 serve(attachment.resource, waiters);
             }
         }
+        table.runFollowUps();
         if (session.locks() == 0) {
             end(session, SessionEnd.RETIRED, null, null);
         }
     }
 
     private void detach(Attachment attachment, Steps steps) {
-        attachment.session.forget(attachment);
+        if (!attachment.session.forget(attachment)) {
+            // The session was detached when its last child there ended with a parent on another resource.
+            return;
+        }
         List<Claim> ended = new ArrayList<>(2);
         attachment.waiters.forEach(ended::add);
         attachment.holders.forEach(ended::add);

@@ -264,7 +264,7 @@ final class SetResource extends SlotResource {
             all.add(waiters, claim -> claim.order);
             for (Claim waiter : waiters) {
                 byElement
-                        .computeIfAbsent(elementOf.applyAsInt(waiter), key -> new WaitQueue(WaitQueue.Demand.UNITS))
+                        .computeIfAbsent(elementOf.applyAsInt(waiter), key -> new WaitQueue(Demand.UNITS))
                         .add(List.of(waiter), claim -> 1);
             }
         }

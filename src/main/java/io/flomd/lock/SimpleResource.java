@@ -1,13 +1,15 @@
 package io.flomd.lock;
 
+import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import java.util.List;
 
 /** A single lock with modes (FLoM protocol, simple resource). */
 final class SimpleResource extends QueuedResource {
     private final ModeCounts held = new ModeCounts();
 
     SimpleResource(ResourceName name, long order, int lifespanMillis) {
-        super(name, order, lifespanMillis, WaitQueue.Demand.MODES);
+        super(name, order, lifespanMillis, Demand.MODES);
     }
 
     @Override
@@ -55,5 +57,20 @@ final class SimpleResource extends QueuedResource {
     void restoreHolder(Claim claim) {
         held.add(claim.mode);
         updateSessionUsage(claim, 1);
+    }
+
+    @Override
+    boolean fitsWithout(List<Claim> ignored, Claim claim) {
+        ignored.forEach(holder -> held.remove(holder.mode));
+        boolean fits = (held.compatibleModes() & claim.mode.bit()) != 0;
+        ignored.forEach(holder -> held.add(holder.mode));
+        return fits;
+    }
+
+    @Override
+    void changeMode(Claim holder, LockMode mode) {
+        removeUsage(holder, false);
+        holder.mode = mode;
+        restoreHolder(holder);
     }
 }

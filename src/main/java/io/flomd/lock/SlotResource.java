@@ -17,7 +17,7 @@ abstract sealed class SlotResource extends QueuedResource
     private int taken;
 
     SlotResource(ResourceName name, long order, int lifespanMillis, int capacity) {
-        super(name, order, lifespanMillis, WaitQueue.Demand.UNITS);
+        super(name, order, lifespanMillis, Demand.UNITS);
         this.capacity = capacity;
     }
 
@@ -47,6 +47,11 @@ abstract sealed class SlotResource extends QueuedResource
     @Override
     boolean fits(Claim claim, ApplyContext context) {
         return demandOf(claim) <= offer(context);
+    }
+
+    @Override
+    final boolean hasRoomFor(Claim claim) {
+        return claim.options.element() == null && demandOf(claim) <= free();
     }
 
     @Override

@@ -33,6 +33,9 @@ final class SnapshotLoader {
     /** Where waiters have priorities, and so are not in the order in which their session made them. */
     private final Set<Attachment> unsorted = new LinkedHashSet<>();
 
+    /** Compound requests in the order of their records. */
+    private final List<CompoundRequest> compounds = new ArrayList<>();
+
     private int lastPart;
     private boolean ended;
 
@@ -142,6 +145,14 @@ final class SnapshotLoader {
             case TableSnapshot.PRIORITY_GRANTS -> resources.get(resources.size() - 1).priorityGrants = in.readInt();
             case TableSnapshot.ELEMENTS -> readElements(in);
             case TableSnapshot.ENDED_LEASE -> table.leases.ended.add(in.readKey(), in.readLong(), Long.MAX_VALUE);
+            case TableSnapshot.COMPOUND ->
+                compounds.add(CompoundRecords.readRequest(table, lastSession(in, "request"), in));
+            case TableSnapshot.COMPOUND_TIMES -> {
+                CompoundRequest whole = compounds.get(compounds.size() - 1);
+                readTimes(in, whole.session, whole.number);
+            }
+            case TableSnapshot.END_REASON -> lastSession(in, "reason").noteEndReason(in.readLong(), in.readText());
+            case TableSnapshot.FAMILY -> CompoundRecords.readFamily(table, in);
             case TableSnapshot.END -> readEnd(in);
             default -> throw in.damaged("no record has kind " + kind);
         }
@@ -159,6 +170,9 @@ final class SnapshotLoader {
                     TableSnapshot.PRINCIPAL,
                     TableSnapshot.LOST,
                     TableSnapshot.LEASE,
+                    TableSnapshot.END_REASON,
+                    TableSnapshot.COMPOUND,
+                    TableSnapshot.COMPOUND_TIMES,
                     TableSnapshot.ATTACHMENT -> 1;
             case TableSnapshot.HOLDER, TableSnapshot.ELEMENTS, TableSnapshot.WAITER, TableSnapshot.LEASE_REQUEST -> 2;
             default -> 3;
@@ -214,12 +228,18 @@ final class SnapshotLoader {
     }
 
     private void readLeaseRequest(SnapshotReader in) {
-        Claim claim = lastClaim;
-        Lease lease = claim == null ? null : claim.attachment.session.lease;
-        if (claim == null || lease == null) {
+        if (lastClaim == null) {
             throw in.damaged("there is no lease request before these times");
         }
-        table.leases.restore(lease, claim, in.readTimes(), in.readLong(), in.readLong());
+        readTimes(in, lastClaim.attachment.session, lastClaim.request);
+    }
+
+    private void readTimes(SnapshotReader in, Session session, long number) {
+        Lease lease = session.lease;
+        if (lease == null || !lease.requests.containsKey(number)) {
+            throw in.damaged("there is no lease request before these times");
+        }
+        table.leases.restore(lease, number, in.readTimes(), in.readLong(), in.readLong());
     }
 
     private void readAttachment(SnapshotReader in) {
@@ -250,6 +270,8 @@ final class SnapshotLoader {
         if ((resource == lastQueued && claim.order <= lastOrder) || claim.arrival >= table.state.nextArrival) {
             throw in.damaged("a waiter cannot have arrived as number " + claim.arrival);
         }
+        CompoundRequest whole = claim.whole();
+        claim.element = whole == null ? null : whole.partOf(claim).inherited;
         resource.enqueue(List.of(claim), table.context);
         claim.attachment.addWaiter(claim);
         if (claim.hasPriority()) {
@@ -332,6 +354,7 @@ final class SnapshotLoader {
         }
         in.expectEnd();
         unsorted.forEach(attachment -> attachment.waiters.sort());
+        compounds.forEach(table.compounds::restore);
         table.resources.values().forEach(table::count);
         ended = true;
     }

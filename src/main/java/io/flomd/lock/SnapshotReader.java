@@ -155,6 +155,30 @@ public final class SnapshotReader {
                 readName(), LockMode.ofCode(readInt()), readInt(), readBoolean(), readBoolean(), readInt());
     }
 
+    Compound readCompound() {
+        List<RequestPart> parts = new ArrayList<>();
+        for (int left = readCount(); left > 0; left--) {
+            parts.add(new RequestPart(
+                    readName(),
+                    LockMode.ofCode(readInt()),
+                    readInt(),
+                    readOptional(),
+                    readBoolean(),
+                    readInt(),
+                    readBoolean() ? readParent() : null));
+        }
+        List<Long> beside = new ArrayList<>();
+        for (int left = readCount(); left > 0; left--) {
+            beside.add(readLong());
+        }
+        return new Compound(parts, beside, readBoolean());
+    }
+
+    private Parent readParent() {
+        long token = readLong();
+        return new Parent(token, token == 0 ? readKey() : null, readBoolean());
+    }
+
     AcquireOptions readOptions() {
         return new AcquireOptions(readInt(), readOptional(), readOptional(), readOptional(), readBoolean(), readInt());
     }

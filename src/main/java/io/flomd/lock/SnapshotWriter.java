@@ -112,6 +112,33 @@ public final class SnapshotWriter {
         writeInt(request.lifespanMillis());
     }
 
+    void writeCompound(Compound compound) {
+        writeInt(compound.parts().size());
+        for (RequestPart part : compound.parts()) {
+            writeName(part.resource());
+            writeInt(part.mode().code());
+            writeInt(part.quantity());
+            writeOptional(part.element());
+            writeBoolean(part.mayCreate());
+            writeInt(part.lifespanMillis());
+            writeParent(part.parent());
+        }
+        writeInt(compound.beside().size());
+        compound.beside().forEach(this::writeLong);
+        writeBoolean(compound.downgrades());
+    }
+
+    private void writeParent(@Nullable Parent parent) {
+        writeBoolean(parent != null);
+        if (parent != null) {
+            writeLong(parent.token());
+            if (parent.lease() != null) {
+                writeKey(parent.lease());
+            }
+            writeBoolean(parent.isOptional());
+        }
+    }
+
     void writeOptions(AcquireOptions options) {
         writeInt(options.priority());
         writeOptional(options.group());

@@ -55,6 +55,14 @@ final class TableSnapshot implements Iterator<byte[]> {
     static final int PRIORITY_GRANTS = 18;
     /** Further elements of the previous holder. */
     static final int ELEMENTS = 19;
+    /** Compound request of the previous session. Claims with its number are its parts. */
+    static final int COMPOUND = 20;
+    /** Timeouts of the previous compound request, if it has any. */
+    static final int COMPOUND_TIMES = 21;
+    /** Why a request of the previous lease was refused or lost. */
+    static final int END_REASON = 22;
+
+    static final int FAMILY = 23;
 
     /** A segment ends after the first record that reaches this length. */
     private static final int SEGMENT_BYTES = 64 * 1024;
@@ -67,6 +75,10 @@ final class TableSnapshot implements Iterator<byte[]> {
     /** Attachments of the last session. */
     private Iterator<Attachment> attachments = Collections.emptyIterator();
 
+    /** Compound requests of the last session. */
+    private Iterator<CompoundRequest> compounds = Collections.emptyIterator();
+
+    private final Iterator<Families.Family> families;
     private final Iterator<Resource> claims;
     private final Iterator<CreationWait> waits;
     private final Iterator<Map.Entry<LeaseKey, Long>> endedLeases;
@@ -79,6 +91,7 @@ final class TableSnapshot implements Iterator<byte[]> {
         this.resources = table.resources.values().iterator();
         this.sessions = table.sessions.values().iterator();
         this.claims = table.resources.values().iterator();
+        this.families = table.families.byParent.values().iterator();
         this.waits = table.creationWaits.all().iterator();
         this.endedLeases = table.leases.ended.all().entrySet().iterator();
     }
@@ -138,12 +151,17 @@ final class TableSnapshot implements Iterator<byte[]> {
             out.writeByte(ATTACHMENT);
             out.writeLong(attachment.resource.order);
             out.writeBoolean(attachment == attachment.session.lastRequested);
+        } else if (compounds.hasNext()) {
+            writeCompound(compounds.next());
         } else if (sessions.hasNext()) {
             writeSession(sessions.next());
         } else if (claims.hasNext()) {
             writeClaims(claims.next());
         } else if (waits.hasNext()) {
             writeCreationWait(waits.next());
+        } else if (families.hasNext()) {
+            out.writeByte(FAMILY);
+            CompoundRecords.write(families.next(), out);
         } else if (endedLeases.hasNext()) {
             Map.Entry<LeaseKey, Long> ending = endedLeases.next();
             out.writeByte(ENDED_LEASE);
@@ -188,6 +206,13 @@ final class TableSnapshot implements Iterator<byte[]> {
             writeLease(session.lease);
         }
         attachments = session.attachments().values().iterator();
+        compounds = session.compounds().iterator();
+    }
+
+    private void writeCompound(CompoundRequest whole) {
+        out.writeByte(COMPOUND);
+        CompoundRecords.write(whole, out);
+        writeTimes(COMPOUND_TIMES, whole.session, whole.number);
     }
 
     private void writeLease(Lease lease) {
@@ -200,13 +225,23 @@ final class TableSnapshot implements Iterator<byte[]> {
         out.writeLong(lease.order);
         out.writeLong(lease.deadlineMicros);
         lease.ended.write(out);
+        for (Lease.EndReason reason : lease.endReasons) {
+            out.writeByte(END_REASON);
+            out.writeLong(reason.request());
+            out.writeText(reason.text());
+        }
     }
 
     private void writeLeaseRequest(Claim claim) {
-        Lease lease = claim.attachment.session.lease;
-        Lease.Request request = lease == null ? null : lease.requests.get(claim.request);
+        if (claim.whole() == null) {
+            writeTimes(LEASE_REQUEST, claim.attachment.session, claim.request);
+        }
+    }
+
+    private void writeTimes(int kind, Session session, long number) {
+        Lease.Request request = session.lease == null ? null : session.lease.requests.get(number);
         if (request != null && request.hasTimes()) {
-            out.writeByte(LEASE_REQUEST);
+            out.writeByte(kind);
             out.writeTimes(request.times);
             out.writeLong(request.keptUntilMicros);
             out.writeLong(request.deadlineMicros);

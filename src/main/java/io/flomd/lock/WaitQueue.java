@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -21,44 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WaitQueue {
     private static final int INITIAL_CAPACITY = 8;
-
-    /** Compares demands of waiters with an offer. */
-    enum Demand {
-        /** A demand is the bit of a mode, an offer the set of modes that can be granted. */
-        MODES,
-        /** Demands and offers are numbers of units, 0 or more. */
-        UNITS;
-
-        /** Returns the summary of an empty slot. */
-        private int none() {
-            return this == MODES ? 0 : Integer.MAX_VALUE;
-        }
-
-        private int combine(int left, int right) {
-            return this == MODES ? left | right : Math.min(left, right);
-        }
-
-        /** Whether the subtree with this summary has a wanted waiter. */
-        private boolean matches(int summary, int wanted) {
-            return this == MODES ? (summary & wanted) != 0 : summary <= wanted;
-        }
-
-        /**
-         * Returns the summary of a demand, or what {@link #matches} needs to find demands that an offer meets. Units
-         * are shifted down, so that the largest demand stays below the summary of an empty slot.
-         */
-        private int summaryOf(int demandOrOffer) {
-            return this == MODES ? demandOrOffer : demandOrOffer + Integer.MIN_VALUE;
-        }
-
-        /**
-         * Returns what {@link #matches} needs to find demands that the offer does not meet; for units, in the tree
-         * {@link #largest}, whose complements have the opposite order.
-         */
-        private int beyond(int offer) {
-            return this == MODES ? ~offer : ~summaryOf(offer) - 1;
-        }
-    }
+    private static final int MIDDLE_INDEX = 1 << 30;
 
     private final Demand demand;
     private @Nullable Claim[] waiters = new Claim[INITIAL_CAPACITY];
@@ -79,6 +43,9 @@ final class WaitQueue {
     private int head;
     private int tail;
     private int size;
+
+    /** Index of a waiter in slot 0. It changes instead of all indexes when the waiters move together. */
+    private int firstIndex = MIDDLE_INDEX;
 
     WaitQueue(Demand demand) {
         this.demand = demand;
@@ -114,7 +81,10 @@ final class WaitQueue {
 
     /** @param added waiters in order */
     void add(List<Claim> added, ToIntFunction<Claim> demandOf) {
-        if (tail > head && orders[tail - 1] > added.get(0).order) {
+        boolean isBeforeOthers = tail > head && orders[tail - 1] > added.get(0).order;
+        if (isBeforeOthers && added.size() == 1 && added.get(0).hasPriority()) {
+            insert(added.get(0));
+        } else if (isBeforeOthers) {
             int capacity = waiters.length;
             while (capacity < size + added.size()) {
                 capacity *= 2;
@@ -125,7 +95,7 @@ final class WaitQueue {
             if (!waiter.isWaiting()) {
                 append(waiter);
             }
-            summarize(waiter.queueIndex, demand.summaryOf(demandOf.applyAsInt(waiter)));
+            summarize(slotOf(waiter), demand.summaryOf(demandOf.applyAsInt(waiter)));
             size++;
         }
     }
@@ -141,14 +111,77 @@ final class WaitQueue {
 
     /** Puts the waiter into the next slot. */
     private void place(Claim waiter) {
-        waiters[tail] = waiter;
-        orders[tail] = waiter.order;
-        waiter.queueIndex = tail++;
+        place(waiter, tail++);
+    }
+
+    private void place(Claim waiter, int slot) {
+        waiters[slot] = waiter;
+        orders[slot] = waiter.order;
+        waiter.queueIndex = firstIndex + slot;
+    }
+
+    private int slotOf(Claim waiter) {
+        return waiter.queueIndex - firstIndex;
+    }
+
+    /**
+     * Places a waiter with a priority, without its demand. Only earlier waiters move, which usually are few. They have
+     * priorities too, so their counts of overtakings do not matter.
+     */
+    private void insert(Claim waiter) {
+        if (freeSlotBefore(slotAfter(waiter.order)) < 0) {
+            makeRoomInFront();
+        }
+        int slot = slotAfter(waiter.order) - 1;
+        int free = freeSlotBefore(slot + 1);
+        head = Math.min(head, free);
+        for (; free < slot; free++) {
+            place(Objects.requireNonNull(waiters[free + 1]), free);
+            summarize(free, summaries[waiters.length + free + 1]);
+        }
+        place(waiter, slot);
+    }
+
+    /** Returns -1 if there is none. */
+    private int freeSlotBefore(int slot) {
+        int free = slot - 1;
+        while (free >= 0 && waiters[free] != null) {
+            free--;
+        }
+        return free;
+    }
+
+    /** Moves all waiters, of which the first one is in slot 0, towards the end. */
+    private void makeRoomInFront() {
+        int old = waiters.length;
+        if (firstIndex < MIDDLE_INDEX / 2 || (size <= old / 2 && tail > old / 4 * 3)) {
+            move(old, List.of());
+        }
+        @Nullable Claim[] oldWaiters = waiters;
+        long[] oldOrders = orders;
+        int[] oldSummaries = summaries;
+        int[] oldOvertakes = overtakes;
+        int used = tail;
+        int total = overtakesInAll;
+        int capacity = used > old / 4 * 3 ? 2 * old : old;
+        int room = (capacity - used) / 2;
+        PrefixSums.toPlainCounts(oldOvertakes);
+        allocate(capacity);
+        System.arraycopy(oldWaiters, 0, waiters, room, used);
+        System.arraycopy(oldOrders, 0, orders, room, used);
+        System.arraycopy(oldSummaries, old, summaries, capacity + room, used);
+        System.arraycopy(oldOvertakes, 1, overtakes, room + 1, used);
+        head = room;
+        tail = room + used;
+        firstIndex -= room;
+        overtakesInAll = total;
+        PrefixSums.toSums(overtakes);
+        sumUp();
     }
 
     void remove(Claim waiter) {
-        int slot = waiter.queueIndex;
-        if (slot < 0 || waiters[slot] != waiter) {
+        int slot = slotOf(waiter);
+        if (slot < head || slot >= tail || waiters[slot] != waiter) {
             throw new IllegalStateException("claim " + waiter.request + " is not in the queue");
         }
         waiters[slot] = null;
@@ -195,7 +228,7 @@ final class WaitQueue {
      * the order in which waiters got their priority.
      */
     int overtakesOf(Claim waiter) {
-        return waiter.hasPriority() ? 0 : overtakesInAll - overtakesBefore(waiter.queueIndex);
+        return waiter.hasPriority() ? 0 : overtakesInAll - PrefixSums.before(overtakes, slotOf(waiter));
     }
 
     /** Whether the first waiter is a barrier ({@link Resource}). If not, none is. */
@@ -208,7 +241,7 @@ final class WaitQueue {
     }
 
     private boolean isBarrier(int slot, ApplyContext context) {
-        return orders[slot] < 0 || context.isBarrier(overtakesInAll - overtakesBefore(slot));
+        return orders[slot] < 0 || context.isBarrier(overtakesInAll - PrefixSums.before(overtakes, slot));
     }
 
     /** Returns the last barrier before this order, or null. */
@@ -237,7 +270,7 @@ final class WaitQueue {
     @Nullable
     Claim firstBarrier(ApplyContext context, int offer) {
         Claim first = firstWanted(largest, demand.beyond(offer));
-        return first != null && isBarrier(first.queueIndex, context) ? first : null;
+        return first != null && isBarrier(slotOf(first), context) ? first : null;
     }
 
     /** Returns the slot after the last barrier. Barriers come first, because counts never grow towards the end. */
@@ -301,8 +334,9 @@ final class WaitQueue {
         int[] oldOvertakes = overtakes;
         int oldHead = head;
         int oldTail = tail;
-        toPlainCounts(oldOvertakes);
+        PrefixSums.toPlainCounts(oldOvertakes);
         allocate(capacity);
+        firstIndex = MIDDLE_INDEX;
         Deque<Claim> others = new ArrayDeque<>(added);
         for (int slot = oldHead; slot < oldTail; slot++) {
             Claim waiter = oldWaiters[slot];
@@ -320,27 +354,8 @@ final class WaitQueue {
         for (int place = 1; place <= tail; place++) {
             overtakesInAll += overtakes[place];
         }
-        toSums(overtakes);
+        PrefixSums.toSums(overtakes);
         sumUp();
-    }
-
-    /** Turns plain counts, from index 1 on, into a Fenwick tree. */
-    private static void toSums(int[] counts) {
-        for (int i = 1; i < counts.length; i++) {
-            int next = i + (i & -i);
-            if (next < counts.length) {
-                counts[next] += counts[i];
-            }
-        }
-    }
-
-    private static void toPlainCounts(int[] sums) {
-        for (int i = sums.length - 1; i > 0; i--) {
-            int next = i + (i & -i);
-            if (next < sums.length) {
-                sums[next] -= sums[i];
-            }
-        }
     }
 
     private void allocate(int capacity) {
@@ -430,17 +445,7 @@ final class WaitQueue {
 
     private void addOvertakes(int slot, int count) {
         overtakesInAll += count;
-        for (int i = slot + 1; i < overtakes.length; i += i & -i) {
-            overtakes[i] += count;
-        }
-    }
-
-    private int overtakesBefore(int slot) {
-        int sum = 0;
-        for (int i = slot; i > 0; i -= i & -i) {
-            sum += overtakes[i];
-        }
-        return sum;
+        PrefixSums.add(overtakes, slot, count);
     }
 
     private final class From implements Iterator<Claim> {

@@ -54,6 +54,7 @@ final class WaitingTasks {
                 resource.countTask(earlier, -1);
                 earlier.task = null;
                 table.count(resource);
+                tellWhole(earlier);
             }
         }
         for (String around = task; around != null; around = TaskName.outerOf(around)) {
@@ -63,7 +64,17 @@ final class WaitingTasks {
             if (last != null && last.task != null && waits(around, last)) {
                 int end = last.task.indexOf(TaskName.SEPARATOR, around.length() + 1);
                 last.outermostWaiting = end < 0 ? last.task : last.task.substring(0, end);
+                tellWhole(last);
             }
+        }
+    }
+
+    /** The next parts of a compound request have the same relation to the task as this one. */
+    private static void tellWhole(Claim waiter) {
+        CompoundRequest whole = waiter.whole();
+        if (whole != null) {
+            whole.task = waiter.task;
+            whole.outermostWaiting = waiter.outermostWaiting;
         }
     }
 

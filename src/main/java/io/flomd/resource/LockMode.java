@@ -32,6 +32,11 @@ public enum LockMode {
         return (compatibleModes & other.bit()) != 0;
     }
 
+    /** Whether this mode excludes every mode that the other one excludes. */
+    public boolean covers(LockMode other) {
+        return (compatibleModes & ~other.compatibleModes) == 0;
+    }
+
     /** Number of this mode on the wire, 0 to 5. */
     public int code() {
         return code;

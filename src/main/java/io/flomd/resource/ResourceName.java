@@ -134,8 +134,9 @@ public final class ResourceName implements Comparable<ResourceName> {
      * {@code /prod} has token 17, {@code /prod/db} becomes {@code /prod~17/db}.
      */
     public ResourceName under(ResourceName lock, long token) {
-        String outer = lock.text();
-        return of((outer.startsWith("/") ? "" : "/") + outer + "~" + token + text().substring(outer.length()));
+        // Only the format of a timestamp can contain a backslash, which no path can.
+        String outer = (lock.bytes.startsWith("/") ? "" : "/") + lock.bytes.replace('\\', '_');
+        return ofPath(outer + "~" + token + bytes.substring(lock.bytes.length()));
     }
 
     /**

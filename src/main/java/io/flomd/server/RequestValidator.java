@@ -4,12 +4,17 @@ import io.flomd.engine.LeaseBounds;
 import io.flomd.engine.LeaseSecret;
 import io.flomd.lock.AcquireOptions;
 import io.flomd.lock.AcquireRequest;
+import io.flomd.lock.Compound;
+import io.flomd.lock.Parent;
+import io.flomd.lock.RequestPart;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
+import io.flomd.wire.CompoundAttributes;
 import io.flomd.wire.FlomMessage.LockRequest;
 import io.flomd.wire.LeaseRequestAttributes;
 import io.flomd.wire.OptionAttributes;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,14 +48,19 @@ record RequestValidator(LeaseBounds bounds) {
         String inRequest = inLock(request, name);
         if (inRequest != null) {
             return inRequest;
-        } else if (request.mayWait() && !request.mayCreate()) {
+        }
+        List<AcquireRequest> locks = read(request, name).locks();
+        if (locks.stream().anyMatch(lock -> lock.mayWait() && !lock.mayCreate())) {
             return "wait=1 with create=0 is not allowed: a lease does not wait until others create a resource";
         }
         String inTime = inTime("limit", attributes.limitMillis());
         if (inTime == null) {
             inTime = inTime("hold", attributes.holdMillis());
         }
-        return inTime == null ? inKeep(attributes, name) : inTime;
+        for (AcquireRequest lock : locks) {
+            inTime = inTime == null ? inKeep(attributes, lock.resource()) : inTime;
+        }
+        return inTime;
     }
 
     private @Nullable String inKeep(LeaseRequestAttributes attributes, ResourceName name) {
@@ -91,7 +101,47 @@ record RequestValidator(LeaseBounds bounds) {
             return mistake("waited", options.waitedMillis(), "0 to " + Integer.MAX_VALUE + " ms");
         }
         String inGroup = inLabel("group", options.group());
-        return inGroup == null ? inLabel("element", options.element()) : inGroup;
+        String inLabels = inGroup == null ? inLabel("element", options.element()) : inGroup;
+        return inLabels == null && options.compound() != null ? inCompound(options.compound()) : inLabels;
+    }
+
+    private static @Nullable String inCompound(CompoundAttributes attributes) {
+        try {
+            read(attributes);
+            return null;
+        } catch (IllegalArgumentException e) {
+            return LeaseAnswers.cut(e.getMessage());
+        }
+    }
+
+    /** @throws IllegalArgumentException if a value is not allowed */
+    private static Compound read(CompoundAttributes attributes) {
+        return new Compound(
+                attributes.parts().stream().map(RequestValidator::read).toList(),
+                attributes.beside(),
+                attributes.downgrades());
+    }
+
+    private static RequestPart read(CompoundAttributes.Part part) {
+        ResourceName name = ResourceName.ofBytesAsText(part.name());
+        String under = part.under();
+        boolean isOptional = under != null && under.startsWith("?");
+        Parent parent = under == null ? null : LeaseSecret.parentOf(under.substring(isOptional ? 1 : 0), isOptional);
+        if (name == null) {
+            throw new IllegalArgumentException("no resource can have the name of one of the parts");
+        } else if (part.element() != null && name.type() != ResourceType.SET) {
+            throw new IllegalArgumentException("element is for sets only, as a.b.c");
+        } else if (under != null && parent == null) {
+            throw new IllegalArgumentException("under is neither a fencing token nor the secret of a lease");
+        }
+        return new RequestPart(
+                name,
+                LockMode.ofCode(part.mode()),
+                part.quantity(),
+                part.element(),
+                part.mayCreate(),
+                part.lifespanMillis(),
+                parent);
     }
 
     private static @Nullable String inLabel(String attribute, @Nullable String label) {
@@ -105,7 +155,7 @@ record RequestValidator(LeaseBounds bounds) {
     static AcquireRequest read(LockRequest request, ResourceName name) {
         ResourceType type = name.type();
         OptionAttributes options = request.options();
-        return new AcquireRequest(
+        AcquireRequest plain = new AcquireRequest(
                 name,
                 type.hasModes() ? LockMode.ofCode(request.mode()) : LockMode.EX,
                 // FLoM's clients get one element of a set, whatever they send.
@@ -123,5 +173,9 @@ record RequestValidator(LeaseBounds bounds) {
                                 options.reason(),
                                 false,
                                 (int) options.waitedMillis()));
+        CompoundAttributes compound = options == null ? null : options.compound();
+        return compound == null
+                ? plain
+                : AcquireRequest.of(read(compound), plain.mayWait(), plain.task(), plain.options());
     }
 }

@@ -2,6 +2,7 @@ package io.flomd.wire;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Base64;
 
 /**
  * Decodes resource names from base64 as leniently as the original: skips other characters, and accepts missing padding
@@ -62,6 +63,16 @@ final class Base64Name {
             name[end++] = (byte) group;
         }
         return end;
+    }
+
+    static String decode(String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        return decode(bytes, 0, bytes.length);
+    }
+
+    /** @param name one character for each byte */
+    static String encode(String name) {
+        return Base64.getEncoder().encodeToString(name.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     private static byte[] values() {

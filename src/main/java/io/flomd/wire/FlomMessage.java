@@ -84,6 +84,7 @@ public sealed interface FlomMessage {
      * @param lease null for connections without a lease
      * @param position position of the client's waiting request in the queue, 1 for the next; 0 if unknown
      * @param warning human-readable text about a granted lock; null if missing
+     * @param compound null for a plain request
      */
     record LockAnswer(
             int step,
@@ -94,7 +95,8 @@ public sealed interface FlomMessage {
             @Nullable String holder,
             @Nullable LeaseReplyAttributes lease,
             int position,
-            @Nullable String warning)
+            @Nullable String warning,
+            @Nullable CompoundAnswer compound)
             implements FlomMessage {
         /** Step of the first answer to a request. */
         public static final int FIRST = 16;
@@ -102,6 +104,20 @@ public sealed interface FlomMessage {
         public static final int LATER = 24;
         /** Step of a later refusal, the only one that the original client accepts for that. */
         public static final int LATE_REFUSAL = 32;
+
+        /** Creates the answer to a plain request. */
+        public LockAnswer(
+                int step,
+                @Nullable String peerId,
+                int rc,
+                @Nullable String element,
+                @Nullable Long token,
+                @Nullable String holder,
+                @Nullable LeaseReplyAttributes lease,
+                int position,
+                @Nullable String warning) {
+            this(step, peerId, rc, element, token, holder, lease, position, warning, null);
+        }
 
         public LockAnswer(int step, @Nullable String peerId, int rc, @Nullable String element, @Nullable Long token) {
             this(step, peerId, rc, element, token, null, null, 0, null);
@@ -119,8 +135,21 @@ public sealed interface FlomMessage {
         }
     }
 
-    /** ping_8 (server to client) or ping_16 (client to server): defined, but not used by the original programs. */
-    record Ping(int step) implements FlomMessage {}
+    /**
+     * ping_8 (server to client) or ping_16 (client to server): defined, but not used by the original programs. Because
+     * clients ignore it, flomd uses ping_8 to tell a connection without a lease why it has lost a lock.
+     *
+     * @param loss kind and reason of the loss; null if missing
+     * @param name bytes of the lost lock's name, each as one character; null if missing
+     */
+    record Ping(
+            int step,
+            @Nullable LeaseReplyAttributes loss,
+            @Nullable String name) implements FlomMessage {
+        public Ping(int step) {
+            this(step, null, null);
+        }
+    }
 
     /** discover_8: a client asks for the address of the server. */
     record DiscoverRequest() implements FlomMessage {}

@@ -26,6 +26,24 @@ public record LeaseReplyAttributes(
      * connections without a lease.
      */
     public static final String OTHER_CONNECTION = "other-connection";
+    /** Refused because the held lock that the request names does not exist or does not allow the request. */
+    public static final String NOT_COVERED = "not-covered";
+
+    /** The lock under which the request waits or runs has ended. */
+    public static final String PARENT_ENDED = "parent-ended";
+
+    /** An operator has revoked a lock of the request. */
+    public static final String REVOKED = "revoked";
+
+    /** Refused because the cluster does not know compound requests until all its nodes are upgraded. */
+    public static final String UNSUPPORTED = "unsupported";
+
+    /** The lease is open, but has lost locks that its client has left in it. */
+    public static final String LOST = "lost";
+
+    /** Reason of a waiting request that an operator has removed from its queue. */
+    public static final String REMOVED_BY_OPERATOR = "an operator took it out of line";
+
     /** Refused because a value is not allowed. The request had no effect. */
     public static final String BAD_VALUE = "bad-value";
 }

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param limitMillis maximum time that the request may wait
  * @param holdMillis time after which the lock ends by itself
  * @param keepMillis minimum time for which no other client gets the lock, even after its release
+ * @param isDetached whether the message is about locks that a client has left in the lease. A shorter {@code ttlMillis}
+ *     then shortens the lease, and the answer tells if locks are lost
  */
 public record LeaseRequestAttributes(
         @Nullable String secret,
@@ -19,9 +21,24 @@ public record LeaseRequestAttributes(
         long request,
         long limitMillis,
         long holdMillis,
-        long keepMillis) {
+        long keepMillis,
+        boolean isDetached) {
     /** Stands for an invalid number, so that the server can answer and need not close the connection. */
     public static final long NO_NUMBER = Long.MIN_VALUE;
+
+    public LeaseRequestAttributes(
+            @Nullable String secret,
+            @Nullable Long ttlMillis,
+            long request,
+            long limitMillis,
+            long holdMillis,
+            long keepMillis) {
+        this(secret, ttlMillis, request, limitMillis, holdMillis, keepMillis, false);
+    }
+
+    public static LeaseRequestAttributes ofDetached(String secret, @Nullable Long ttlMillis) {
+        return new LeaseRequestAttributes(secret, ttlMillis, 0, 0, 0, 0, true);
+    }
 
     public static LeaseRequestAttributes ofLease(String secret, @Nullable Long ttlMillis) {
         return new LeaseRequestAttributes(secret, ttlMillis, 0, 0, 0, 0);

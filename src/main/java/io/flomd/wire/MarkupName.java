@@ -51,6 +51,11 @@ enum MarkupName {
     STATE,
     LEFT,
     REASON,
+    PARTS,
+    BESIDE,
+    DOWNGRADE,
+    LOCKS,
+    DETACHED,
     UNKNOWN;
 
     private static final MarkupName[][] BY_LENGTH = byLength();

@@ -29,7 +29,7 @@ final class MessageBuilder {
         LOCK_REQUEST(RESOURCE),
         LOCK_ANSWER(ANSWER),
         UNLOCK(RESOURCE),
-        PING(UNKNOWN),
+        PING(ANSWER),
         DISCOVER_REQUEST(UNKNOWN),
         DISCOVER_ANSWER(NETWORK),
         SHUTDOWN(MarkupName.SHUTDOWN);
@@ -95,7 +95,8 @@ final class MessageBuilder {
             throw unexpected("attribute " + Bytes.quote(bytes, nameFrom, nameTo) + " is not allowed on "
                     + (element == UNKNOWN ? "an unknown element" : element + " of " + type));
         }
-        boolean isOfSession = attribute == PEERID || attribute == LEASE || attribute == TTL;
+        boolean isOfSession =
+                attribute == PEERID || attribute == LEASE || attribute == TTL || attribute == MarkupName.DETACHED;
         boolean isOfMessage = type == null || element == (isOfSession ? SESSION : type.element);
         if (isOfMessage) {
             values.put(attribute, new AttributeValue(value, valueFrom, valueTo));
@@ -151,9 +152,13 @@ final class MessageBuilder {
                         text(HOLDER),
                         leaseReply(),
                         int32(POSITION),
-                        text(WARNING));
+                        text(WARNING),
+                        CompoundAnswer.parse(text(MarkupName.LOCKS), optionalName()));
             case UNLOCK -> new FlomMessage.Unlock(name(), int32(ROLLBACK) != 0, requestNumber());
-            case PING -> new FlomMessage.Ping(step);
+            case PING -> {
+                LeaseReplyAttributes loss = leaseReply();
+                yield new FlomMessage.Ping(step, loss, loss == null ? null : optionalName());
+            }
             case DISCOVER_REQUEST -> new FlomMessage.DiscoverRequest();
             case DISCOVER_ANSWER ->
                 new FlomMessage.DiscoverAnswer(required(text(ADDRESS), "address of the network"), port());
@@ -172,9 +177,13 @@ final class MessageBuilder {
                 || values.containsKey(ELEMENT)
                 || values.containsKey(REASON);
         boolean isExtended = hasOptions && name.startsWith("+");
+        String parts = isExtended && name.startsWith("++") ? text(MarkupName.PARTS) : null;
+        CompoundAttributes compound = parts == null
+                ? null
+                : CompoundAttributes.parse(parts, text(MarkupName.BESIDE), int32(MarkupName.DOWNGRADE) != 0);
         return new FlomMessage.LockRequest(
                 text(PEERID),
-                isExtended ? name.substring(1) : name,
+                name.substring(compound != null ? 2 : isExtended ? 1 : 0),
                 int32(MODE),
                 int32(WAIT) != 0,
                 int32(QUANTITY),
@@ -186,7 +195,8 @@ final class MessageBuilder {
                 leaseRequest(),
                 text(TASK),
                 isExtended
-                        ? new OptionAttributes(exact(PRIORITY), text(GROUP), text(ELEMENT), text(REASON), exact(WAITED))
+                        ? new OptionAttributes(
+                                exact(PRIORITY), text(GROUP), text(ELEMENT), text(REASON), exact(WAITED), compound)
                         : null);
     }
 
@@ -197,7 +207,14 @@ final class MessageBuilder {
         long request = requestNumber();
         return secret == null && request == 0
                 ? null
-                : new LeaseRequestAttributes(secret, ttlMillis, request, exact(LIMIT), exact(HOLD), exact(KEEP));
+                : new LeaseRequestAttributes(
+                        secret,
+                        ttlMillis,
+                        request,
+                        exact(LIMIT),
+                        exact(HOLD),
+                        exact(KEEP),
+                        secret != null && exact(MarkupName.DETACHED) == 1);
     }
 
     private @Nullable LeaseReplyAttributes leaseReply() throws MalformedMessageException {
@@ -208,6 +225,10 @@ final class MessageBuilder {
     private String name() throws MalformedMessageException {
         AttributeValue name = required(values.get(NAME), "name of the resource");
         return Base64Name.decode(name.bytes(), name.from(), name.to());
+    }
+
+    private @Nullable String optionalName() throws MalformedMessageException {
+        return values.containsKey(NAME) ? name() : null;
     }
 
     /** 0 is invalid, because it stands for a missing number. */

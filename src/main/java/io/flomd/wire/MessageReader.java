@@ -22,7 +22,7 @@ public final class MessageReader {
     /** First byte of a TLS client, which would wait for an answer for ever. */
     private static final byte TLS_HANDSHAKE = 22;
 
-    private final int maxMessageBytes;
+    private int maxMessageBytes;
     private final ArrayDeque<FlomMessage> messages = new ArrayDeque<>(2);
     private final FastRequestParser fastParser = new FastRequestParser();
     /** Beginning of an incomplete message. */
@@ -40,6 +40,11 @@ public final class MessageReader {
             throw new IllegalArgumentException("maxMessageBytes " + maxMessageBytes + " is not 1 or more");
         }
         this.maxMessageBytes = maxMessageBytes;
+    }
+
+    /** Accepts messages up to this length from now on, unless longer ones are accepted already. */
+    public void raiseLimit(int bytes) {
+        maxMessageBytes = Math.max(maxMessageBytes, bytes);
     }
 
     /** Reads the remaining bytes of the buffer. Ignores everything after a malformed message. */

@@ -66,6 +66,12 @@ public final class MessageWriter {
             sink.put(BLANK_CLOSE);
         } else if (message instanceof FlomMessage.Ping ping) {
             sink.put(ping(ping.step()));
+            if (ping.loss() != null) {
+                sink.put(ANSWER).number(ReturnCode.LOCK_BUSY.code());
+                state(sink, ping.loss());
+                name(sink, ping.name());
+                sink.put(CLOSE);
+            }
         } else if (message instanceof FlomMessage.DiscoverRequest) {
             sink.put(DISCOVER_8);
         } else if (message instanceof FlomMessage.DiscoverAnswer answer) {
@@ -98,20 +104,35 @@ public final class MessageWriter {
             sink.put(TOKEN).number(answer.token());
         }
         putUnlessNull(sink, HOLDER.attribute, answer.holder());
-        LeaseReplyAttributes lease = answer.lease();
-        if (lease != null) {
-            sink.put(STATE.attribute).escaped(lease.state());
-            putUnlessZero(sink, REQUEST.attribute, lease.request());
-            putUnlessZero(sink, LEFT.attribute, lease.leftMillis());
-            putUnlessNull(sink, REASON.attribute, lease.reason());
+        if (answer.lease() != null) {
+            state(sink, answer.lease());
         }
         putUnlessZero(sink, POSITION.attribute, answer.position());
         putUnlessNull(sink, WARNING.attribute, answer.warning());
+        if (answer.compound() != null) {
+            putUnlessNull(sink, MarkupName.LOCKS.attribute, answer.compound().locksText());
+            name(sink, answer.compound().name());
+        }
         sink.put(CLOSE);
     }
 
+    private static void state(ByteSink sink, LeaseReplyAttributes lease) {
+        sink.put(STATE.attribute).escaped(lease.state());
+        putUnlessZero(sink, REQUEST.attribute, lease.request());
+        putUnlessZero(sink, LEFT.attribute, lease.leftMillis());
+        putUnlessNull(sink, REASON.attribute, lease.reason());
+    }
+
+    private static void name(ByteSink sink, @Nullable String name) {
+        if (name != null) {
+            sink.put(MarkupName.NAME.attribute).put(base64(name));
+        }
+    }
+
     private static void lockRequest(ByteSink sink, FlomMessage.LockRequest request) {
-        ResourceName name = ResourceName.ofBytesAsText(request.name());
+        // A question for the holder has the attributes of the lock that it asks about.
+        String text = request.name();
+        ResourceName name = ResourceName.ofBytesAsText(text.startsWith("?") ? text.substring(1) : text);
         // An invalid name is for the server to refuse.
         ResourceType type = name == null ? ResourceType.SIMPLE : name.type();
         sink.put(LOCK_8);
@@ -119,10 +140,11 @@ public final class MessageWriter {
         if (lease == null || lease.secret() == null) {
             session(sink, request.peerId());
         } else {
-            session(sink, request.peerId(), lease.secret(), lease.ttlMillis());
+            session(sink, request.peerId(), lease.secret(), lease);
         }
         OptionAttributes options = request.options();
-        sink.put(RESOURCE).put(base64(options == null ? request.name() : "+" + request.name()));
+        CompoundAttributes compound = options == null ? null : options.compound();
+        sink.put(RESOURCE).put(base64(options == null ? text : (compound == null ? "+" : "++").concat(text)));
         if (type.hasModes()) {
             sink.put(MODE).number(request.mode());
         }
@@ -154,6 +176,11 @@ public final class MessageWriter {
                 sink.put(WAITED.attribute).number(options.waitedMillis());
             }
         }
+        if (compound != null) {
+            sink.put(MarkupName.PARTS.attribute).escaped(compound.partsText());
+            putUnlessNull(sink, MarkupName.BESIDE.attribute, compound.besideText());
+            putUnlessZero(sink, MarkupName.DOWNGRADE.attribute, compound.downgrades() ? 1 : 0);
+        }
         sink.put(CLOSE);
     }
 
@@ -175,16 +202,17 @@ public final class MessageWriter {
         }
     }
 
-    private static void session(ByteSink sink, @Nullable String peerId, String secret, @Nullable Long ttlMillis) {
+    private static void session(ByteSink sink, @Nullable String peerId, String secret, LeaseRequestAttributes lease) {
         if (peerId == null) {
             sink.put(LEASE_ALONE);
         } else {
             sink.put(SESSION).escaped(peerId).put(LEASE.attribute);
         }
         sink.escaped(secret);
-        if (ttlMillis != null) {
-            sink.put(TTL.attribute).number(ttlMillis);
+        if (lease.ttlMillis() != null) {
+            sink.put(TTL.attribute).number(lease.ttlMillis());
         }
+        putUnlessZero(sink, MarkupName.DETACHED.attribute, lease.isDetached() ? 1 : 0);
         sink.put(CLOSE);
     }
 

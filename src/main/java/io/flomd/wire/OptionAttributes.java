@@ -12,18 +12,30 @@ import org.jspecify.annotations.Nullable;
  * @param reason human-readable text
  * @param waitedMillis how long the client has waited elsewhere; {@link LeaseRequestAttributes#NO_NUMBER} if it is no
  *     number
+ * @param compound null for a plain request
  */
 public record OptionAttributes(
         long priority,
         @Nullable String group,
         @Nullable String element,
         @Nullable String reason,
-        long waitedMillis) {
+        long waitedMillis,
+        @Nullable CompoundAttributes compound) {
+
+    public OptionAttributes(
+            long priority,
+            @Nullable String group,
+            @Nullable String element,
+            @Nullable String reason,
+            long waitedMillis) {
+        this(priority, group, element, reason, waitedMillis, null);
+    }
+
     public OptionAttributes(long priority, @Nullable String group, @Nullable String element, @Nullable String reason) {
         this(priority, group, element, reason, 0);
     }
 
     public OptionAttributes waited(long millis) {
-        return new OptionAttributes(priority, group, element, reason, millis);
+        return new OptionAttributes(priority, group, element, reason, millis, compound);
     }
 }

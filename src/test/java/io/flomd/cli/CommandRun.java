@@ -29,8 +29,8 @@ public record CommandRun(int exitStatus, String out, String err) {
         return in(home, environment, new ByteArrayOutputStream(), args);
     }
 
-    private static CommandRun in(
-            Path home, Map<String, String> environment, ByteArrayOutputStream err, String... args) {
+    /** Like the method above, for a test that reads error messages while the command runs. */
+    public static CommandRun in(Path home, Map<String, String> environment, ByteArrayOutputStream err, String... args) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         CommandContext context = new CommandContext(
                 environment,

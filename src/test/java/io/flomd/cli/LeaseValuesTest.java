@@ -110,7 +110,7 @@ class LeaseValuesTest {
                 "--take -- true | --take runs no command, but 'true' is one; --hold=TIME limits the time of a command",
                 "--give-back x true | --give-back runs no command, but 'true' is one; --hold=TIME limits the time of a"
                         + " command",
-                "--take --give-back x | --take and --give-back are for two commands, the first and the last step",
+                "--take --give-back x | --take and --give-back are two actions; run flom once for each",
                 "--take --hold=1m | --take=TIME says how long the lock is held; leave out --hold",
                 "--take --lease=1m | --take=TIME says how long the lock is held; leave out the time of --lease",
                 "--give-back= | --give-back: '' is an invalid value; allowed is what --take has printed",

@@ -146,10 +146,11 @@ class LeasedCommandTest {
         assertThat(flom(key)).isEqualTo(new CommandRun(0, "", ""));
         assertThat(isFree("/deploy")).isTrue();
         assertThat(flom(key))
-                .isEqualTo(new CommandRun(
-                        1,
-                        "",
-                        "flom: the lock is not there any more: its time was over, or it was given back before\n"));
+                .isEqualTo(
+                        new CommandRun(
+                                1,
+                                "",
+                                "flom: the lock is not there any more: its time was over, or it was given back or taken away\n"));
     }
 
     @Test

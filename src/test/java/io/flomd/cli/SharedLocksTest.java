@@ -13,7 +13,14 @@ import io.flomd.client.FlomException;
 import io.flomd.client.HeldLock;
 import io.flomd.client.LockRequest;
 import io.flomd.client.ServerAddress;
-import io.flomd.engine.LeaseSecret;
+import io.flomd.engine.LockEngine;
+import io.flomd.engine.LockSession;
+import io.flomd.lock.AcquireRequest;
+import io.flomd.lock.LockPage;
+import io.flomd.lock.SessionInfo;
+import io.flomd.lock.ViewQuery;
+import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceName;
 import io.flomd.server.FlomServer;
 import io.flomd.testing.MostlyWaits;
 import io.flomd.tls.TestAuthority;
@@ -29,6 +36,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -62,6 +70,8 @@ class SharedLocksTest {
                         "--server.port=0",
                         "--flom.daemon.unicast-port=0",
                         "--flom.discovery.enabled=false",
+                        "--flom.access.rules[0]=allow principal=operator resource=/operators",
+                        "--flom.access.rules[1]=deny resource=/operators",
                         "--flom.admin.token-directory=" + home.resolve("run"));
         port = Integer.toString(service.getBean(FlomServer.class).port());
         url = "http://127.0.0.1:" + service.getEnvironment().getRequiredProperty("local.server.port");
@@ -208,13 +218,13 @@ class SharedLocksTest {
         assertThat(flom(Map.of("FLOM_UNDER", key), "-r", "/elsewhere", "-o", "0", "--", "true"))
                 .isEqualTo(new CommandRun(0, "", ""));
         assertThat(flom("-r", "/elsewhere", "--under", key, "--", "true").err())
-                .isEqualTo("flom: --under: the key does not hold '/elsewhere' or a path above it\n");
+                .contains("the key does not hold '/elsewhere' or a path above it\n");
         assertThat(flom("--give-back", key).exitStatus()).isZero();
         CommandRun ended = deploy.run().get(60, TimeUnit.SECONDS);
         assertThat(ended.exitStatus()).isEqualTo(99);
         assertThat(ended.err())
-                .isEqualTo("flom: the lock on resource '/prod/db' is lost: the reservation of '/prod' is over;"
-                        + " terminating the command\n");
+                .isEqualTo("flom: the lock on resource '/prod/db' is lost: the lock on '/prod' under which it runs"
+                        + " has ended; terminating the command\n");
         assertThat(flom("-r", "/prod/db", "--under", key, "--", "true").exitStatus())
                 .isEqualTo(99);
     }
@@ -230,8 +240,9 @@ class SharedLocksTest {
         await().until(() -> flom("--show", inner).out().contains(" waits "));
         assertThat(flom("--give-back", key).exitStatus()).isZero();
         assertThat(first.run().get(60, TimeUnit.SECONDS).exitStatus()).isEqualTo(99);
-        assertThat(second.get(60, TimeUnit.SECONDS))
-                .isEqualTo(new CommandRun(99, "", "flom: the reservation of '/stage' is over\n"));
+        CommandRun refused = second.get(60, TimeUnit.SECONDS);
+        assertThat(refused.exitStatus()).isEqualTo(99);
+        assertThat(refused.err()).contains("the lock on '/stage' under which it runs has ended");
         assertThat(ran).doesNotExist();
     }
 
@@ -248,6 +259,67 @@ class SharedLocksTest {
     }
 
     @Test
+    void aLockThatWasTakenOverEndsAfterItsHoldTime() throws Exception {
+        Job urgent = job("-r", "/brief", "--take-over", "--reason=test", "--hold=1s", "--on-lost=continue");
+
+        assertThat(flom("-r", "/brief", "--", "true").exitStatus()).isZero();
+
+        assertThat(urgent.end().exitStatus()).isZero();
+    }
+
+    @Test
+    void aTakeOverThatAccessRulesDenyLeavesTheHolderAlone() throws Exception {
+        LockSession holder = Objects.requireNonNull(service.getBean(LockEngine.class)
+                .open(new SessionInfo("tcp", "192.0.2.1:4711", null, 0), effect -> {}));
+        holder.acquire(new AcquireRequest(ResourceName.of("/operators"), LockMode.EX, 1, false, true, 0));
+
+        CommandRun denied = flom("-r", "/operators", "--take-over", "--reason=test", "--", "true");
+
+        assertThat(denied.exitStatus()).isEqualTo(99);
+        assertThat(denied.err()).contains("access rules deny this client the lock");
+        LockPage page = service.getBean(LockEngine.class).view(ViewQuery.ofSession(holder.id(), 10));
+        assertThat(page.view().resources())
+                .singleElement()
+                .satisfies(one -> assertThat(one.holders()).hasSize(1));
+        holder.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "--extend=KEY=5m -- true | --extend runs no command, but 'true' is one",
+                "--extend=KEY=5m --give-back=KEY | --extend and --give-back are two actions",
+                "--release=/a --reason=test true | --release runs no command",
+                "--show /a true | --show runs no command, but 'true' is one",
+                "-x -r /backup -- true | -x and -X shut the server down"
+            })
+    void anActionRefusesACommandAndAnotherAction(String line, String message) {
+        CommandRun run = flom(line.split(" "));
+
+        assertThat(run.exitStatus()).isEqualTo(99);
+        assertThat(run.err()).contains(message);
+        assertThat(service.getBean(FlomServer.class).isDraining()).isFalse();
+    }
+
+    @Test
+    void aKeyThatCannotBeUsedIsRefused() {
+        assertThat(flom(Map.of("FLOM_UNDER", "key"), "-r", "/plain", "--", "true")
+                        .err())
+                .isEqualTo("flom: FLOM_UNDER: 'key' is an invalid value; allowed is what --take has printed\n");
+        assertThat(flom("-r", "/plain", "--take-over", "--reason=test", "--under=key", "--", "true")
+                        .err())
+                .endsWith("use one of them\n");
+    }
+
+    @Test
+    void aTakeOverThatMayNotCreateItsResourceIsRefused() {
+        assertThat(flom("-r", "/plain", "--take-over", "--reason=test", "-e", "no", "-o", "0", "--", "true")
+                        .err())
+                .endsWith("a take-over creates the resource if it does not exist\n");
+    }
+
+    @Test
     void anEmptyKeyIsNoReservation() {
         assertThat(flom(Map.of("FLOM_UNDER", ""), "--show-url=http://127.0.0.1:1", "-r", "/plain", "--", "true"))
                 .isEqualTo(new CommandRun(0, "", ""));
@@ -259,7 +331,7 @@ class SharedLocksTest {
         CommandRun run = flom(Map.of("FLOM_UNDER", "key"), words);
         assertThat(run.exitStatus()).isZero();
         assertThat(run.err())
-                .startsWith("flom: the service's HTTP view at ")
+                .startsWith("flom: resource '/plain': no server at ")
                 .endsWith("; running the command without a lock\n");
     }
 
@@ -499,7 +571,7 @@ class SharedLocksTest {
             HeldLock stage = client.acquire(LockRequest.ofText("/program"));
             LockRequest tables = LockRequest.ofText("/program/db").under(stage).notWaiting();
             try (HeldLock inner = client.acquire(tables)) {
-                assertThat(inner.resource().text()).isEqualTo("/program~" + token("/program") + "/db");
+                assertThat(inner.resource().text()).isEqualTo("/program/db");
                 assertThat(client.tryAcquire(tables)).isEmpty();
                 assertThat(flom(
                                         Map.of("FLOM_UNDER", client.key().orElseThrow()),
@@ -523,13 +595,5 @@ class SharedLocksTest {
             assertThat(other.giveBack(key)).isTrue();
             assertThat(other.extend(key, Duration.ofHours(2))).isFalse();
         }
-    }
-
-    /** The session of a lease in the listings is known without sending its secret. */
-    @Test
-    void aKeyLeadsToItsSession() {
-        String key = "0123456789-0123456789-0123456789";
-        assertThat(Reservation.session(key))
-                .isEqualTo(LeaseSecret.keyOf(key).session().toString());
     }
 }

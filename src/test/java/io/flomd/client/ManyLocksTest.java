@@ -102,7 +102,7 @@ class ManyLocksTest {
                 assertThat(lock.loss()).isNotNull();
             }
         }
-        assertThat(several.loss().detail()).startsWith("with resource '");
+        assertThat(several.loss().detail()).endsWith("closed the connection");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.flomd.client;
 
 import io.flomd.lock.LockLimits;
+import io.flomd.lock.LockView;
 import io.flomd.lock.TableLimit;
 import io.flomd.server.TestServer;
 import java.time.Duration;
@@ -12,8 +13,18 @@ import org.junit.jupiter.api.AfterEach;
 abstract class ServedClients {
     static final Duration LIMIT = Duration.ofSeconds(60);
 
-    final TestServer server = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 100));
+    static final LockLimits LIMITS = LockLimits.INITIAL.with(TableLimit.LEASES, 100);
+
+    final TestServer server;
     private final List<FlomClient> clients = new ArrayList<>();
+
+    ServedClients() {
+        this(new TestServer(LIMITS));
+    }
+
+    ServedClients(TestServer server) {
+        this.server = server;
+    }
 
     ClientSettings.Builder settings() {
         return ClientSettings.builder(
@@ -37,6 +48,24 @@ abstract class ServedClients {
         return server.view().resources().stream()
                 .mapToInt(resource -> resource.holders().size())
                 .sum();
+    }
+
+    /** Returns the names under which the server has filed all locks. */
+    List<String> held() {
+        return server.view().resources().stream()
+                .flatMap(resource -> resource.holders().stream())
+                .map(holder -> holder.name().text())
+                .toList();
+    }
+
+    /** Revokes the first lock on the request's resource, as an operator does. */
+    void revoke(LockRequest request) {
+        LockView.Holder holder = server.view().resources().stream()
+                .flatMap(resource -> resource.holders().stream())
+                .filter(one -> one.name().equals(request.resource()))
+                .findFirst()
+                .orElseThrow();
+        server.engine.revoke(holder.session(), holder.name(), holder.request(), "a test says so");
     }
 
     @AfterEach

@@ -30,8 +30,11 @@ public final class SingleNode {
         ReplicatedEngine engine =
                 start(settings, new MemoryLog(), clock(wall, System::nanoTime), observer, fatalErrors);
         // The log names no members, so the leader does not know that all of them have this release.
-        engine.submit(now -> new LockCommand.RaiseLevel(LockTable.NEWEST_LEVEL, now));
-        await().until(() -> engine.query(LockTable::level) == LockTable.NEWEST_LEVEL);
+        for (int level = engine.query(LockTable::level) + 1; level <= LockTable.NEWEST_LEVEL; level++) {
+            int next = level;
+            engine.submit(now -> new LockCommand.RaiseLevel(next, now));
+            await().until(() -> engine.query(LockTable::level) >= next);
+        }
         return engine;
     }
 

@@ -96,7 +96,7 @@ class DeadlockCandidatesTest implements DeadlockDetector.Listener {
 
     /** Before level 3 of the table, the command may refuse the latest request of the other one first. */
     @ParameterizedTest
-    @ValueSource(ints = {2, 3})
+    @ValueSource(ints = {2, 3, 4})
     void twoDeadlocksThroughOneRequest(int level) {
         engine = engine(level);
         cases = new DeadlockCandidates(
@@ -111,7 +111,7 @@ class DeadlockCandidatesTest implements DeadlockDetector.Listener {
         ask("one", "z", LockMode.EX);
         pass(SOON);
         assertThat(refused).contains("both");
-        assertThat(refused).hasSize(level == LockTable.NEWEST_LEVEL ? 1 : 2);
+        assertThat(refused).hasSize(level >= LockTable.LEVEL_3 ? 1 : 2);
     }
 
     @Test

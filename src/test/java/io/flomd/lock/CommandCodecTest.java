@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.testing.CompoundTraces;
 import io.flomd.testing.LeaseTraces;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.TestLimits;
+import io.flomd.testing.Wish;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -44,6 +46,15 @@ class CommandCodecTest {
                 new LockCommand.Identify(ID, 1, 8, null, "anna@web1 job[7]"),
                 new LockCommand.Acquire(ID, Long.MAX_VALUE, Long.MIN_VALUE, request),
                 new LockCommand.Acquire(ID, 2, 8, request.ofTask("a").with(OPTIONS)),
+                new LockCommand.Acquire(
+                        ID,
+                        2,
+                        8,
+                        Wish.of("a PR", "r.g g")
+                                .beside(1, Long.MAX_VALUE)
+                                .task("a")
+                                .request()),
+                new LockCommand.Acquire(ID, 2, 8, Wish.of("a PR").downgrading().request()),
                 new LockCommand.Release(ID, 3, 9, NAME, true),
                 new LockCommand.CloseSession(ID, 4, 10),
                 new LockCommand.RetireSession(ID, 5, 10),
@@ -59,6 +70,16 @@ class CommandCodecTest {
                 new LockCommand.Tick(0, Long.MAX_VALUE, false),
                 new LockCommand.Tick(0, 0, true),
                 new LeaseCommand.Open(LEASE, 15, info, Long.MAX_VALUE),
+                new LeaseCommand.Open(LEASE, 15, info, 1, true),
+                new LeaseCommand.Acquire(
+                        LEASE,
+                        1,
+                        17,
+                        Wish.of("/a/b", "n[3] 2")
+                                .under(new Parent(0, LEASE, true))
+                                .group("g")
+                                .request(),
+                        new LockTimes(1, 3, 2)),
                 new LeaseCommand.Renew(LEASE, 16),
                 new LeaseCommand.Acquire(
                         LEASE,
@@ -189,6 +210,16 @@ class CommandCodecTest {
         Seeds.check(
                 TRACES,
                 LeaseTraces::mixed,
+                trace -> trace.commands()
+                        .forEach(command -> assertThat(CommandCodec.read(CommandCodec.write(command)))
+                                .isEqualTo(command)));
+    }
+
+    @Test
+    void everyCompoundRequestOfRandomTracesIsReadAsItWasWritten() {
+        Seeds.check(
+                TRACES / 10,
+                CompoundTraces::of,
                 trace -> trace.commands()
                         .forEach(command -> assertThat(CommandCodec.read(CommandCodec.write(command)))
                                 .isEqualTo(command)));

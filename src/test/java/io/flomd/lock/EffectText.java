@@ -29,6 +29,7 @@ final class EffectText {
     static String recorded(LockEffect effect) {
         return effect.toString()
                 .replaceFirst("^LeaseReply", "Stands")
+                .replace(", parts=[]", "")
                 .replaceFirst(", options=AcquireOptions\\[[^]]*]", "");
     }
 
@@ -39,6 +40,16 @@ final class EffectText {
         public void onGranted(LockEffect.Granted effect) {
             line = "granted " + request(effect.session(), effect.request()) + " token " + effect.token()
                     + when(effect.immediate()) + (effect.element() == null ? "" : " " + effect.element());
+        }
+
+        @Override
+        public void onAllGranted(LockEffect.AllGranted effect) {
+            line = "all granted " + request(effect.session(), effect.request()) + when(effect.immediate());
+        }
+
+        @Override
+        public void onLost(LockEffect.Lost effect) {
+            line = "lost " + request(effect.session(), effect.request()) + " " + effect.loss();
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.flomd.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.engine.ZoneTables;
+import io.flomd.testing.CompoundTraces;
 import io.flomd.testing.LeaseTraces;
 import io.flomd.testing.Trace;
 import io.flomd.testing.Traces;
@@ -28,17 +29,15 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class GoldenTraceTest {
     private static final Path FOLDER = Path.of("src/test/resources/golden");
-    /** Level of the tables from which the hashes were made. */
-    private static final int LEVEL = 2;
     /** Matches details of effects that did not exist when the hashes were made. */
     private static final Pattern HOLDER = Pattern.compile(", holder=(null|SessionInfo\\[.*])(, reason=null)?]$");
 
     @ParameterizedTest
-    @CsvSource({"traces, 12", "lease-traces, 6"})
-    void theTableDoesWhatItAlwaysDid(String name, int traces) throws IOException {
+    @CsvSource({"traces, 12, 2", "lease-traces, 6, 2", "level-3-traces, 6, 3", "level-4-traces, 8, 4"})
+    void theTableDoesWhatItAlwaysDid(String name, int traces, int level) throws IOException {
         Path file = FOLDER.resolve(name + ".txt");
         if (Boolean.getBoolean("golden.rewrite")) {
-            rewrite(file, traces, name.equals("traces") ? GoldenTraceTest::ofConnections : GoldenTraceTest::withLeases);
+            rewrite(file, traces, level, seed -> generate(name, seed));
         }
         int hashes = 0;
         List<LockCommand> commands = new ArrayList<>();
@@ -46,7 +45,7 @@ class GoldenTraceTest {
             if (line.startsWith("#")) {
                 continue;
             } else if (line.startsWith("=")) {
-                assertThat(hashes(commands)).as("trace %d", hashes).isEqualTo(line);
+                assertThat(hashes(commands, level)).as("trace %d", hashes).isEqualTo(line);
                 hashes++;
                 commands.clear();
             } else {
@@ -57,8 +56,8 @@ class GoldenTraceTest {
     }
 
     /** Returns the hashes of all effects with the final view, and of the snapshot. */
-    private static String hashes(List<LockCommand> commands) {
-        LockTable table = new LockTable(LEVEL, LockLimits.INITIAL, TableZone.UTC, 1);
+    private static String hashes(List<LockCommand> commands, int level) {
+        LockTable table = new LockTable(level, LockLimits.INITIAL, TableZone.UTC, 1);
         MessageDigest digest = sha256();
         for (LockCommand command : commands) {
             for (LockEffect effect : table.apply(command)) {
@@ -80,6 +79,15 @@ class GoldenTraceTest {
         }
     }
 
+    private static Trace generate(String name, int seed) {
+        return switch (name) {
+            case "traces" -> ofConnections(seed);
+            case "lease-traces" -> withLeases(seed);
+            case "level-3-traces" -> CompoundTraces.plain(new Random(seed));
+            default -> CompoundTraces.withDeadlocks(new Random(seed));
+        };
+    }
+
     private static Trace ofConnections(int seed) {
         return seed % 3 == 0 ? Traces.crowded(new Random(seed)) : Traces.mixed(new Random(seed));
     }
@@ -89,7 +97,7 @@ class GoldenTraceTest {
         return LeaseTraces.mixed(new Random(3L * seed + 6));
     }
 
-    private static void rewrite(Path file, int traces, IntFunction<Trace> generator) throws IOException {
+    private static void rewrite(Path file, int traces, int level, IntFunction<Trace> generator) throws IOException {
         List<String> lines = new ArrayList<>();
         lines.add(
                 "# Commands of lock tables as CommandCodec writes them, one a line, and behind each trace the hashes that GoldenTraceTest computes.");
@@ -99,7 +107,7 @@ class GoldenTraceTest {
             commands.add(new LockCommand.Configure(1, 0, trace.limits(), ZoneTables.of(trace.zone())));
             commands.addAll(trace.commands());
             commands.forEach(command -> lines.add(HexFormat.of().formatHex(CommandCodec.write(command))));
-            lines.add(hashes(commands));
+            lines.add(hashes(commands, level));
         }
         Files.write(file, lines, StandardCharsets.US_ASCII);
     }

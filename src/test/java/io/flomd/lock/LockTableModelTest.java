@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.flomd.resource.ResourceType;
+import io.flomd.testing.CompoundTraces;
 import io.flomd.testing.LeaseTraces;
 import io.flomd.testing.LockInvariants;
 import io.flomd.testing.ReferenceLockTable;
@@ -11,6 +12,7 @@ import io.flomd.testing.Seeds;
 import io.flomd.testing.Trace;
 import io.flomd.testing.Traces;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -26,6 +28,7 @@ class LockTableModelTest {
     private static final int TRACES_PER_TYPE = 250;
     private static final int CROWDED_TRACES = 100;
     private static final int TRACES_WITH_OPTIONS = 120;
+    private static final int COMPOUND_TRACES = 500;
     private static final int TRACES_OF_MANY = 1;
     private static final int TRACES_ANYWHERE = 700;
 
@@ -86,6 +89,41 @@ class LockTableModelTest {
             trace.closing().forEach(table::apply);
             assertEquals(0, table.bytes(), "bytes are left");
         });
+    }
+
+    @Test
+    void agreesWithTheReferenceOnCompoundRequests() {
+        Seeds.check(COMPOUND_TRACES, CompoundTraces::of, trace -> {
+            LockTable table = trace.newTable();
+            ReferenceLockTable reference = trace.newReference();
+            List<LockCommand> commands = new ArrayList<>(trace.commands());
+            commands.addAll(trace.closing());
+            for (LockCommand command : commands) {
+                List<LockEffect> effects = table.apply(command).stream()
+                        .map(LockTableModelTest::withoutExplanation)
+                        .toList();
+                assertEquals(reference.apply(command), effects, () -> "effects of " + command);
+                assertEquals(reference.view(), WholeTable.view(table), () -> "view after " + command);
+                assertEquals(
+                        reference.nextDeadlineMicros(), table.nextDeadlineMicros(), () -> "deadline after " + command);
+                for (LeaseKey key : table.leaseKeys(null, Integer.MAX_VALUE)) {
+                    assertEquals(reference.lease(key), table.lease(key), () -> "lease after " + command);
+                }
+            }
+        });
+    }
+
+    /** The reference does not explain why a lock does not cover a request. */
+    private static LockEffect withoutExplanation(LockEffect effect) {
+        return effect instanceof LockEffect.Refused refused && refused.refusal() == Refusal.NOT_COVERED
+                ? new LockEffect.Refused(
+                        refused.session(),
+                        refused.request(),
+                        refused.resource(),
+                        refused.mode(),
+                        refused.refusal(),
+                        refused.immediate())
+                : effect;
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.flomd.lock;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.flomd.testing.CompoundTraces;
 import io.flomd.testing.LeaseTraces;
 import io.flomd.testing.LockInvariants;
 import io.flomd.testing.Seeds;
@@ -22,6 +23,7 @@ public final class SlicedTraces implements Runnable {
         Seeds.check(TRACES, Traces::mixed, SlicedTraces::check);
         Seeds.check(TRACES, LeaseTraces::mixed, SlicedTraces::check);
         Seeds.check(TRACES / 10, Traces::crowded, SlicedTraces::check);
+        Seeds.check(TRACES / 4, CompoundTraces::withDeadlocks, CompoundPropertiesTest::checkWithReplica);
     }
 
     private static void check(Trace trace) {

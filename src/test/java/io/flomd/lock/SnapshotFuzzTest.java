@@ -1,6 +1,7 @@
 package io.flomd.lock;
 
 import io.flomd.fuzz.FuzzHarness;
+import io.flomd.testing.CompoundTraces;
 import io.flomd.testing.LeaseTraces;
 import io.flomd.testing.Trace;
 import io.flomd.testing.Traces;
@@ -49,10 +50,11 @@ class SnapshotFuzzTest extends FuzzHarness {
     @Override
     protected List<byte[]> seeds() throws Exception {
         List<byte[]> seeds = new ArrayList<>();
-        for (int seed = 0; seed < 30; seed++) {
-            Trace trace = switch (seed % 3) {
+        for (int seed = 0; seed < 40; seed++) {
+            Trace trace = switch (seed % 4) {
                 case 0 -> Traces.mixed(new Random(seed));
                 case 1 -> Traces.withOptions(new Random(seed));
+                case 2 -> CompoundTraces.of(new Random(seed));
                 default -> LeaseTraces.mixed(new Random(seed));
             };
             LockTable table = new LockTable(LockLimits.INITIAL.with(TableLimit.LEASES, 5), TableZone.UTC, 1);

@@ -9,6 +9,7 @@ import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.testing.TestLimits;
 import io.flomd.testing.UsedHeap;
+import io.flomd.testing.Wish;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -313,6 +314,33 @@ class TableHeapTest {
                 test.apply(new LeaseCommand.Release(key(i / 100), i % 100 + 1, test.nowMicros, false));
             }
         },
+        GROUPS_IN_LINES(20_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.ask(i, Wish.of("r" + i / 10).group("g" + i));
+            }
+        },
+        /** Each request of a group holds one lock provisionally, and waits for the second of three. */
+        COMPOUND_REQUESTS(10_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.ask(
+                        i == 0 ? 0 : 1 + i % (SESSIONS - 1),
+                        i == 0
+                                ? Wish.of("b")
+                                : Wish.of("a PR", "b", "c" + i)
+                                        .group("group" + i)
+                                        .task("task" + i));
+            }
+        },
+        /** Each lock has one child. Its token is the next odd number. */
+        FAMILIES(5_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.ask(i, Wish.of("r" + i));
+                test.ask(i + 1, Wish.of("r" + i).under(2L * i + 1));
+            }
+        },
         ENDED_LEASES(40_000) {
             @Override
             void add(TableHeapTest test, int i) {
@@ -412,6 +440,10 @@ class TableHeapTest {
                 number(i),
                 nowMicros,
                 new AcquireRequest(ResourceName.of(name), mode, 1, true, mayCreate, 3_600_000).ofTask(task)));
+    }
+
+    private void ask(int i, Wish wish) {
+        apply(new LockCommand.Acquire(id(i % SESSIONS), number(i), nowMicros, wish.request()));
     }
 
     private void unlock(int i, String name, boolean rollback) {

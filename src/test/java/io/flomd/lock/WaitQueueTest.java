@@ -3,7 +3,6 @@ package io.flomd.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flomd.lock.WaitQueue.Demand;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.testing.Seeds;

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Today's client library works with the servers of all releases as the library of that release did. */
+/**
+ * Today's client library works with the servers of all releases as the library of that release did, apart from what
+ * those cannot do safely.
+ */
 @Tag("system")
 @Tag("release")
 @Tag("together")
@@ -24,6 +27,7 @@ class EarlierServersIT {
     private static final Path RELEASES = Path.of("src/test/resources/api");
     private static final Path LIBRARY = Path.of("target", "flomd-client.jar");
     private static final Duration START_LIMIT = Duration.ofMinutes(3);
+    private static final String WORKS_UNDER_A_LOCK = "Options";
 
     @ParameterizedTest
     @ValueSource(strings = {"90356f7", "b0aaaf1", "3db6ca8", "a51e15c"})
@@ -44,7 +48,12 @@ class EarlierServersIT {
                     .split("(?m)^# ")) {
                 if (!recorded.isEmpty()) {
                     String name = recorded.lines().findFirst().orElseThrow();
-                    assertThat(name + "\n" + run(release, name, port)).isEqualTo(recorded);
+                    if (name.equals(WORKS_UNDER_A_LOCK)) {
+                        requireRefusal(release, recorded, port);
+                    } else {
+                        assertThat(name + "\n" + Commands.run(command(release, name, port)))
+                                .isEqualTo(recorded);
+                    }
                 }
             }
         }
@@ -58,14 +67,24 @@ class EarlierServersIT {
         }
     }
 
-    private static String run(String release, String program, int port) {
-        return Commands.run(List.of(
+    /** The program runs as recorded up to its request under a lock, which the library refuses with the reason. */
+    private static void requireRefusal(String release, String recorded, int port) {
+        try (RunningProcess program = RunningProcess.start(release, command(release, WORKS_UNDER_A_LOCK, port))) {
+            assertThat(program.awaitEnd(START_LIMIT)).isNotZero();
+            assertThat(program.text())
+                    .contains(recorded.lines().skip(1).limit(5).toList())
+                    .contains("is FLoM or an earlier release", "in a request under another lock");
+        }
+    }
+
+    private static List<String> command(String release, String program, int port) {
+        return List.of(
                 Jvm.program(),
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 RELEASES.resolve(release).resolve("programs.jar") + ":" + LIBRARY,
                 program,
                 "127.0.0.1",
-                Integer.toString(port)));
+                Integer.toString(port));
     }
 }

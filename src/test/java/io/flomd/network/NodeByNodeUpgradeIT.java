@@ -151,12 +151,22 @@ class NodeByNodeUpgradeIT {
         level = nodes.level("n1");
         assertThat(askAsLease("n1", "before", "/locks/1", "-dttl=1h", "-dresource=/leased"))
                 .contains("held");
+        String[] several = {"-dttl=1h", "-dresource=/one", "-dresource=/two", "-dwait=1h", "-dpoll=0"};
+        assertThat(askAsLease("n1", "holder", "/locks/1", several)).contains("held");
+        assertThat(askAsLease("n2", "waiter", "/locks/1", several)).contains("waiting");
         restart("upgraded from the last release", "n1", present);
+        assertThat(commandWithSeveralLocks("n1")).contains("done with both");
+        assertThat(commandWithSeveralLocks("n1", "--hold=1h")).contains("with a maximum hold time");
         restart("downgraded again", "n1", last);
         for (String name : nodes.names()) {
             restart("upgraded from the last release", name, present);
         }
         awaitLevel(LockTable.NEWEST_LEVEL);
+        assertThat(commandWithSeveralLocks("n1", "--hold=1h")).contains("done with both");
+        assertThat(askAsLease("n3", "holder", "/locks/1", several)).contains("held");
+        assertThat(askAsLease("n3", "waiter", "/locks/1", several)).contains("waiting");
+        assertThat(askAsLease("n3", "holder", "/locks/1", "-XDELETE")).contains("free");
+        assertThat(askAsLease("n1", "waiter", "/locks/1", several)).contains("held");
         assertThat(nodes.report("n1")).contains("\"id\":\"n1\"", "\"id\":\"n2\"", "\"id\":\"n3\"");
 
         operate("n1", "PUT", "/leader?node=n1&reason=test");
@@ -304,6 +314,15 @@ class NodeByNodeUpgradeIT {
             "-a", nodes.addresses(node), "-r", "urgent", "--priority=1", "--", "echo", "done before others"
         };
         RunningProcess done = Jvm.start(elsewhere, FlomCommand.class, command);
+        done.awaitEnd(LIMIT);
+        return done.text();
+    }
+
+    private String commandWithSeveralLocks(String node, String... options) {
+        List<String> command = new ArrayList<>(List.of("-a", nodes.addresses(node), "-r", "/from", "-r", "/to"));
+        command.addAll(List.of(options));
+        command.addAll(List.of("--", "echo", "done with both"));
+        RunningProcess done = Jvm.start(elsewhere, FlomCommand.class, command.toArray(String[]::new));
         done.awaitEnd(LIMIT);
         return done.text();
     }

@@ -8,6 +8,7 @@ import io.flomd.engine.DeadlineTimer;
 import io.flomd.engine.DeadlockDetector;
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.EngineObserver;
+import io.flomd.engine.EngineObservers;
 import io.flomd.engine.FatalErrorHandler;
 import io.flomd.engine.LateEngine;
 import io.flomd.engine.LeaseBounds;
@@ -97,12 +98,22 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
             ZoneId zone,
             EngineObserver observer,
             UnaryOperator<LockEngine> decorator) {
-        this(settings, clock, limits, zone, observer, decorator, AccessRules.of(List.of()), RequestTraces.NONE);
+        this(
+                LockTable.NEWEST_LEVEL,
+                settings,
+                clock,
+                limits,
+                zone,
+                observer,
+                decorator,
+                AccessRules.of(List.of()),
+                RequestTraces.NONE);
     }
 
     /** @param traces receive all requests and commands */
     public TestServer(LockTraces traces) {
         this(
+                LockTable.NEWEST_LEVEL,
                 settings("127.0.0.1"),
                 EngineClock.WALL,
                 LockLimits.INITIAL.with(TableLimit.LEASES, 100),
@@ -116,6 +127,7 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
     /** @param access rules before the one that allows loopback clients to shut the server down */
     public TestServer(ServerSettings settings, AccessRules access) {
         this(
+                LockTable.NEWEST_LEVEL,
                 settings,
                 EngineClock.WALL,
                 LockLimits.INITIAL,
@@ -126,7 +138,26 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
                 RequestTraces.NONE);
     }
 
+    /**
+     * Creates a server whose table has this level, as in a cluster during an upgrade.
+     *
+     * @param access rules before the one that allows loopback clients to shut the server down
+     */
+    public TestServer(int level, LockLimits limits, AccessRules access, EngineObserver observer) {
+        this(
+                level,
+                settings("127.0.0.1"),
+                EngineClock.WALL,
+                limits,
+                ZoneId.of("UTC"),
+                EngineObservers.of(List.of(observer)),
+                engine -> engine,
+                access,
+                RequestTraces.NONE);
+    }
+
     private TestServer(
+            int level,
             ServerSettings settings,
             EngineClock clock,
             LockLimits limits,
@@ -140,10 +171,10 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
             watch.onApplied(command, effects);
             applied.add(command);
         };
-        engine = Boolean.getBoolean("replicated")
+        engine = Boolean.getBoolean("replicated") && level == LockTable.NEWEST_LEVEL
                 ? SingleNode.start(limits, ZoneTables.of(zone), clock, everything, this)
                 : new StandaloneEngine(
-                        new LockTable(limits, ZoneTables.of(zone), StandaloneEngine.firstToken(clock)),
+                        new LockTable(level, limits, ZoneTables.of(zone), StandaloneEngine.firstToken(clock)),
                         clock,
                         new DeadlineTimer(clock),
                         0,

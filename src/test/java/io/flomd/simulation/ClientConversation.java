@@ -82,7 +82,7 @@ final class ClientConversation implements SimulatedLink.End {
             for (FlomMessage message = reader.next(); message != null; message = reader.next()) {
                 if (message instanceof LockAnswer answer) {
                     onAnswer(answer);
-                } else {
+                } else if (!(message instanceof FlomMessage.Ping ping && ping.loss() != null)) {
                     throw new AssertionError("no answer: " + message);
                 }
             }

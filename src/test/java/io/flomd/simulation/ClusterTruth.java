@@ -81,7 +81,8 @@ final class ClusterTruth {
             peers.put(open.key().session(), LeasedClient.peer(open.key()));
         }
         invariants.check(command, effects, table.view(), resource -> table.isBehind());
-        for (LockEffect effect : effects) {
+        for (LockEffect any : effects) {
+            LockEffect effect = any instanceof LockEffect.OfPart part ? part.effect() : any;
             if (effect instanceof LockEffect.Granted granted) {
                 held.merge(key(granted.session(), granted.resource().text()), 1, Integer::sum);
             } else if (effect instanceof LockEffect.Released released) {

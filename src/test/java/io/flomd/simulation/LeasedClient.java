@@ -6,9 +6,11 @@ import io.flomd.lock.LeaseKey;
 import io.flomd.lock.LeaseStatus;
 import io.flomd.lock.LockEffect.LeaseReply;
 import io.flomd.lock.LockTimes;
+import io.flomd.lock.Refusal;
 import io.flomd.lock.SessionInfo;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.testing.Wish;
 import java.time.Duration;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -94,12 +96,24 @@ final class LeasedClient {
     private void put(LeaseHandle line, Aim aimed, long request) {
         switch (aimed) {
             case OPEN -> line.open(new SessionInfo("http", "192.0.2.1:" + key.low(), null, 0), TTL);
-            case LOCK -> line.acquire(request, new AcquireRequest(NAME, LockMode.EX, 0, true, true, 0), LockTimes.NONE);
+            case LOCK -> line.acquire(request, wanted(request), LockTimes.NONE);
             case RELEASE -> line.release(request, false);
         }
     }
 
+    /** Every other request is for two locks, so that nodes fail while it has only one of them. */
+    private AcquireRequest wanted(long request) {
+        return (request + key.low()) % 2 == 0
+                ? Wish.of("/first PR", NAME.text()).request()
+                : new AcquireRequest(NAME, LockMode.EX, 0, true, true, 0);
+    }
+
     private void take(LeaseReply stands, long sentMicros) {
+        if (stands.refusal() == Refusal.IMPOSSIBLE && wanted(number).compound() != null) {
+            // The cluster has not reached table level 4 yet.
+            next();
+            return;
+        }
         switch (stands.standing()) {
             case OPENED, RENEWED -> {
                 aim = Aim.LOCK;

@@ -30,6 +30,7 @@ class SmallSlicesTest {
                 Change.none(LOCK + "ApplyContext.java"),
                 Change.none(LOCK + "SessionCleanup.java"),
                 Change.none(LOCK + "Leases.java"),
+                Change.none(LOCK + "CompoundRequests.java"),
                 Change.none(LOCK + "Resource.java")));
     }
 

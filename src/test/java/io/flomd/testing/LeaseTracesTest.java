@@ -31,7 +31,9 @@ class LeaseTracesTest {
                 table.apply(command).forEach(this::note);
             }
         }
-        assertThat(standings).isEqualTo(EnumSet.complementOf(EnumSet.of(LeaseStatus.UNKNOWN)));
+        // Parents have traces of their own.
+        assertThat(standings)
+                .isEqualTo(EnumSet.complementOf(EnumSet.of(LeaseStatus.UNKNOWN, LeaseStatus.PARENT_ENDED)));
         assertThat(refusals)
                 .contains(
                         Refusal.TIMED_OUT, Refusal.REVOKED, Refusal.TOO_MANY_LEASES, Refusal.TOO_MANY_LEASES_OF_SOURCE)

@@ -87,7 +87,7 @@ public final class LockInvariants {
             reordered.add(StatelessRules.resourceOf(asked.resource()));
         }
         for (LockEffect effect : effects) {
-            follow(effect);
+            follow(effect instanceof LockEffect.OfPart part ? part.effect() : effect);
         }
         leases.check(command, effects);
         settings = settings.subList(settings.size() - 1, settings.size());

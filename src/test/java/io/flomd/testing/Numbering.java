@@ -44,6 +44,11 @@ final class Numbering {
         return step;
     }
 
+    /** Returns what a step that revokes a lock says in place of this number of a request. */
+    long stepFor(SessionId session, long request) {
+        return session.isLease() || session.isKept() ? request : request - 1 - lastNumbers.getOrDefault(session, 0L);
+    }
+
     private long number(LockCommand.SessionCommand step) {
         Long last = lastNumbers.get(step.session());
         if (last == null) {
@@ -58,11 +63,13 @@ final class Numbering {
 
     /**
      * The request that was the so many last but one for that resource, or a number that no request has; leases have
-     * numbers of their own.
+     * numbers of their own. A negative number counts back from the session's next command.
      */
     private long request(LockCommand.RevokeLock step) {
         if (step.session().isLease() || step.session().isKept()) {
             return step.request();
+        } else if (step.request() < 0) {
+            return lastNumbers.getOrDefault(step.session(), 0L) + 1 + step.request();
         }
         List<LockCommand.Acquire> candidates = acquired.getOrDefault(step.session(), List.of()).stream()
                 .filter(acquire -> acquire.request().resource().equals(step.resource()))

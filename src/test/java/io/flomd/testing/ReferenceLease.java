@@ -9,6 +9,7 @@ import io.flomd.lock.Refusal;
 import io.flomd.resource.ResourceName;
 import io.flomd.testing.ReferenceState.Session;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -67,14 +68,25 @@ final class ReferenceLease {
             return standing == LeaseStatus.WAITING || standing == LeaseStatus.HELD;
         }
 
-        /** Whether these attributes identify this request. */
+        boolean isCompound() {
+            return asked != null && asked.compound() != null;
+        }
+
+        /** Whether the other request is for the same locks, apart from their modes. */
         boolean isFor(AcquireRequest other) {
             return asked != null
-                    && name().equals(other.resource())
-                    && StatelessRules.shownMode(name(), asked.mode()) == StatelessRules.shownMode(name(), other.mode())
-                    && StatelessRules.shownQuantity(name(), asked.quantity())
-                            == StatelessRules.shownQuantity(name(), other.quantity())
-                    && Objects.equals(asked.options().element(), other.options().element());
+                    && isCompound() == (other.compound() != null)
+                    && identities(asked).equals(identities(other));
+        }
+
+        private static List<List<?>> identities(AcquireRequest request) {
+            return request.parts().stream()
+                    .<List<?>>map(part -> Arrays.asList(
+                            part.resource(),
+                            StatelessRules.shownQuantity(part.resource(), part.quantity()),
+                            part.element(),
+                            part.parent()))
+                    .toList();
         }
 
         /** Extends times, never shortens them. Attributes that are not given stay as they are. */
@@ -162,23 +174,35 @@ final class ReferenceLease {
     /** What an effect says about one of the requests. */
     void follow(LockEffect effect, long monotonicMicros) {
         if (effect instanceof LockEffect.Granted granted) {
-            Request request = Objects.requireNonNull(request(granted.request()));
-            request.standing = LeaseStatus.HELD;
-            request.holdEndsMicros = after(monotonicMicros, request.times.holdMicros());
-            request.keptUntilMicros = monotonicMicros + request.times.keepMicros();
+            startTimes(granted.request(), monotonicMicros);
+        } else if (effect instanceof LockEffect.AllGranted granted) {
+            startTimes(granted.request(), monotonicMicros);
         } else if (effect instanceof LockEffect.Refused refused) {
             end(request(refused.request()), LeaseStatus.REFUSED, refused.refusal());
         } else if (effect instanceof LockEffect.Revoked revoked) {
-            end(request(revoked.request()), LeaseStatus.REVOKED, null);
+            end(plain(revoked.request()), LeaseStatus.REVOKED, null);
         } else if (effect instanceof LockEffect.Expired expired) {
-            end(request(expired.request()), LeaseStatus.EXPIRED, null);
+            end(plain(expired.request()), LeaseStatus.EXPIRED, null);
         } else if (effect instanceof LockEffect.Kept kept) {
-            end(request(kept.request()), LeaseStatus.KEPT, null);
+            end(plain(kept.request()), kept.leftMicros() == 0 ? LeaseStatus.RELEASED : LeaseStatus.KEPT, null);
         } else if (effect instanceof LockEffect.Released released) {
-            end(request(released.request()), LeaseStatus.RELEASED, null);
+            end(plain(released.request()), LeaseStatus.RELEASED, null);
         } else if (effect instanceof LockEffect.WaitEnded over) {
-            end(request(over.request()), LeaseStatus.RELEASED, null);
+            end(plain(over.request()), LeaseStatus.RELEASED, null);
         }
+    }
+
+    private void startTimes(long number, long monotonicMicros) {
+        Request request = Objects.requireNonNull(request(number));
+        request.standing = LeaseStatus.HELD;
+        request.holdEndsMicros = after(monotonicMicros, request.times.holdMicros());
+        request.keptUntilMicros = monotonicMicros + request.times.keepMicros();
+    }
+
+    /** Returns null for a compound request, which does not end with the first of its locks. */
+    private @Nullable Request plain(long number) {
+        Request request = request(number);
+        return request == null || request.isCompound() ? null : request;
     }
 
     /** Nothing that follows changes how a request has ended. */

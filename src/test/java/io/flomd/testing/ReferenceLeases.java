@@ -1,24 +1,26 @@
 package io.flomd.testing;
 
+import io.flomd.lock.AcquireRequest;
 import io.flomd.lock.LeaseCommand;
 import io.flomd.lock.LeaseKey;
 import io.flomd.lock.LeaseStatus;
 import io.flomd.lock.LeaseView;
+import io.flomd.lock.LeasedLock;
 import io.flomd.lock.LockCommand;
 import io.flomd.lock.LockEffect;
-import io.flomd.lock.LockLimits;
 import io.flomd.lock.Refusal;
+import io.flomd.lock.RequestPart;
 import io.flomd.lock.SessionEnd;
 import io.flomd.lock.SessionId;
 import io.flomd.lock.SessionInfo;
 import io.flomd.lock.TableLimit;
+import io.flomd.resource.LockMode;
 import io.flomd.testing.ReferenceLease.Request;
 import io.flomd.testing.ReferenceState.Session;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The leases of the reference table. They learn the outcome of their requests from the effects of each command. */
@@ -27,15 +29,11 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
     private static final int WORK_PER_COMMAND = 200;
 
     private final ReferenceState state;
-    /** Lets a session ask for a lock. */
-    private final BiConsumer<Session, ReferenceRequest> acquire;
-
     private final List<ReferenceLease> leases = new ArrayList<>();
     private final List<Kept> kept = new ArrayList<>();
     /** The oldest first. */
     private final List<Ended> ended = new ArrayList<>();
 
-    private LockLimits limits;
     private long monotonicMicros;
     private long nextOrder;
     /** How many effects of the present command are known here. */
@@ -50,14 +48,8 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
     /** Something that ends by time. */
     private record Due(long atMicros, long order, Object what) {}
 
-    ReferenceLeases(ReferenceState state, LockLimits limits, BiConsumer<Session, ReferenceRequest> acquire) {
+    ReferenceLeases(ReferenceState state) {
         this.state = state;
-        this.limits = limits;
-        this.acquire = acquire;
-    }
-
-    void configure(LockLimits now) {
-        limits = now;
     }
 
     /** Deadline of the lease that ends next, in monotonic time; {@link Long#MAX_VALUE} if none does. */
@@ -85,12 +77,12 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
     public @Nullable Void onOpen(LeaseCommand.Open command) {
         ReferenceLease known = lease(command.key());
         if (known != null) {
-            known.ttlMicros = Math.max(known.ttlMicros, command.ttlMicros());
-            known.renew(monotonicMicros);
+            known.ttlMicros = command.shortens() ? command.ttlMicros() : Math.max(known.ttlMicros, command.ttlMicros());
+            known.endsMicros = monotonicMicros + known.ttlMicros;
             answer(command.key(), 0, LeaseStatus.RENEWED, null, known.ttlMicros);
         } else if (hasEnded(command.key())) {
             answer(command.key(), 0, LeaseStatus.LEASE_OVER, null, 0);
-        } else if (leases.size() >= limits.get(TableLimit.LEASES)) {
+        } else if (leases.size() >= state.limit(TableLimit.LEASES)) {
             answer(command.key(), 0, LeaseStatus.REFUSED, Refusal.TOO_MANY_LEASES, 0);
         } else if (isFull(ReferenceLockTable.sourceOf(command.info()))) {
             answer(command.key(), 0, LeaseStatus.REFUSED, Refusal.TOO_MANY_LEASES_OF_SOURCE, 0);
@@ -105,7 +97,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
     }
 
     private boolean isFull(@Nullable String source) {
-        long most = limits.get(TableLimit.LEASES_PER_SOURCE);
+        long most = state.limit(TableLimit.LEASES_PER_SOURCE);
         return most > 0
                 && source != null
                 && leases.stream()
@@ -139,11 +131,9 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
             lease.requests.add(request);
             request.waitEndsMicros =
                     ReferenceLease.after(monotonicMicros, command.times().waitMicros());
-            acquire.accept(
-                    lease.session,
-                    new ReferenceRequest(lease.session.id, command.number(), command.request(), state.nowMicros, 0));
+            state.arrivals.onRequest(lease.session, command.number(), command.request());
             follow();
-        } else if (known.isLive() && !known.isFor(command.request())) {
+        } else if (known.isLive() && !isRepeated(lease, known, command.request())) {
             answer(lease, known, LeaseStatus.OTHER_REQUEST);
             return null;
         } else if (known.isLive()) {
@@ -151,6 +141,48 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         }
         answer(lease, Objects.requireNonNull(lease.request(command.number())));
         return null;
+    }
+
+    /** Whether the command repeats the live request. Weaker modes downgrade its held locks. */
+    private boolean isRepeated(ReferenceLease lease, Request known, AcquireRequest again) {
+        if (!known.isFor(again)) {
+            return false;
+        }
+        LockEffect.LeaseReply now = stands(lease, known, known.standing);
+        List<LockMode> modes = now.locks().stream().map(LeasedLock::mode).toList();
+        return modes.equals(again.parts().stream().map(RequestPart::mode).toList())
+                || switch (now.standing()) {
+                    case WAITING -> false;
+                    case HELD -> state.downgrades.apply(holders(lease, known), again.parts());
+                    default -> true;
+                };
+    }
+
+    private @Nullable ReferenceCompound whole(ReferenceLease lease, Request request) {
+        return state.compounds.find(lease.session.id, request.number);
+    }
+
+    /** Returns the locks that the client holds by a live request. */
+    private List<ReferenceRequest.Holder> holders(ReferenceLease lease, Request request) {
+        ReferenceCompound whole = whole(lease, request);
+        if (request.standing != LeaseStatus.HELD) {
+            return List.of();
+        }
+        return whole == null
+                ? List.of(resource(request).holder(lease.session.id, request.number))
+                : state.compounds.holders(whole);
+    }
+
+    private ReferenceResource resource(Request plain) {
+        return Objects.requireNonNull(state.resource(plain.name()));
+    }
+
+    void onEnded(ReferenceCompound whole, LeaseStatus outcome, @Nullable Refusal refusal) {
+        follow();
+        ReferenceLease lease = lease(whole.session.id);
+        if (lease != null) {
+            lease.end(lease.request(whole.number), outcome, refusal);
+        }
     }
 
     @Override
@@ -176,16 +208,17 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
     }
 
     private void giveBack(ReferenceLease lease, Request request, boolean rollback) {
-        ReferenceResource resource = Objects.requireNonNull(state.resource(request.name()));
-        if (request.standing == LeaseStatus.HELD) {
-            ReferenceRequest.Holder holder = resource.holder(lease.session.id, request.number);
-            if (!keep(holder, resource)) {
-                state.release(holder, resource, rollback);
-            }
+        ReferenceCompound whole = whole(lease, request);
+        if (mustBeKept(request)) {
+            keep(lease, request);
+        } else if (whole != null) {
+            state.compounds.release(whole, rollback);
+        } else if (request.standing == LeaseStatus.HELD) {
+            state.releaseAndWalk(holders(lease, request).get(0), rollback);
         } else {
-            state.endWait(resource.waiter(lease.session.id, request.number), resource);
+            state.endWait(resource(request).waiter(lease.session.id, request.number));
+            state.walk(resource(request));
         }
-        state.walk(resource);
         follow();
     }
 
@@ -207,20 +240,11 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
             answerNoLease(command.key(), 0);
             return null;
         }
-        for (ReferenceResource resource : List.copyOf(lease.session.attached)) {
-            List<ReferenceRequest> waiting = List.copyOf(resource.waitersOf(lease.session.id));
-            resource.waiters.removeAll(waiting);
-            waiting.forEach(waiter -> state.effects.add(waiter.refused(Refusal.RETIRED, null)));
-            if (!waiting.isEmpty()) {
-                state.walk(resource);
-            }
-        }
-        if (state.locksOf(lease.session.id) == 0) {
-            state.close(lease.session, SessionEnd.RETIRED, null, null);
-            follow();
+        state.drain(lease.session);
+        follow();
+        if (state.session(lease.session.id) == null) {
             answerNoLease(lease.key, 0);
         } else {
-            follow();
             answer(lease.key, 0, LeaseStatus.RENEWED, null, Math.max(0, lease.endsMicros - monotonicMicros));
         }
         return null;
@@ -239,7 +263,10 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
                 end(lease, SessionEnd.EXPIRED, null);
             } else if (next.what instanceof Kept over) {
                 work++;
-                state.close(over.keeper, SessionEnd.KEPT_LONG_ENOUGH, null, null);
+                kept.set(kept.indexOf(over), new Kept(over.keeper, Long.MAX_VALUE, over.order));
+                if (!state.families.hasRunningChild(over.keeper.id.counter())) {
+                    state.close(over.keeper, SessionEnd.KEPT_LONG_ENOUGH, null, null);
+                }
             } else {
                 work++;
                 end((Request) next.what);
@@ -270,8 +297,9 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
                 .sorted(Comparator.comparingLong(request -> request.number))
                 .toList();
         for (Request request : held) {
-            ReferenceResource resource = Objects.requireNonNull(state.resource(request.name()));
-            keep(resource.holder(lease.session.id, request.number), resource);
+            if (mustBeKept(request)) {
+                keep(lease, request);
+            }
         }
         state.close(lease.session, end, null, reason);
     }
@@ -282,17 +310,22 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
                 .filter(owner -> owner.requests.contains(request))
                 .findFirst()
                 .orElseThrow();
-        ReferenceResource resource = Objects.requireNonNull(state.resource(request.name()));
+        ReferenceCompound whole = whole(lease, request);
         if (request.standing == LeaseStatus.HELD) {
-            ReferenceRequest.Holder holder = resource.holder(lease.session.id, request.number);
-            state.effects.add(holder.expired());
-            state.release(holder, resource, true);
+            LeaseStatus loss = whole == null ? null : whole.loss;
+            List<ReferenceRequest.Holder> holders = holders(lease, request);
+            for (ReferenceRequest.Holder holder : holders) {
+                boolean isNews = loss == null && holder.equals(holders.get(0));
+                state.effects.add(isNews ? holder.expired() : new LockEffect.OfPart(holder.expired()));
+            }
+            lease.end(request, loss == null ? LeaseStatus.EXPIRED : loss, null);
+            holders.forEach(holder -> state.releaseAndWalk(holder, true));
+        } else if (whole != null) {
+            state.compounds.refuse(whole, Refusal.TIMED_OUT, null, null);
         } else {
-            ReferenceRequest waiter = resource.waiter(lease.session.id, request.number);
-            resource.waiters.remove(waiter);
-            state.effects.add(waiter.refused(Refusal.TIMED_OUT, null));
+            state.refuse(resource(request).waiter(lease.session.id, request.number), Refusal.TIMED_OUT, null, null);
+            state.walk(resource(request));
         }
-        state.walk(resource);
     }
 
     private List<Due> dues() {
@@ -308,20 +341,44 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         return dues;
     }
 
-    /** Gives the lock to a session of its own, if its lease has it and its time is not over. */
-    private boolean keep(ReferenceRequest.Holder holder, ReferenceResource resource) {
-        ReferenceLease lease = Objects.requireNonNull(lease(holder.request().session()));
-        Request request = Objects.requireNonNull(lease.request(holder.request().number()));
-        if (request.keptUntilMicros <= monotonicMicros) {
-            return false;
-        }
-        Session keeper = new Session(new SessionId(65_537, holder.token()), lease.session.info, null);
-        keeper.attached.add(resource);
+    private boolean mustBeKept(Request request) {
+        return request.standing == LeaseStatus.HELD && request.keptUntilMicros > monotonicMicros;
+    }
+
+    private void keep(ReferenceLease lease, Request request) {
+        holders(lease, request).forEach(holder -> keep(holder, request.keptUntilMicros));
+    }
+
+    /**
+     * Gives the lock to a session of its own.
+     *
+     * @param untilMicros {@link Long#MAX_VALUE} if the lock is kept only while children run
+     */
+    void keep(ReferenceRequest.Holder holder, long untilMicros) {
+        ReferenceRequest request = holder.request();
+        ReferenceResource resource = state.resourceOf(request);
+        boolean hasEnd = untilMicros != Long.MAX_VALUE;
+        Session keeper = new Session(new SessionId(65_537, holder.token()), state.infoOf(request.session()), null);
+        state.attach(keeper, resource);
         state.sessions.add(keeper);
-        kept.add(new Kept(keeper, request.keptUntilMicros, nextOrder++));
+        kept.add(new Kept(keeper, untilMicros, nextOrder++));
+        state.effects.add(holder.kept(keeper.id, state.nowMicros, hasEnd ? untilMicros - monotonicMicros : 0));
+        state.families.onKept(holder);
         resource.holders.set(resource.holders.indexOf(holder), holder.keptBy(keeper.id));
-        state.effects.add(holder.kept(keeper.id, state.nowMicros, request.keptUntilMicros - monotonicMicros));
-        return true;
+        ReferenceCompound whole = request.whole();
+        if (whole != null) {
+            state.compounds.onLockGone(whole, request.name(), hasEnd ? LeaseStatus.KEPT : LeaseStatus.RELEASED);
+        }
+    }
+
+    /** Ends the lock with this token if it is kept, and its time is over. */
+    void endIfKeptForChildren(long token) {
+        Session keeper = state.session(new SessionId(65_537, token));
+        if (keeper != null
+                && state.locksOf(keeper.id) > 0
+                && kept.stream().anyMatch(lock -> lock.keeper == keeper && lock.freeMicros == Long.MAX_VALUE)) {
+            state.close(keeper, SessionEnd.KEPT_LONG_ENOUGH, null, null);
+        }
     }
 
     /** Takes note of what the effects say that came since the last time. */
@@ -333,7 +390,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
                 if (lease != null) {
                     leases.remove(lease);
                     ended.add(new Ended(lease.key, monotonicMicros));
-                    while (ended.size() > limits.get(TableLimit.LEASES)) {
+                    while (ended.size() > state.limit(TableLimit.LEASES)) {
                         ended.remove(0);
                     }
                 }
@@ -371,7 +428,8 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         answer(key, number, hasEnded(key) ? LeaseStatus.LEASE_OVER : LeaseStatus.NO_LEASE, null, 0);
     }
 
-    private @Nullable ReferenceLease lease(LeaseKey key) {
+    @Nullable
+    ReferenceLease lease(LeaseKey key) {
         return leases.stream()
                 .filter(lease -> lease.key.equals(key))
                 .findFirst()
@@ -395,6 +453,19 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
     }
 
     private LockEffect.LeaseReply stands(ReferenceLease lease, Request request, LeaseStatus standing) {
+        ReferenceCompound whole = request.isLive() ? whole(lease, request) : null;
+        if (whole != null) {
+            List<LeasedLock> locks = state.compounds.locks(whole);
+            LeaseStatus shown = standing == LeaseStatus.HELD && whole.loss != null ? whole.loss : standing;
+            return new LockEffect.LeaseReply(
+                    lease.session.id,
+                    request.number,
+                    shown,
+                    locks.get(0),
+                    null,
+                    request.leftMicros(monotonicMicros),
+                    locks);
+        }
         return new LockEffect.LeaseReply(
                 lease.session.id,
                 request.number,

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param immediate whether it is still being answered for the first time
  * @param arrival place in the order in which requests reached existing resources; 0 before that
  * @param priority what it asked for, or the highest since its turn has come
+ * @param whole request of which this is a part; null for a plain one
  */
 record ReferenceRequest(
         SessionId session,
@@ -28,9 +29,15 @@ record ReferenceRequest(
         long sinceMicros,
         boolean immediate,
         long arrival,
-        int priority) {
+        int priority,
+        @Nullable ReferenceCompound whole) {
+    /** Added to the priority of a child, which ranks before all other waiters. */
+    static final int CHILD = 100;
+
+    static final int TAKE_OVER = 1_000;
+
     ReferenceRequest(SessionId session, long number, AcquireRequest asked, long sinceMicros, long arrival) {
-        this(session, number, asked, sinceMicros, true, arrival, asked.options().priority());
+        this(session, number, asked, sinceMicros, true, arrival, asked.options().priority(), null);
     }
 
     /**
@@ -103,8 +110,23 @@ record ReferenceRequest(
                     request.sinceMicros,
                     request.immediate,
                     request.arrival,
-                    request.priority);
+                    request.priority,
+                    null);
             return new Holder(moved, slots, element, token, sinceMicros);
+        }
+
+        Holder inMode(LockMode mode) {
+            AcquireRequest old = request.asked;
+            AcquireRequest weaker = new AcquireRequest(
+                    old.resource(),
+                    mode,
+                    old.quantity(),
+                    old.mayWait(),
+                    old.mayCreate(),
+                    old.lifespanMillis(),
+                    old.task(),
+                    old.options());
+            return new Holder(request.asking(weaker), slots, element, token, sinceMicros);
         }
 
         LeasedLock leased() {
@@ -131,12 +153,49 @@ record ReferenceRequest(
 
     /** Copy of this request after its task has asked for something else. */
     ReferenceRequest abandoned() {
-        return new ReferenceRequest(session, number, asked.ofTask(null), sinceMicros, immediate, arrival, priority);
+        return asking(asked.ofTask(null));
+    }
+
+    private ReferenceRequest asking(AcquireRequest other) {
+        return new ReferenceRequest(session, number, other, sinceMicros, immediate, arrival, priority, whole);
+    }
+
+    /** Returns the priority of a request of the same kind without options. */
+    int lowestPriority() {
+        return priority >= CHILD && priority < TAKE_OVER ? CHILD : 0;
+    }
+
+    boolean wasRaised() {
+        return !asked.options().takesOver()
+                && priority > lowestPriority() + asked.options().priority();
+    }
+
+    boolean namesLocksBeside() {
+        return whole != null && !whole.beside().isEmpty();
+    }
+
+    /** Whether this request names the lock as one of its own task, which does not block it. */
+    boolean isBeside(Holder holder) {
+        String task = asked.task();
+        return whole != null
+                && whole.beside().contains(holder.token)
+                && name().type().hasModes()
+                && task != null
+                && task.equals(holder.request.asked.task());
+    }
+
+    /** Whether the lock belongs to the same connection or request, or to the same task or one around it. */
+    boolean isOfOwnerOf(Holder holder) {
+        ReferenceRequest held = holder.request;
+        String task = asked.task();
+        String holding = held.asked.task();
+        return (session.equals(held.session) && (!session.isLease() || number == held.number))
+                || (task != null && holding != null && (task + ":").startsWith(holding + ":"));
     }
 
     /** Copy of this request when its turn has come. */
     ReferenceRequest first(int newPriority) {
-        return new ReferenceRequest(session, number, asked, sinceMicros, immediate, arrival, newPriority);
+        return new ReferenceRequest(session, number, asked, sinceMicros, immediate, arrival, newPriority, whole);
     }
 
     /** How many elements of a set it needs. */
@@ -181,12 +240,12 @@ record ReferenceRequest(
     }
 
     ReferenceRequest arrivedAs(long place) {
-        return new ReferenceRequest(session, number, asked, sinceMicros, immediate, place, priority);
+        return new ReferenceRequest(session, number, asked, sinceMicros, immediate, place, priority, whole);
     }
 
     /** Copy of this request after its first answer, which told it to wait. */
     ReferenceRequest waiting() {
-        return new ReferenceRequest(session, number, asked, sinceMicros, false, arrival, priority);
+        return new ReferenceRequest(session, number, asked, sinceMicros, false, arrival, priority, whole);
     }
 
     LeasedLock leased() {

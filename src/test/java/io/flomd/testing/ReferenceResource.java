@@ -78,7 +78,28 @@ final class ReferenceResource {
     }
 
     boolean isGrantable(ReferenceRequest request, int maxOvertakes, long nowMicros, ZoneId zone) {
+        if (isUpgrade(request)) {
+            return fitsWith(
+                            holders.stream()
+                                    .filter(holder -> !request.isBeside(holder))
+                                    .toList(),
+                            request)
+                    && mayUpgradeOvertake(request, maxOvertakes);
+        }
         return fitsWith(holders, request) && hasElementNow(nowMicros, zone) && mayOvertake(request, maxOvertakes);
+    }
+
+    private boolean isUpgrade(ReferenceRequest request) {
+        return request.whole() != null && holders.stream().anyMatch(request::isBeside);
+    }
+
+    /** An upgrade passes a barrier that its own locks block, and all waiters after that one. */
+    private boolean mayUpgradeOvertake(ReferenceRequest request, int maxOvertakes) {
+        return waiters.stream()
+                .filter(waiter -> waiter.isBefore(request) && mustNotBeOvertaken(waiter, maxOvertakes))
+                .takeWhile(
+                        waiter -> holders.stream().noneMatch(own -> request.isBeside(own) && isInTheWay(own, waiter)))
+                .noneMatch(waiter -> StatelessRules.related(waiter.name(), request.name()));
     }
 
     /** Whether it can grant anything at this moment: a timestamp only has one element in a while. */
@@ -105,7 +126,7 @@ final class ReferenceResource {
      */
     boolean waitsForItself(ReferenceRequest request) {
         List<ReferenceRequest.Holder> own = request.session().isLease() ? List.of() : holdersOf(request.session());
-        return !own.isEmpty() && !fitsWith(own, request);
+        return !own.isEmpty() && !isUpgrade(request) && !fitsWith(own, request);
     }
 
     /**
@@ -115,6 +136,7 @@ final class ReferenceResource {
     boolean isBehindWaiterForIts(ReferenceRequest request, int maxOvertakes) {
         List<ReferenceRequest.Holder> own = request.session().isLease() ? List.of() : holdersOf(request.session());
         return !own.isEmpty()
+                && !isUpgrade(request)
                 && waiters.stream()
                         .filter(waiter -> waiter.isBefore(request))
                         .filter(waiter -> StatelessRules.related(waiter.name(), request.name()))
@@ -244,8 +266,10 @@ final class ReferenceResource {
     ReferenceRequest.Holder grant(
             ReferenceRequest request, long token, long nowMicros, ZoneId zone, boolean overtakes) {
         List<Integer> slots = name.type() == ResourceType.SET ? nextSlots(request) : List.of();
+        ReferenceCompound whole = request.whole();
         String element = switch (name.type()) {
-            case SIMPLE, NUMERIC, HIERARCHICAL -> null;
+            case SIMPLE, NUMERIC -> null;
+            case HIERARCHICAL -> whole == null ? null : whole.part(request.name()).inherited;
             case SET -> slots.stream().map(StatelessRules.elements(name)::get).collect(Collectors.joining(" "));
             case SEQUENCE -> nextValue();
             case TIMESTAMP -> TimestampRules.element(name, nowMicros, zone);
@@ -286,26 +310,33 @@ final class ReferenceResource {
         return holders.stream().anyMatch(holder -> holder.slots().contains(slot));
     }
 
-    /**
-     * Whether the connection that makes this request holds something here, or its task, or one around that. Locks that
-     * cannot block others do not count.
-     */
-    boolean hasHolder(ReferenceRequest request) {
-        String task = request.asked().task();
-        return (!request.session().isLease()
-                        && holdersOf(request.session()).stream().anyMatch(ReferenceRequest.Holder::canBlock))
-                || holders.stream()
-                        .filter(ReferenceRequest.Holder::canBlock)
-                        .map(holder -> holder.request().asked().task())
-                        .anyMatch(holding -> task != null && holding != null && (task + ":").startsWith(holding + ":"));
+    /** Returns the request with the priority that it inherits from the waiters that its owner blocks. */
+    ReferenceRequest withInheritedPriority(ReferenceRequest request) {
+        int priority = request.priority();
+        for (ReferenceRequest waiter : waiters) {
+            priority = Math.max(priority, inherited(request, waiter));
+        }
+        return request.first(priority);
     }
 
-    /** Places the waiters of those who hold something here before all others. */
-    void letHoldersPass() {
+    /** Returns the priority that the request inherits from the waiter; 0 if it inherits none. */
+    private int inherited(ReferenceRequest request, ReferenceRequest waiter) {
+        boolean inherits = waiter.priority() > 0
+                && holders.stream()
+                        .filter(holder ->
+                                request.isOfOwnerOf(holder) && holder.canBlock() && isInTheWay(holder, waiter))
+                        .map(ReferenceRequest.Holder::request)
+                        .anyMatch(held -> !held.wasRaised() || held.arrival() < waiter.arrival());
+        return inherits ? Math.min(waiter.priority(), request.lowestPriority() + AcquireOptions.MAX_PRIORITY) + 1 : 0;
+    }
+
+    /** Lets other waiters inherit the priority of this one. */
+    void letHoldersPass(ReferenceRequest blocked) {
         for (ReferenceRequest waiter : List.copyOf(waiters)) {
-            if (hasHolder(waiter)) {
+            int priority = inherited(waiter, blocked);
+            if (!waiter.is(blocked) && priority > waiter.priority()) {
                 waiters.remove(waiter);
-                enqueue(waiter.first(AcquireOptions.MAX_PRIORITY + 1));
+                enqueue(waiter.first(priority));
             }
         }
     }
@@ -325,15 +356,19 @@ final class ReferenceResource {
      */
     private void countPriority(ReferenceRequest.Holder holder) {
         ReferenceRequest granted = holder.request();
+        int lowest = granted.lowestPriority();
         ReferenceRequest longest = waiters.stream()
                 .filter(waiter -> isInTheWay(holder, waiter))
-                .filter(waiter -> waiter.priority() < granted.asked().options().priority())
+                .filter(waiter -> waiter.priority() >= lowest)
+                .filter(waiter ->
+                        waiter.priority() < lowest + granted.asked().options().priority())
                 .min(Comparator.comparingLong(ReferenceRequest::arrival))
                 .orElse(null);
         if (longest != null && longest.arrival() < granted.arrival() && ++grantsByPriority % 16 == 0) {
             waiters.remove(longest);
-            enqueue(longest.first(AcquireOptions.MAX_PRIORITY));
-            letHoldersPass();
+            ReferenceRequest raised = longest.first(lowest + AcquireOptions.MAX_PRIORITY);
+            enqueue(raised);
+            letHoldersPass(raised);
         }
     }
 

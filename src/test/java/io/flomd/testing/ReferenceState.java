@@ -1,16 +1,23 @@
 package io.flomd.testing;
 
+import io.flomd.lock.LeaseStatus;
 import io.flomd.lock.LockEffect;
+import io.flomd.lock.LockLimits;
 import io.flomd.lock.LockView;
 import io.flomd.lock.Refusal;
 import io.flomd.lock.SessionEnd;
 import io.flomd.lock.SessionId;
 import io.flomd.lock.SessionInfo;
+import io.flomd.lock.TableLimit;
 import io.flomd.resource.ResourceName;
 import java.time.ZoneId;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Everything that the reference table knows, and the steps that several of its commands share. */
@@ -23,8 +30,19 @@ final class ReferenceState {
     private static final int DEADLINES_PER_COMMAND = 200;
 
     ZoneId zone;
-    int maxOvertakes;
+    LockLimits limits;
+    final ReferenceArrivals arrivals = new ReferenceArrivals(this);
+    final ReferenceCompounds compounds = new ReferenceCompounds(this);
+    final ReferenceFamilies families = new ReferenceFamilies(this);
+    final ReferenceGroups groups = new ReferenceGroups(this);
+    final ReferenceDowngrades downgrades = new ReferenceDowngrades(this);
+    final ReferenceLeases leases = new ReferenceLeases(this);
+    /** Steps that take place at the end of the present command. */
+    final Deque<Runnable> later = new ArrayDeque<>();
+
+    long nextArrival = 1;
     final List<Session> sessions = new ArrayList<>();
+    private final List<Session> closed = new ArrayList<>();
     final List<SessionId> everOpened = new ArrayList<>();
     final List<ReferenceResource> resources = new ArrayList<>();
     final List<ReferenceRequest> awaitingCreation = new ArrayList<>();
@@ -64,10 +82,24 @@ final class ReferenceState {
         }
     }
 
-    ReferenceState(ZoneId zone, int maxOvertakes, long firstToken) {
+    ReferenceState(ZoneId zone, LockLimits limits, long firstToken) {
         this.zone = zone;
-        this.maxOvertakes = maxOvertakes;
+        this.limits = limits;
         this.nextToken = firstToken;
+    }
+
+    long limit(TableLimit limit) {
+        return limits.get(limit);
+    }
+
+    int maxOvertakes() {
+        return (int) limit(TableLimit.OVERTAKES);
+    }
+
+    void runDeferredSteps() {
+        while (!later.isEmpty()) {
+            later.remove().run();
+        }
     }
 
     long nextDeadlineMicros() {
@@ -128,12 +160,17 @@ final class ReferenceState {
     }
 
     boolean isGrantable(ReferenceRequest request, ReferenceResource resource) {
-        return resource.isGrantable(request, maxOvertakes, nowMicros, zone);
+        return resource.isGrantable(request, maxOvertakes(), nowMicros, zone);
     }
 
     void grant(ReferenceRequest request, ReferenceResource resource) {
-        effects.add(resource.grant(request, nextToken++, nowMicros, zone, maxOvertakes >= 0)
-                .granted());
+        LockEffect granted = resource.grant(request, nextToken++, nowMicros, zone, maxOvertakes() >= 0)
+                .granted();
+        effects.add(request.whole() == null ? granted : new LockEffect.OfPart(granted));
+    }
+
+    void walkLater(ReferenceResource resource) {
+        later.add(() -> walk(resource));
     }
 
     /** Goes through the line, and ends waits that became hopeless by that. */
@@ -147,64 +184,142 @@ final class ReferenceState {
      * had blocked.
      */
     void endHopelessWaits(ReferenceResource resource) {
-        List<ReferenceRequest> hopeless;
-        do {
-            hopeless = resource.waiters.stream()
-                    .filter(waiter -> resource.isBehindWaiterForIts(waiter, maxOvertakes))
+        while (true) {
+            List<ReferenceRequest> hopeless = resource.waiters.stream()
+                    .filter(waiter -> !waiter.namesLocksBeside())
+                    .filter(waiter -> resource.isBehindWaiterForIts(waiter, maxOvertakes()))
+                    .filter(waiter -> !compounds.stepsBackInstead(waiter, resource))
                     .toList();
-            resource.waiters.removeAll(hopeless);
-            hopeless.forEach(waiter -> effects.add(waiter.refused(Refusal.WAITS_FOR_ITSELF, null)));
+            if (hopeless.isEmpty()) {
+                return;
+            }
+            hopeless.forEach(waiter -> refuse(waiter, Refusal.WAITS_FOR_ITSELF, null, null));
             walkOnce(resource);
-        } while (!hopeless.isEmpty());
+        }
     }
 
-    /** Goes through the line once and grants whatever can be granted at that moment. */
+    /** Grants the first waiter that can be granted, until there is none. */
     void walkOnce(ReferenceResource resource) {
         overdue.removeIf(left -> left.resource == resource);
-        boolean granted;
-        do {
-            granted = false;
-            for (ReferenceRequest waiter : List.copyOf(resource.waiters)) {
-                // A grant may have changed the priority of a waiter.
-                if (resource.waiters.contains(waiter) && isGrantable(waiter, resource)) {
-                    resource.waiters.remove(waiter);
-                    grant(waiter, resource);
-                    granted = waiter.asked().options().priority() > 0;
-                    if (granted) {
-                        break;
-                    }
-                }
+        int index = 0;
+        while (index < resource.waiters.size()) {
+            if (isGrantable(resource.waiters.get(index), resource)) {
+                grant(resource.waiters.remove(index), resource);
+                index = 0;
+            } else {
+                index++;
             }
-        } while (granted);
+        }
     }
 
-    void release(ReferenceRequest.Holder holder, ReferenceResource resource, boolean rollback) {
-        resource.release(holder, rollback);
+    void releaseAndWalk(ReferenceRequest.Holder holder, boolean rollback) {
+        families.release(holder, rollback);
+        walk(resourceOf(holder.request()));
+    }
+
+    /** Removes a lock without regard to its children. */
+    void remove(ReferenceRequest.Holder holder, boolean rollback) {
+        ReferenceRequest request = holder.request();
+        resourceOf(request).release(holder, rollback);
         effects.add(holder.released(nowMicros));
+        ReferenceCompound whole = request.whole();
+        if (whole != null) {
+            compounds.onLockGone(whole, request.name(), LeaseStatus.RELEASED);
+        }
     }
 
-    void endWait(ReferenceRequest waiter, ReferenceResource resource) {
-        resource.waiters.remove(waiter);
+    /** Ends a wait in a queue or for a creation. A client does not learn that its request steps back. */
+    void endWait(ReferenceRequest waiter) {
+        forget(waiter);
+        ReferenceCompound whole = waiter.whole();
+        if (whole != null && whole.phase == ReferenceCompound.Phase.STEPPING_BACK) {
+            effects.add(new LockEffect.OfPart(waiter.waitEnded(nowMicros)));
+            return;
+        }
         effects.add(waiter.waitEnded(nowMicros));
+        if (whole != null) {
+            compounds.end(whole, LeaseStatus.RELEASED, null);
+        }
     }
 
-    void endWaitForCreation(ReferenceRequest awaiting) {
-        awaitingCreation.remove(awaiting);
-        effects.add(awaiting.waitEnded(nowMicros));
+    /** Refuses a new or a waiting request. A part takes its whole request with it. */
+    void refuse(ReferenceRequest request, Refusal refusal, @Nullable SessionInfo other, @Nullable String reason) {
+        forget(request);
+        ReferenceCompound whole = request.whole();
+        if (whole != null && whole.phase == ReferenceCompound.Phase.ENDED) {
+            effects.add(request.waitEnded(nowMicros));
+            return;
+        }
+        effects.add(request.refused(refusal, other, reason));
+        if (whole != null) {
+            compounds.end(whole, LeaseStatus.REFUSED, refusal);
+        }
+    }
+
+    private void forget(ReferenceRequest waiter) {
+        ReferenceResource resource = resource(waiter.name());
+        awaitingCreation.removeIf(waiter::is);
+        if (resource != null) {
+            resource.waiters.removeIf(waiter::is);
+        }
+    }
+
+    void attach(Session session, ReferenceResource resource) {
+        if (!session.attached.contains(resource)) {
+            session.attached.add(resource);
+            resource.idleDeadlineMicros = Long.MAX_VALUE;
+        }
+    }
+
+    /** Refuses what the session waits for, and ends it if it then holds nothing. */
+    void drain(Session session) {
+        compounds.of(session).forEach(whole -> compounds.refuse(whole, Refusal.RETIRED, null, null));
+        for (ReferenceRequest awaiting : List.copyOf(awaitingCreation)) {
+            if (awaiting.session().equals(session.id)) {
+                refuse(awaiting, Refusal.RETIRED, null, null);
+            }
+        }
+        for (ReferenceResource resource : List.copyOf(session.attached)) {
+            List<ReferenceRequest> waiting = resource.waitersOf(session.id);
+            waiting.forEach(waiter -> refuse(waiter, Refusal.RETIRED, null, null));
+            if (!waiting.isEmpty()) {
+                walk(resource);
+            }
+        }
+        runDeferredSteps();
+        if (locksOf(session.id) == 0) {
+            close(session, SessionEnd.RETIRED, null, null);
+        }
     }
 
     /** Ends the session: first its waits for creation, then, resource by resource, its waits and its locks. */
     void close(Session session, SessionEnd end, @Nullable ResourceName resourceOfViolation, @Nullable String reason) {
         sessions.remove(session);
+        closed.add(session);
+        for (ReferenceCompound whole : compounds.of(session)) {
+            if (whole.isIncomplete()) {
+                compounds.end(whole, LeaseStatus.RELEASED, null);
+            }
+        }
+        if (end == SessionEnd.REVOKED) {
+            session.attached.stream()
+                    .flatMap(resource -> resource.holdersOf(session.id).stream())
+                    .toList()
+                    .forEach(holder -> families.revokeChildren(holder, String.valueOf(reason)));
+        }
         for (ReferenceRequest awaiting : List.copyOf(awaitingCreation)) {
             if (awaiting.session().equals(session.id)) {
-                endWaitForCreation(awaiting);
+                endWait(awaiting);
             }
         }
         for (ReferenceResource resource : session.attached) {
-            resource.waitersOf(session.id).forEach(waiter -> endWait(waiter, resource));
-            resource.holdersOf(session.id).forEach(holder -> release(holder, resource, true));
-            walk(resource);
+            List<ReferenceRequest> waiting = resource.waitersOf(session.id);
+            List<ReferenceRequest.Holder> held = resource.holdersOf(session.id);
+            waiting.forEach(this::endWait);
+            held.forEach(holder -> families.release(holder, true));
+            if (waiting.size() + held.size() > 0) {
+                walk(resource);
+            }
             startLifespanIfUnused(resource);
         }
         effects.add(new LockEffect.SessionEnded(session.id, end, resourceOfViolation, reason));
@@ -240,6 +355,38 @@ final class ReferenceState {
                         && (resource.waiters.stream().anyMatch(request -> request.is(session, name, number))
                                 || resource.holders.stream()
                                         .anyMatch(holder -> holder.request().is(session, name, number))));
+    }
+
+    Session openSession(SessionId id) {
+        return Objects.requireNonNull(session(id));
+    }
+
+    ReferenceResource resourceOf(ReferenceRequest request) {
+        return Objects.requireNonNull(resource(request.name()));
+    }
+
+    ReferenceRequest.Holder holder(long token) {
+        return resources.stream()
+                .flatMap(resource -> resource.holders.stream())
+                .filter(holder -> holder.token() == token)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Returns the client of a session, which may have ended. */
+    SessionInfo infoOf(SessionId id) {
+        return Stream.concat(sessions.stream(), closed.stream())
+                .filter(session -> session.id.equals(id))
+                .findFirst()
+                .orElseThrow()
+                .info;
+    }
+
+    /** Describes the client of a request to others. */
+    SessionInfo clientOf(ReferenceRequest request) {
+        SessionInfo info = infoOf(request.session());
+        return (request.session().isKept() ? info.afterItsEnd() : info)
+                .withReason(request.asked().options().reason());
     }
 
     @Nullable

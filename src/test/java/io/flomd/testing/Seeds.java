@@ -2,9 +2,15 @@ package io.flomd.testing;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +52,44 @@ public final class Seeds {
         }
     }
 
-    /** Like the method above, for inputs that are plain lists. */
+    /**
+     * Like {@link #check}, with several seeds at a time. After a failure no further seed begins, and the lowest one
+     * that has failed is shrunk.
+     */
+    public static <T extends Steps<T>> void checkInParallel(
+            int threads, int tries, Function<Random, T> generator, Consumer<T> property) {
+        AtomicLong next = new AtomicLong(first());
+        NavigableMap<Long, Throwable> failures = new ConcurrentSkipListMap<>();
+        Runnable work = () -> {
+            for (long seed = next.getAndIncrement();
+                    seed < first() + runs(tries) && failures.isEmpty();
+                    seed = next.getAndIncrement()) {
+                Throwable failure = failureOf(property, generator.apply(random(seed)));
+                if (failure != null) {
+                    failures.put(seed, failure);
+                }
+            }
+        };
+        CompletableFuture.allOf(Stream.generate(
+                                () -> CompletableFuture.runAsync(work, task -> new Thread(task).start()))
+                        .limit(threads)
+                        .toArray(CompletableFuture<?>[]::new))
+                .join();
+        Map.Entry<Long, Throwable> failed = failures.firstEntry();
+        if (failed != null) {
+            T input = generator.apply(random(failed.getKey()));
+            T smallest = shrink(input, property);
+            // With threads, a failure may not recur.
+            Throwable again = failureOf(property, smallest);
+            T shown = again == null ? input : smallest;
+            throw new AssertionError(
+                    "-Dseed=" + failed.getKey() + ", " + input.size() + " steps shrunk to " + shown.size() + ": "
+                            + shown + "\n" + (again == null ? failed.getValue() : again).getMessage(),
+                    failed.getValue());
+        }
+    }
+
+    /** Like {@link #check}, for inputs that are plain lists. */
     public static <C> void checkLists(int tries, Function<Random, List<C>> generator, Consumer<List<C>> property) {
         check(tries, random -> new ListSteps<>(generator.apply(random)), input -> property.accept(input.steps()));
     }

@@ -32,6 +32,17 @@ final class StatelessRules {
         return MATRIX.get(held.ordinal()).charAt(asked.ordinal()) == '+';
     }
 
+    /** Whether the first mode excludes every mode that the second one excludes. */
+    static boolean covers(LockMode strong, LockMode weak) {
+        return Arrays.stream(LockMode.values())
+                .allMatch(other -> !compatible(strong, other) || compatible(weak, other));
+    }
+
+    /** Whether the second name is the first one, or a path below it. */
+    static boolean contains(ResourceName outer, ResourceName inner) {
+        return related(outer, inner) && outer.text().length() <= inner.text().length();
+    }
+
     /** The name of the resource that a request is about: the first level of a path, else the name itself. */
     static ResourceName resourceOf(ResourceName asked) {
         return asked.type() == ResourceType.HIERARCHICAL

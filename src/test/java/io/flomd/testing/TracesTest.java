@@ -48,7 +48,7 @@ class TracesTest {
                         LockEffect.ResourceCreated.class,
                         LockEffect.ResourceRemoved.class);
         // A table that is full by bytes has traces of its own: the reference table does not count bytes.
-        // So have resources of one source, leases, deadlocks, and groups.
+        // So have resources of one source, leases, deadlocks, groups, and compound requests.
         assertThat(refusals)
                 .isEqualTo(EnumSet.complementOf(EnumSet.of(
                         Refusal.TABLE_FULL,
@@ -57,7 +57,11 @@ class TracesTest {
                         Refusal.TOO_MANY_LEASES_OF_SOURCE,
                         Refusal.TIMED_OUT,
                         Refusal.DEADLOCK,
-                        Refusal.REPLACED)));
+                        Refusal.REPLACED,
+                        Refusal.NOT_COVERED,
+                        Refusal.TOO_MANY_CHILDREN,
+                        Refusal.TOO_MANY_UPGRADES,
+                        Refusal.PARENT_ENDED)));
         // Only clusters lose nodes; their simulation does.
         assertThat(ends)
                 .isEqualTo(EnumSet.complementOf(

@@ -1,5 +1,6 @@
 package io.flomd.admin.api;
 
+import io.flomd.admin.ApiProblem;
 import io.flomd.admin.api.LockApi.ServiceFacts.Environment;
 import java.util.List;
 import java.util.Map;
@@ -212,8 +213,8 @@ final class ApiModel {
     /**
      * An event of the journal.
      *
-     * @param kind granted, released, kept, expired, waiting, wait-ended, refused, revoked, resource-created or
-     *     resource-removed; for events of the service draining or cluster-changed
+     * @param kind granted, downgraded, released, kept, expired, waiting, wait-ended, refused, revoked, resource-created
+     *     or resource-removed; for events of the service draining or cluster-changed
      * @param resource absent for events of the service, or of a whole lease or session
      * @param details human-readable, for example which request has replaced a refused one
      * @param priority as in {@link Holder}, like the group only in the first event of a request
@@ -314,8 +315,13 @@ final class ApiModel {
             @Nullable String secret,
             @Nullable List<LostLock> lost) {}
 
-    /** A lock that the lease has lost: revoked by an operator, or expired at its time limit. */
-    record LostLock(long number, String reason) {}
+    /**
+     * A lock that the lease has lost.
+     *
+     * @param reason revoked, expired or parent-ended
+     * @param detail human-readable, such as the operator's reason
+     */
+    record LostLock(long number, String reason, @Nullable String detail) {}
 
     /**
      * A lock that the lease holds.
@@ -345,21 +351,35 @@ final class ApiModel {
             @Nullable String element,
             @Nullable List<String> elements) {}
 
-    /** A lock that the lease waits for. The client continues to wait by sending the request again. */
-    record AwaitedLock(String state, long waitedMillis) {}
+    /**
+     * A lock that the lease waits for. The client continues to wait by sending the request again.
+     *
+     * @param holder absent if only earlier waiters block the request
+     * @param position position in the queue, where 1 is next; absent if it is far back
+     * @param warning human-readable, if the lease itself holds the lock
+     */
+    record AwaitedLock(
+            String state,
+            long waitedMillis,
+            ApiProblem.@Nullable Blocker holder,
+            @Nullable Integer position,
+            @Nullable String warning) {}
 
     /**
      * A lock that the client has released, or no longer waits for.
      *
      * @param state free, or kept if others get the lock only after some time
-     * @param lost expired or revoked, if the lock had ended before
+     * @param lost expired, revoked or parent-ended, if the lock had ended before
      */
     record ReturnedLock(
             String state,
             @Nullable Long freeInMillis,
             @Nullable String lost) {}
 
-    /** A request of a lease in a list. Its state is held or waiting. */
+    /**
+     * A request of a lease in a list. Its state is held or waiting, or else revoked or parent-ended until it is
+     * released.
+     */
     record LeaseRequest(
             long number,
             String resource,

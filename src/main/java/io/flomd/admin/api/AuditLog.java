@@ -140,7 +140,8 @@ record AuditLog(
     private static Claim holder(LockEffect.Revoked revoked, List<Claim> holders) {
         return holders.stream()
                 .filter(holder -> holder.lock().session().equals(revoked.session())
-                        && holder.lock().request() == revoked.request())
+                        && holder.lock().request() == revoked.request()
+                        && holder.lock().name().equals(revoked.resource()))
                 .findFirst()
                 .orElseGet(() -> new Claim(
                         new LockView.Holder(

@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
@@ -283,15 +284,13 @@ final class EventStreams {
                 boolean isOpen = reply.standing() == LeaseStatus.RENEWED;
                 return isOpen ? HEARTBEAT : event("ended", null, null, MeterNames.of(reply.standing()));
             } else if (effect instanceof LockEffect.Granted granted) {
-                return streamed(
-                        "granted",
-                        null,
-                        new ApiModel.LeaseEvent(
-                                SeveralLocks.clientNumber(granted.request()),
-                                granted.resource().text(),
-                                Long.toString(granted.token()),
-                                granted.element(),
-                                null));
+                return granted(granted.request(), granted.resource(), granted.token(), granted.element());
+            } else if (effect instanceof LockEffect.AllGranted all) {
+                return all.locks().stream()
+                        .map(lock -> granted(all.request(), lock.name(), lock.token(), lock.element()))
+                        .collect(Collectors.joining());
+            } else if (effect instanceof LockEffect.Lost lost) {
+                return event("lost", lost.request(), lost.resource().text(), lost.reason());
             } else if (effect instanceof LockEffect.Refused refused) {
                 return event("refused", refused.request(), refused.resource().text(), MeterNames.of(refused.refusal()));
             } else if (effect instanceof LockEffect.Expired expired) {
@@ -302,6 +301,14 @@ final class EventStreams {
                 return event("ended", null, null, ended.reason() == null ? MeterNames.of(ended.end()) : ended.reason());
             }
             return HEARTBEAT;
+        }
+
+        private static String granted(long number, ResourceName name, long token, @Nullable String element) {
+            return streamed(
+                    "granted",
+                    null,
+                    new ApiModel.LeaseEvent(
+                            SeveralLocks.clientNumber(number), name.text(), Long.toString(token), element, null));
         }
 
         private static String event(

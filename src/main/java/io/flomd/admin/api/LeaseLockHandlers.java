@@ -13,18 +13,20 @@ import io.flomd.engine.LockEngine;
 import io.flomd.engine.OtherPool;
 import io.flomd.lock.AcquireOptions;
 import io.flomd.lock.AcquireRequest;
+import io.flomd.lock.Compound;
 import io.flomd.lock.LeaseStatus;
-import io.flomd.lock.LeaseView;
-import io.flomd.lock.LeasedLock;
 import io.flomd.lock.LockEffect.LeaseReply;
 import io.flomd.lock.LockTimes;
-import io.flomd.lock.Refusal;
+import io.flomd.lock.Obstacle;
+import io.flomd.lock.Parent;
+import io.flomd.lock.RequestPart;
 import io.flomd.lock.SessionInfo;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
 import io.flomd.resource.Traceparent;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,7 @@ record LeaseLockHandlers(
                                 ApiRoute.put(
                                         LOCK, "acquireLeaseLock", "Acquire a lock, or return it if the lease has it"),
                                 LeaseParameters.REASON)
+                        .body(LeaseParameters.UNDER)
                         .answersDirectly(request -> acquire(
                                 request,
                                 null,
@@ -115,23 +118,12 @@ record LeaseLockHandlers(
     /** @param holders clients that may lose their locks to the request; null if it takes none over */
     private Mono<ApiRoute.Reply> acquire(ApiRequest request, @Nullable List<Claim> holders, @Nullable String reason) {
         long number = request.get(LeaseParameters.NUMBER);
-        List<ResourceName> names = request.getAll(LeaseParameters.RESOURCE).stream()
-                .sorted(ResourceName.ACQUISITION_ORDER)
-                .toList();
-        SeveralLocks.check(names, number);
-        AcquireOptions options = new AcquireOptions(
-                request.find(LeaseParameters.PRIORITY).orElse(0L).intValue(),
-                request.find(LeaseParameters.GROUP).orElse(null),
-                request.find(LeaseParameters.ELEMENT).orElse(null),
-                reason,
-                holders != null);
-        checkElement(options.element(), names);
-        List<AcquireRequest> wanted =
-                names.stream().map(name -> lockOf(request, name).with(options)).toList();
-        LockTimes times = timesOf(request, names);
+        AcquireRequest wanted = requestOf(request, holders != null, reason);
+        LockTimes times = timesOf(request, request.getAll(LeaseParameters.RESOURCE));
         LeaseHandlers.LeaseCall call = LeaseHandlers.LeaseCall.of(engine, clock, request);
         call.checkIsAccepted(0);
-        wanted.forEach(one -> check(call, one, wanted.size() > 1));
+        boolean isLoop = call.severalLocks(number).isResponsibleFor(wanted);
+        check(call, wanted, isLoop);
         SessionInfo info = call.info();
         String traceparent =
                 Traceparent.orNull(request.find(LeaseParameters.TRACEPARENT).orElse(null));
@@ -143,42 +135,47 @@ record LeaseLockHandlers(
         };
         Duration maxPoll = request.find(LeaseParameters.POLL).orElse(USUAL_POLL);
         Duration poll = times.waitMicros() > 0 ? maxPoll : Duration.ZERO;
-        Mono<List<LeaseReply>> command = wanted.size() > 1
-                ? call.severalLocks(number).acquire(wanted, times, poll, onRequest)
-                : acquire(call, number, wanted.get(0), times, poll, onRequest).map(List::of);
+        Mono<List<LeaseReply>> command = isLoop
+                ? call.severalLocks(number).acquire(wanted.locks(), times, poll, onRequest)
+                : acquire(call, number, wanted, times, poll, onRequest).map(List::of);
         Mono<List<LeaseReply>> answer =
                 poll.isZero() ? command : polls.limit(command.flux()).singleOrEmpty();
-        Duration ttl = request.find(parameters.ttl).orElse(null);
-        return (ttl == null
-                        ? answer
-                        : call.open(ttl).flatMap(opened -> {
-                            LeaseResponses.lease(opened, null, List.of());
-                            return answer;
-                        }))
-                .map(replies -> {
-                    LeaseReply last = replies.get(replies.size() - 1);
-                    if (last.standing() == LeaseStatus.UNKNOWN) {
-                        // The client continues at another node.
-                        settings.traces().onSessionEnded(last.session());
-                    }
-                    checkIsNotOwn(last, call, wanted);
-                    LeasedLock lock = last.lock();
-                    if (holders != null
-                            && last.standing() == LeaseStatus.WAITING
-                            && lock != null
-                            && !lock.options().takesOver()) {
-                        throw ApiProblem.of(
-                                ProblemType.OTHER_REQUEST,
-                                "request " + number + " of this lease waits for its turn; take a greater number");
-                    }
-                    return new LeaseResponses(clock)
-                            .locks(
-                                    replies,
-                                    name -> OtherPool.warning(
-                                            name,
-                                            engine,
-                                            other -> settings.access().maySee(call.subject(), other)));
-                });
+        return open(call, number).then(answer).map(replies -> respond(call, wanted, replies));
+    }
+
+    /** Opens the lease if the request has a time to live. A repeated request may be late, so it never shortens that. */
+    private Mono<ApiRoute.Reply> open(LeaseHandlers.LeaseCall call, long number) {
+        Duration ttl = call.request().find(parameters.ttl).orElse(null);
+        return ttl == null
+                ? Mono.empty()
+                : call.open(ttl, !engine.query(table -> table.knowsLease(call.key(), number)))
+                        .map(opened -> LeaseResponses.lease(opened, null, List.of()));
+    }
+
+    /** @param replies one, or one for each lock that {@link SeveralLocks} has requested */
+    private ApiRoute.Reply respond(LeaseHandlers.LeaseCall call, AcquireRequest wanted, List<LeaseReply> replies) {
+        LeaseReply last = replies.get(replies.size() - 1);
+        if (last.standing() == LeaseStatus.HELD) {
+            return LeaseResponses.held(
+                    replies.stream().flatMap(reply -> reply.locks().stream()).toList(),
+                    last,
+                    name -> OtherPool.warning(
+                            name, engine, other -> settings.access().maySee(call.subject(), other)));
+        } else if (last.standing() == LeaseStatus.UNKNOWN) {
+            // The client continues at another node.
+            settings.traces().onSessionEnded(last.session());
+        }
+        Obstacle obstacle = engine.query(table -> table.obstacle(wanted, last.session()::equals));
+        if (last.standing() != LeaseStatus.WAITING) {
+            throw LeaseResponses.failed(last, wanted, obstacle, call.endReason(last.request()));
+        } else if (wanted.options().takesOver()
+                && !last.locks().get(0).options().takesOver()) {
+            throw ApiProblem.of(
+                    ProblemType.OTHER_REQUEST,
+                    "request " + SeveralLocks.clientNumber(last.request())
+                            + " of this lease waits for its turn; take a greater number");
+        }
+        return new LeaseResponses(clock).waiting(last, obstacle);
     }
 
     private static Mono<LeaseReply> acquire(
@@ -190,36 +187,74 @@ record LeaseLockHandlers(
             ObjLongConsumer<AcquireRequest> onRequest) {
         return Mono.defer(() -> {
             call.checkIsAccepted(number);
-            call.severalLocks(number).checkIsSingle();
+            call.severalLocks(number).checkIsUnused();
             onRequest.accept(wanted, number);
             return call.acquire(number, wanted, times, poll);
         });
     }
 
     /** @throws ApiProblem if an access rule denies the request, or if the lock table is too old for it */
-    private void check(LeaseHandlers.LeaseCall call, AcquireRequest wanted, boolean isOneOfSeveral) {
+    private void check(LeaseHandlers.LeaseCall call, AcquireRequest wanted, boolean isLoop) {
         AcquireOptions options = wanted.options();
-        if (!settings.access().allowsLock(call.subject(), wanted)) {
-            throw ApiProblem.of(
-                    ProblemType.DENIED,
-                    "an access rule denies " + wanted.resource() + " in mode " + wanted.mode()
-                            + (options.priority() == 0 ? "" : ", or the priority")
-                            + (options.group() == null ? "" : ", or the group"));
+        for (AcquireRequest lock : wanted.locks()) {
+            if (!settings.access().allowsLock(call.subject(), lock)) {
+                throw ApiProblem.of(
+                        ProblemType.DENIED,
+                        "an access rule denies " + lock.resource() + " in mode " + lock.mode()
+                                + (options.priority() == 0 ? "" : ", or the priority")
+                                + (options.group() == null ? "" : ", or the group"));
+            }
         }
-        // Such a table would also take the numbers of several locks for the last ones of the lease.
-        String why = engine.whyNotYet(isOneOfSeveral ? wanted.with(SeveralLocks.OPTIONS) : wanted);
+        // Below table level 3, a lease would also take the numbers of several locks for its last ones.
+        String why = engine.whyNotYet(isLoop ? wanted.locks().get(0).with(SeveralLocks.OPTIONS) : wanted);
         if (why != null) {
             throw ApiProblem.of(ProblemType.NOT_READY, why);
         }
     }
 
-    /** @throws ApiProblem if the lock was refused because the lease itself has it */
-    private void checkIsNotOwn(LeaseReply reply, LeaseHandlers.LeaseCall call, List<AcquireRequest> wanted) {
-        LeaseView view = reply.refusal() == Refusal.BUSY ? engine.query(table -> table.lease(call.key())) : null;
-        if (view != null) {
-            for (LeaseReply own : view.requests()) {
-                if (wanted.stream().anyMatch(one -> LeaseResponses.excludes(own, one))) {
-                    throw LeaseResponses.busyByItself(own);
+    /** @throws ApiProblem if the parameters do not fit together */
+    private AcquireRequest requestOf(ApiRequest request, boolean takesOver, @Nullable String reason) {
+        List<ResourceName> names = request.getAll(LeaseParameters.RESOURCE);
+        List<Parent> parents = takesOver || request.find(LeaseParameters.UNDER).isEmpty()
+                ? List.of()
+                : request.getAll(LeaseParameters.UNDER);
+        checkSeparate(names);
+        AcquireOptions options = new AcquireOptions(
+                request.find(LeaseParameters.PRIORITY).orElse(0L).intValue(),
+                request.find(LeaseParameters.GROUP).orElse(null),
+                request.find(LeaseParameters.ELEMENT).orElse(null),
+                reason,
+                takesOver);
+        checkElement(options.element(), names);
+        AcquireRequest first = lockOf(request, names.get(0)).with(options);
+        if (names.size() == 1 && parents.isEmpty()) {
+            return first;
+        } else if (parents.size() > 1 && parents.size() != names.size()) {
+            throw ApiProblem.parameter(
+                    "under", parents.size() + " values", "one for all resources, or one for each of them");
+        }
+        List<RequestPart> parts = new ArrayList<>();
+        for (int i = 0; i < names.size(); i++) {
+            Parent parent = parents.isEmpty() ? null : parents.get(i % parents.size());
+            parts.add(RequestPart.of(lockOf(request, names.get(i)).with(options), parent));
+        }
+        return AcquireRequest.of(new Compound(parts), first.mayWait(), null, options);
+    }
+
+    /** @throws ApiProblem if a lock is named twice or contains another one */
+    private static void checkSeparate(List<ResourceName> names) {
+        for (int i = 0; i < names.size(); i++) {
+            for (int j = 0; j < names.size(); j++) {
+                if (i != j && names.get(j).isSameOrBelow(names.get(i))) {
+                    String outer = names.get(i).text();
+                    String inner = names.get(j).text();
+                    throw ApiProblem.of(
+                            ProblemType.BAD_PARAMETER,
+                            "resource",
+                            inner,
+                            outer.equals(inner)
+                                    ? "resource: '" + inner + "' is there twice; write it once"
+                                    : "resource: '" + outer + "' contains '" + inner + "'; write only '" + outer + "'");
                 }
             }
         }

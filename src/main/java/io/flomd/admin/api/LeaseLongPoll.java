@@ -125,6 +125,7 @@ final class LeaseLongPoll {
     private boolean endsWait(SessionEffect effect) {
         return effect instanceof LockEffect.SessionEnded
                 || (effect instanceof LockEffect.Granted granted && granted.request() == number)
+                || (effect instanceof LockEffect.AllGranted all && all.request() == number)
                 || (effect instanceof LockEffect.WaitEnded released && released.request() == number);
     }
 

@@ -5,6 +5,8 @@ import io.flomd.admin.ProblemType;
 import io.flomd.engine.LeaseBounds;
 import io.flomd.engine.LeaseSecret;
 import io.flomd.lock.AcquireOptions;
+import io.flomd.lock.Compound;
+import io.flomd.lock.Parent;
 import io.flomd.lock.SessionInfo;
 import io.flomd.resource.AmbiguousSet;
 import io.flomd.resource.LockMode;
@@ -47,9 +49,22 @@ final class LeaseParameters {
                     true,
                     ApiParameter.schema("string").put("minLength", 1),
                     LeaseParameters::resource)
-            .repeated(SeveralLocks.MAX_LOCKS);
-    static final ApiParameter<LockMode> MODE =
-            ApiParameter.choice("mode", "Lock mode, EX by default", List.of(LockMode.values()));
+            .repeated(Compound.MAX_PARTS);
+    /** Error messages do not show a wrong value, because it may be almost a secret. */
+    static final ApiParameter<Parent> UNDER = new ApiParameter<>(
+                    "under",
+                    "Fencing token of a held lock, or secret of its lease, under which the request runs; once for all"
+                            + " resources, or once for each",
+                    "a fencing token, or the secret of a lease",
+                    false,
+                    ApiParameter.schema("string"),
+                    LeaseParameters::parent)
+            .repeated(Compound.MAX_PARTS);
+
+    static final ApiParameter<LockMode> MODE = ApiParameter.choice(
+            "mode",
+            "Lock mode, EX by default; a weaker mode for a held number downgrades its lock",
+            List.of(LockMode.values()));
     static final ApiParameter<Long> QUANTITY =
             ApiParameter.number("quantity", "Units of a pool or elements of a set, 1 by default", 1, Integer.MAX_VALUE);
     static final ApiParameter<Long> PRIORITY = ApiParameter.number(
@@ -107,6 +122,14 @@ final class LeaseParameters {
                             + " clients hold one each; /" + text + " is one lock");
         }
         return name;
+    }
+
+    private static Parent parent(String text) {
+        Parent parent = LeaseSecret.parentOf(text, false);
+        if (parent == null) {
+            throw ApiProblem.parameter("under", text.length() + " characters", UNDER.allowed());
+        }
+        return parent;
     }
 
     /** Error messages do not show a wrong secret, because it may be almost right. */

@@ -8,12 +8,18 @@ import io.flomd.lock.LeaseStatus;
 import io.flomd.lock.LeaseView;
 import io.flomd.lock.LeasedLock;
 import io.flomd.lock.LockEffect.LeaseReply;
+import io.flomd.lock.LockTable;
+import io.flomd.lock.LockView;
+import io.flomd.lock.Obstacle;
 import io.flomd.lock.Refusal;
+import io.flomd.lock.RequestPart;
 import io.flomd.observability.MeterNames;
 import io.flomd.resource.ResourceName;
+import io.flomd.resource.ResourceType;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 
@@ -35,7 +41,7 @@ record LeaseResponses(EngineClock clock) {
      * @param lost requests whose locks the lease has lost
      * @throws ApiProblem if the lease is not open
      */
-    static ApiRoute.Reply lease(LeaseReply reply, @Nullable String secret, List<LeaseReply> lost) {
+    static ApiRoute.Reply lease(LeaseReply reply, @Nullable String secret, List<ApiModel.LostLock> lost) {
         boolean isNew = reply.standing() == LeaseStatus.OPENED;
         if (!isNew && reply.standing() != LeaseStatus.RENEWED) {
             throw problem(reply);
@@ -43,17 +49,7 @@ record LeaseResponses(EngineClock clock) {
         return new ApiRoute.Reply(
                 isNew ? HttpStatus.CREATED : HttpStatus.OK,
                 new ApiModel.Lease(
-                        reply.session().toString(),
-                        reply.leftMicros() / 1_000,
-                        secret,
-                        lost.isEmpty()
-                                ? null
-                                : lost.stream()
-                                        .map(lock -> new ApiModel.LostLock(
-                                                SeveralLocks.clientNumber(lock.request()),
-                                                MeterNames.of(lock.standing())))
-                                        .distinct()
-                                        .toList()));
+                        reply.session().toString(), reply.leftMicros() / 1_000, secret, lost.isEmpty() ? null : lost));
     }
 
     /** @throws ApiProblem if the lease did not exist, or if its state is unknown */
@@ -65,38 +61,118 @@ record LeaseResponses(EngineClock clock) {
     }
 
     /**
-     * @param replies for each lock of the request, up to the first one that the lease does not hold
+     * @param locks all locks of the request
+     * @param reply state of the request, which holds them
      * @param warnings returns what the client should know about a lock, or null
-     * @throws ApiProblem if the lease neither holds the last lock nor waits for it
      */
-    ApiRoute.Reply locks(List<LeaseReply> replies, Function<ResourceName, @Nullable String> warnings) {
-        LeaseReply reply = replies.get(replies.size() - 1);
-        LeasedLock lock = reply.lock();
-        if (lock != null && reply.standing() == LeaseStatus.HELD) {
-            return ok(new ApiModel.LeasedLock(
-                    HELD,
-                    Long.toString(lock.token()),
-                    lock.element(),
-                    ModelWriter.elements(lock.name(), lock.element()),
-                    lock.options().reason(),
-                    ModelWriter.priority(lock.options()),
-                    millisOrNull(reply.leftMicros()),
-                    replies.stream()
-                            .map(one -> warnings.apply(Objects.requireNonNull(one.resource())))
-                            .filter(Objects::nonNull)
-                            .findFirst()
-                            .orElse(null),
-                    replies.size() == 1
-                            ? null
-                            : replies.stream().map(LeaseResponses::oneOfSeveral).toList()));
-        } else if (lock != null && reply.standing() == LeaseStatus.WAITING) {
-            return new ApiRoute.Reply(HttpStatus.ACCEPTED, new ApiModel.AwaitedLock(WAITING, waitedMillis(lock)));
-        }
-        throw problem(reply);
+    static ApiRoute.Reply held(
+            List<LeasedLock> locks, LeaseReply reply, Function<ResourceName, @Nullable String> warnings) {
+        LeasedLock last = locks.get(locks.size() - 1);
+        return ok(new ApiModel.LeasedLock(
+                HELD,
+                Long.toString(locks.stream().mapToLong(LeasedLock::token).max().orElseThrow()),
+                last.element(),
+                ModelWriter.elements(last.name(), last.element()),
+                last.options().reason(),
+                ModelWriter.priority(last.options()),
+                millisOrNull(reply.leftMicros()),
+                locks.stream()
+                        .map(lock -> warnings.apply(lock.name()))
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElse(null),
+                locks.size() == 1
+                        ? null
+                        : locks.stream().map(LeaseResponses::oneOfSeveral).toList()));
     }
 
-    private static ApiModel.OneOfSeveral oneOfSeveral(LeaseReply reply) {
-        LeasedLock lock = Objects.requireNonNull(reply.lock());
+    /** @param obstacle null if it has just gone */
+    ApiRoute.Reply waiting(LeaseReply reply, @Nullable Obstacle obstacle) {
+        LockView.Holder own = ownLock(reply, obstacle);
+        return new ApiRoute.Reply(
+                HttpStatus.ACCEPTED,
+                new ApiModel.AwaitedLock(
+                        WAITING,
+                        waitedMillis(Objects.requireNonNull(reply.lock())),
+                        blocker(obstacle),
+                        obstacle == null || obstacle.position() == 0 ? null : obstacle.position(),
+                        own == null ? null : describeOwn(own) + ", so this request waits until the lease releases it"));
+    }
+
+    private static LockView.@Nullable Holder ownLock(LeaseReply reply, @Nullable Obstacle obstacle) {
+        LockView.Holder holder = obstacle == null ? null : obstacle.holder();
+        return holder != null && holder.session().equals(reply.session()) ? holder : null;
+    }
+
+    private static String describeOwn(LockView.Holder own) {
+        return "this lease has " + own.name().text() + " in mode " + own.mode() + " itself, by request "
+                + SeveralLocks.clientNumber(own.request());
+    }
+
+    private static ApiProblem.@Nullable Blocker blocker(@Nullable Obstacle obstacle) {
+        if (obstacle == null || obstacle.holder() == null || obstacle.client() == null) {
+            return null;
+        }
+        return new ApiProblem.Blocker(
+                obstacle.resource().text(),
+                obstacle.client().displayName(),
+                obstacle.holder().options().reason());
+    }
+
+    /**
+     * Returns the problem of a request that neither holds its locks nor waits for them.
+     *
+     * @param obstacle what keeps the request from being granted now, or null
+     * @param reason why the request was refused or lost; null if that is unknown
+     */
+    static ApiProblem failed(
+            LeaseReply reply, AcquireRequest wanted, @Nullable Obstacle obstacle, @Nullable String reason) {
+        Refusal refusal = reply.refusal();
+        LockView.Holder own = refusal == Refusal.BUSY ? ownLock(reply, obstacle) : null;
+        ApiProblem.Blocker holder = blocker(obstacle);
+        if (own != null && own.name().type().hasModes()) {
+            return ApiProblem.because(
+                            ProblemType.BUSY,
+                            MeterNames.of(Refusal.BUSY),
+                            describeOwn(own) + "; send that number again to see it")
+                    .naming(holder, null);
+        } else if (refusal == Refusal.IMPOSSIBLE) {
+            return impossible(wanted);
+        } else if (refusal != null && refusal.kind() == Refusal.Kind.BAD_NAME) {
+            String names =
+                    wanted.parts().stream().map(part -> part.resource().text()).collect(Collectors.joining(", "));
+            return ApiProblem.parameter(
+                    "resource", names, "a name that the lock table takes: " + MeterNames.of(refusal));
+        } else if (refusal == Refusal.REPLACED) {
+            return refused(refusal, reason).naming(holder, reason == null ? null : LockTable.successorIn(reason));
+        } else if (obstacle != null && holder != null && (refusal == Refusal.BUSY || refusal == Refusal.TIMED_OUT)) {
+            return refused(refusal, obstacle.describeHolder() + " holds " + holder.resource())
+                    .naming(holder, null);
+        }
+        return problem(reply, reason);
+    }
+
+    private static ApiProblem impossible(AcquireRequest wanted) {
+        for (RequestPart part : wanted.parts()) {
+            ResourceName name = part.resource();
+            String quantity = Integer.toString(part.quantity());
+            if (name.type() == ResourceType.NUMERIC && part.quantity() > name.capacity()) {
+                return ApiProblem.parameter(
+                        "quantity", quantity, "at most the " + name.capacity() + " units of " + name);
+            } else if (name.type() == ResourceType.SET && part.quantity() > 1) {
+                return ApiProblem.parameter(
+                        "quantity",
+                        quantity,
+                        part.element() == null
+                                ? "at most as many elements as " + name + " has, with up to 400 characters together"
+                                : "1 for a request with an element");
+            }
+        }
+        return ApiProblem.parameter(
+                "resource", wanted.resource().text(), "a resource that has something left to grant");
+    }
+
+    private static ApiModel.OneOfSeveral oneOfSeveral(LeasedLock lock) {
         return new ApiModel.OneOfSeveral(
                 lock.name().text(),
                 Long.toString(lock.token()),
@@ -109,7 +185,8 @@ record LeaseResponses(EngineClock clock) {
         return switch (reply.standing()) {
             case KEPT -> ok(new ApiModel.ReturnedLock("kept", millisOrNull(reply.leftMicros()), null));
             case RELEASED, REFUSED, FORGOTTEN -> ok(new ApiModel.ReturnedLock("free", null, null));
-            case EXPIRED, REVOKED -> ok(new ApiModel.ReturnedLock("free", null, MeterNames.of(reply.standing())));
+            case EXPIRED, REVOKED, PARENT_ENDED ->
+                ok(new ApiModel.ReturnedLock("free", null, MeterNames.of(reply.standing())));
             default -> throw problem(reply);
         };
     }
@@ -119,25 +196,25 @@ record LeaseResponses(EngineClock clock) {
                 view.session().toString(),
                 view.info().process(),
                 view.ttlMicros() / 1_000,
-                view.requests().stream().map(this::request).toList());
+                view.requests().stream()
+                        .flatMap(reply -> reply.locks().stream().map(lock -> request(reply, lock)))
+                        .toList());
     }
 
-    private ApiModel.LeaseRequest request(LeaseReply reply) {
-        LeasedLock lock = Objects.requireNonNull(reply.lock());
-        boolean isHeld = reply.standing() == LeaseStatus.HELD;
+    private ApiModel.LeaseRequest request(LeaseReply reply, LeasedLock lock) {
         return new ApiModel.LeaseRequest(
                 SeveralLocks.clientNumber(reply.request()),
                 lock.name().text(),
                 lock.mode().name(),
                 lock.quantity() == 0 ? null : lock.quantity(),
-                isHeld ? HELD : WAITING,
-                isHeld ? Long.toString(lock.token()) : null,
+                MeterNames.of(reply.standing()),
+                lock.token() == 0 ? null : Long.toString(lock.token()),
                 lock.element(),
                 ModelWriter.elements(lock.name(), lock.element()),
                 lock.options().reason(),
                 ModelWriter.priority(lock.options()),
                 millisOrNull(reply.leftMicros()),
-                isHeld ? null : waitedMillis(lock));
+                reply.standing() == LeaseStatus.WAITING ? waitedMillis(lock) : null);
     }
 
     private long waitedMillis(LeasedLock lock) {
@@ -154,9 +231,13 @@ record LeaseResponses(EngineClock clock) {
     }
 
     private static ApiProblem problem(LeaseReply reply) {
+        return problem(reply, null);
+    }
+
+    private static ApiProblem problem(LeaseReply reply, @Nullable String reason) {
         Refusal refusal = reply.refusal();
         if (refusal != null) {
-            return refused(refusal);
+            return refused(refusal, reason);
         }
         return switch (reply.standing()) {
             case NO_LEASE ->
@@ -179,28 +260,14 @@ record LeaseResponses(EngineClock clock) {
                         ProblemType.REQUEST_OVER,
                         MeterNames.of(reply.standing()),
                         "request " + SeveralLocks.clientNumber(reply.request()) + " is over: its lock was "
-                                + describeEnd(reply.standing()) + "; a new one needs a greater number");
+                                + describeEnd(reply.standing()) + inBrackets(reason)
+                                + (reply.lock() == null ? "" : "; delete the request when its work has ended")
+                                + "; a new one needs a greater number");
         };
     }
 
-    /** Returns the problem of a lock that was refused because the lease itself has it. */
-    static ApiProblem busyByItself(LeaseReply held) {
-        return ApiProblem.because(
-                ProblemType.BUSY,
-                MeterNames.of(Refusal.BUSY),
-                "this lease has " + name(held) + " itself, by request " + SeveralLocks.clientNumber(held.request())
-                        + "; send that number again to see it");
-    }
-
-    /** Whether the request holds a lock that excludes the requested one. */
-    static boolean excludes(LeaseReply held, AcquireRequest requested) {
-        LeasedLock lock = held.lock();
-        ResourceName name = requested.resource();
-        return lock != null
-                && held.standing() == LeaseStatus.HELD
-                && name.type().hasModes()
-                && !lock.mode().isCompatibleWith(requested.mode())
-                && (lock.name().isSameOrBelow(name) || name.isSameOrBelow(lock.name()));
+    private static String inBrackets(@Nullable String details) {
+        return details == null ? "" : " (" + details + ")";
     }
 
     private static String name(LeaseReply reply) {
@@ -212,33 +279,43 @@ record LeaseResponses(EngineClock clock) {
         return switch (standing) {
             case EXPIRED -> "held for its maximum time";
             case REVOKED -> "revoked by an operator";
+            case PARENT_ENDED -> "under a lock that has ended";
             case FORGOTTEN -> "requested long ago, or after a greater number";
             default -> "released";
         };
     }
 
-    private static ApiProblem refused(Refusal refusal) {
+    /** @param details human-readable, or null */
+    private static ApiProblem refused(Refusal refusal, @Nullable String details) {
         String reason = MeterNames.of(refusal);
         return switch (refusal.kind()) {
             case NO_LEASE -> ApiProblem.because(ProblemType.TOO_MANY_LEASES, reason, describeLimit(refusal));
-            case BAD_NAME -> ApiProblem.parameter("resource", null, "a name that the lock table takes: " + reason);
-            case IMPOSSIBLE -> ApiProblem.parameter("quantity", null, "at most as many units as the resource has");
+            case IMPOSSIBLE ->
+                ApiProblem.because(
+                        ProblemType.BAD_PARAMETER,
+                        reason,
+                        "under: " + (details == null ? "the held lock does not cover the request" : details));
             default ->
                 refusal == Refusal.RETIRED
                         ? shuttingDown()
-                        : ApiProblem.because(ProblemType.BUSY, reason, describeRefusal(refusal));
+                        : ApiProblem.because(
+                                ProblemType.BUSY,
+                                reason,
+                                describeRefusal(refusal) + inBrackets(details)
+                                        + "; a new try needs a greater number, and waits with wait=10m");
         };
     }
 
     private static String describeRefusal(Refusal refusal) {
-        String why = refusal == Refusal.TIMED_OUT
-                ? "the request has waited for its maximum time"
-                : refusal == Refusal.REVOKED
-                        ? "an operator has removed the request from the queue"
-                        : refusal == Refusal.REPLACED
-                                ? "a later request of the same group has replaced this one"
-                                : refusal.limit() == null ? "another client has the lock" : describeLimit(refusal);
-        return why + "; a new try needs a greater number, and waits with wait=10m";
+        return switch (refusal) {
+            case TIMED_OUT -> "the request has waited for its maximum time";
+            case REVOKED -> "an operator has removed the request from the queue";
+            case REPLACED -> "a later request of the same group has replaced this one";
+            case DEADLOCK -> "the request was the latest one of a deadlock";
+            case PARENT_ENDED -> "the lock under which the request was to run has ended";
+            case TOO_MANY_CHILDREN -> "at most " + LockTable.MAX_CHILDREN + " locks can run under one lock";
+            default -> refusal.limit() == null ? "another client has the lock" : describeLimit(refusal);
+        };
     }
 
     private static String describeLimit(Refusal refusal) {

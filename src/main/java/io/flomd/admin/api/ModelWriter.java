@@ -226,12 +226,14 @@ record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
                 reason = "time-over";
             } else if (effect instanceof LockEffect.Kept kept) {
                 is("kept", kept.mode());
-                keptUntil = ApiJson.time(event.atMicros() + kept.leftMicros());
+                keptUntil = kept.leftMicros() == 0 ? null : ApiJson.time(event.atMicros() + kept.leftMicros());
                 heldMicros = kept.heldMicros();
             } else if (effect instanceof LockEffect.Released released) {
                 is("released", released.mode());
                 quantity = released.quantity();
                 heldMicros = released.heldMicros();
+            } else if (effect instanceof LockEffect.Downgraded downgraded) {
+                is("downgraded", downgraded.mode());
             } else if (effect instanceof LockEffect.WaitEnded ended) {
                 is("wait-ended", ended.mode());
                 waitedMicros = ended.waitedMicros();

@@ -17,6 +17,7 @@ import io.flomd.lock.LockLimits;
 import io.flomd.lock.LockPage;
 import io.flomd.lock.LockTable;
 import io.flomd.lock.LockView;
+import io.flomd.lock.Refusal;
 import io.flomd.lock.SessionId;
 import io.flomd.lock.SessionInfo;
 import io.flomd.lock.TableLimit;
@@ -131,7 +132,11 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog changes) {
                 changes.revocations().expect(holder.session(), holder.request(), signedReason);
         engine.revoke(holder.session(), holder.name(), holder.request(), signedReason);
         return confirmed(done, effects -> {
-            if (effects.stream().noneMatch(LockEffect.Revoked.class::isInstance)) {
+            // The lock may be a part of a request that still waits for others, and is refused now.
+            if (effects.stream()
+                    .noneMatch(effect -> effect instanceof LockEffect.Revoked
+                            || (effect instanceof LockEffect.Refused refused
+                                    && refused.refusal() == Refusal.REVOKED))) {
                 throw ApiProblem.of(
                         ProblemType.NO_SUCH_LOCK, "token", released.token(), "the lock was released meanwhile");
             }

@@ -12,7 +12,6 @@ import io.flomd.lock.LockTable;
 import io.flomd.lock.LockTimes;
 import io.flomd.lock.LockView;
 import io.flomd.lock.Refusal;
-import io.flomd.resource.ResourceName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -24,18 +23,18 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Several locks under one request number of a lease. They are acquired one after the other in the order of their names,
- * which is the same for all clients. If clients still wait for each other, because of paths or of other locks, the
- * deadlock detection refuses one of the requests. Then all locks are released, and acquired again.
+ * Serves requests for several locks while a cluster is below table level 4, and those that began there. Nodes of the
+ * previous release serve the same requests, so their numbers must not change.
  *
- * <p>In the lock table each of them has a number of its own, which follows from the client's number. So any node can
- * continue what another one has begun, and nothing else has to be stored.
+ * <p>The locks are acquired one after the other, in the order of their names. After a deadlock all are released, and
+ * acquired again. In the lock table each has a number of its own, which follows from the client's number. So any node
+ * can continue what another one has begun.
  *
  * @param number the client's request number
  */
 record SeveralLocks(LeaseHandlers.LeaseCall lease, long number) {
     /** Maximum number of locks; fits the index in {@link #partNumber}. */
-    static final int MAX_LOCKS = 16;
+    private static final int MAX_LOCKS = 16;
     /** Maximum number of attempts. The lease remembers how the locks of all of them have ended. */
     private static final int MAX_ATTEMPTS = 4;
     /** Maximum number of a request for several locks; milliseconds since the epoch fit. */
@@ -61,30 +60,29 @@ record SeveralLocks(LeaseHandlers.LeaseCall lease, long number) {
         return PARTS + (number * MAX_ATTEMPTS + attempt) * MAX_LOCKS + index;
     }
 
-    /** @throws ApiProblem if a lock is named twice or contains another one, or if the number is too large */
-    static void check(List<ResourceName> names, long number) {
-        if (names.size() > 1 && number > MAX_NUMBER) {
+    /**
+     * Whether this class must serve the request, because the lock table cannot.
+     *
+     * @throws ApiProblem if it must, and the number is too large
+     */
+    boolean isResponsibleFor(AcquireRequest request) {
+        if (request.compound() == null || request.parts().stream().anyMatch(part -> part.parent() != null)) {
+            return false;
+        } else if (lease.engine().knowsCompounds()) {
+            return number <= MAX_NUMBER && (!open().isEmpty() || hasEnded());
+        } else if (number > MAX_NUMBER) {
             throw ApiProblem.parameter("number", Long.toString(number), "1 to " + MAX_NUMBER + " for several locks");
         }
-        for (int i = 0; i < names.size(); i++) {
-            for (int j = 0; j < names.size(); j++) {
-                if (i != j && names.get(j).isSameOrBelow(names.get(i))) {
-                    String outer = names.get(i).text();
-                    String inner = names.get(j).text();
-                    throw ApiProblem.of(
-                            ProblemType.BAD_PARAMETER,
-                            "resource",
-                            inner,
-                            outer.equals(inner)
-                                    ? "resource: '" + inner + "' is there twice; write it once"
-                                    : "resource: '" + outer + "' contains '" + inner + "'; write only '" + outer + "'");
-                }
-            }
-        }
+        return true;
     }
 
-    /** @throws ApiProblem if the number stands for several locks, so that no single one can have it */
-    void checkIsSingle() {
+    private boolean hasEnded() {
+        LeaseReply end = lease.engine().query(table -> table.endedRequest(lease.key(), partNumber(number, 0, 0)));
+        return end != null && end.standing() != LeaseStatus.FORGOTTEN;
+    }
+
+    /** @throws ApiProblem if this class serves a request with the number, so that no other request can have it */
+    void checkIsUnused() {
         boolean isOfSeveral = number <= MAX_NUMBER
                 && lease.engine()
                         .query(table -> IntStream.range(0, MAX_ATTEMPTS)

@@ -27,6 +27,7 @@ import io.flomd.journal.Journal;
 import io.flomd.lock.AcquireRequest;
 import io.flomd.lock.LockEffect;
 import io.flomd.lock.LockLimits;
+import io.flomd.lock.LockTable;
 import io.flomd.lock.SessionInfo;
 import io.flomd.lock.TableLimit;
 import io.flomd.observability.RequestTraces;
@@ -46,7 +47,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -120,30 +120,37 @@ final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     ApiServer() {
-        this(new Tokens(List.of(
-                Tokens.Source.ofText(Role.OPERATOR, OPERATOR),
-                Tokens.Source.ofText(Role.CLIENT, CLIENT),
-                Tokens.Source.ofText(Role.READER, READER))));
+        this(LockTable.NEWEST_LEVEL);
+    }
+
+    /** Creates a server whose table has this level. */
+    ApiServer(int level) {
+        this(
+                level,
+                new Tokens(List.of(
+                        Tokens.Source.ofText(Role.OPERATOR, OPERATOR),
+                        Tokens.Source.ofText(Role.CLIENT, CLIENT),
+                        Tokens.Source.ofText(Role.READER, READER))),
+                null);
     }
 
     ApiServer(Tokens tokens) {
-        this(tokens, null);
+        this(LockTable.NEWEST_LEVEL, tokens, null);
     }
 
     ApiServer(ClusterPart cluster) {
-        this(new Tokens(List.of(Tokens.Source.ofText(Role.OPERATOR, OPERATOR))), cluster);
+        this(LockTable.NEWEST_LEVEL, new Tokens(List.of(Tokens.Source.ofText(Role.OPERATOR, OPERATOR))), cluster);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the channel counts its end itself
-    private ApiServer(Tokens tokens, @Nullable ClusterPart cluster) {
+    private ApiServer(int level, Tokens tokens, @Nullable ClusterPart cluster) {
         this.tokens = tokens;
         server = new TestServer(
-                TestServer.settings("127.0.0.1"),
-                EngineClock.WALL,
+                level,
                 LockLimits.INITIAL
                         .with(TableLimit.LEASES, MAX_LEASES)
                         .with(TableLimit.LEASES_PER_SOURCE, MAX_LEASES_OF_SOURCE),
-                ZoneId.of("UTC"),
+                AccessRules.of(List.of()),
                 (command, effects) -> {
                     effectBuffer.onApplied(command, effects);
                     revocations.onApplied(command, effects);

@@ -68,7 +68,8 @@ class LeaseMistakesTest {
                 "lifespan",
                 "poll",
                 "ttl",
-                "name"
+                "name",
+                "under"
             })
     void eachParameterIsHeldToWhatItCanBe(String parameter) {
         String others = parameter.equals("resource") ? "" : "resource=/a&";

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.flomd.admin.ApiProblem;
+import io.flomd.lock.AcquireRequest;
 import io.flomd.lock.LeaseKey;
 import io.flomd.lock.LeaseStatus;
 import io.flomd.lock.LockEffect.LeaseReply;
+import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceName;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -23,7 +26,10 @@ class LeaseResponsesTest {
                 reply -> LeaseResponses.lease(reply, null, List.of()),
                 LeaseResponses::ended,
                 LeaseResponses::released,
-                reply -> new LeaseResponses(() -> 0).locks(List.of(reply), name -> null));
+                reply -> {
+                    AcquireRequest wanted = new AcquireRequest(ResourceName.of("/a"), LockMode.EX, 1, true, true, 0);
+                    throw LeaseResponses.failed(reply, wanted, null, null);
+                });
         assertThat(answers).allSatisfy(answer -> {
             ApiProblem problem = catchThrowableOfType(ApiProblem.class, () -> answer.accept(UNKNOWN));
             assertThat(problem.body().type()).isEqualTo("urn:flomd:problem:not-confirmed");

@@ -147,7 +147,7 @@ class LockOptionsTest {
         assertThat(held.status()).as(held.body().toString()).isEqualTo(200);
         assertThat(held.body().get("reason").asString()).isEqualTo("disks are full (operator)");
         assertThat(server.askLease(anna, "PUT", "", "").body().get("lost").toString())
-                .isEqualTo("[{\"number\":1,\"reason\":\"revoked\"}]");
+                .isEqualTo("[{\"number\":1,\"reason\":\"revoked\",\"detail\":\"disks are full (operator)\"}]");
         assertThat(put(carl, "resource=/over&wait=1h&poll=0").status()).isEqualTo(202);
         await().until(() -> server.seen.contains("changed lock"));
         assertThat(takeOver("resource=/over&reason=disks+are+full")).isEqualTo(held);

@@ -9,8 +9,11 @@ import io.flomd.client.HeldLock;
 import io.flomd.client.LockRequest;
 import io.flomd.engine.LeaseSecret;
 import io.flomd.engine.LockEngine;
+import io.flomd.lock.Compound;
 import io.flomd.lock.LeaseKey;
+import io.flomd.lock.LockCommand;
 import io.flomd.lock.LockEffect.LeaseReply;
+import io.flomd.lock.LockTable;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
@@ -32,11 +35,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
-/** A request for several locks gets all or none. */
+/** A request for several locks gets all or none while the cluster is below table level 4. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class SeveralLocksTest {
-    private final ApiServer server = new ApiServer();
+    private final ApiServer server = new ApiServer(LockTable.LEVEL_3);
     private String anna = "";
     private String ben = "";
 
@@ -258,7 +261,7 @@ class SeveralLocksTest {
 
     @Test
     void aServerThatEndsCompletesWhatHasBegun() {
-        try (ApiServer ending = new ApiServer()) {
+        try (ApiServer ending = new ApiServer(LockTable.LEVEL_3)) {
             String both = "ttl=1m&resource=/a&resource=/b&wait=1h&poll=0";
             ending.askLease(ben, "PUT", "/locks/1", "ttl=1m&resource=/a");
             assertThat(ending.askLease(anna, "PUT", "/locks/1", both).status()).isEqualTo(202);
@@ -267,6 +270,39 @@ class SeveralLocksTest {
             assertThat(ending.askLease(anna, "PUT", "/locks/1", both).status()).isEqualTo(200);
             ending.askLease(anna, "DELETE", "", "");
         }
+    }
+
+    @Test
+    void aRequestThatHasBegunContinuesAfterTheUpgrade() {
+        try (ApiServer upgraded = new ApiServer(LockTable.LEVEL_3)) {
+            String both = "ttl=1m&resource=/a&resource=/b&wait=1h&poll=0";
+            upgraded.askLease(ben, "PUT", "/locks/1", "ttl=1m&resource=/b");
+            assertThat(upgraded.askLease(anna, "PUT", "/locks/1", both).status())
+                    .isEqualTo(202);
+
+            upgraded.server.engine.submit(now -> new LockCommand.RaiseLevel(LockTable.LEVEL_4, now));
+            upgraded.askLease(ben, "DELETE", "/locks/1", "");
+
+            assertThat(upgraded.askLease(anna, "PUT", "/locks/1", both).status())
+                    .isEqualTo(200);
+            assertThat(upgraded.askLease(anna, "GET", "", "").body().get("locks"))
+                    .hasSize(2);
+            upgraded.askLease(anna, "DELETE", "/locks/1", "");
+            assertThat(upgraded.askLease(anna, "PUT", "/locks/1", both).status())
+                    .isEqualTo(410);
+            assertThat(upgraded.askLease(anna, "PUT", "/locks/2", both).status())
+                    .isEqualTo(200);
+        }
+    }
+
+    @Test
+    void aRequestUnderALockIsRefusedUntilTheUpgradeIsComplete() {
+        String token = put(anna, 1, "resource=/a").body().get("token").asString();
+
+        Answer child = put(ben, 1, "resource=/a/b&under=" + token);
+
+        assertThat(child.status()).isEqualTo(503);
+        assertThat(child.body().get("detail").asString()).contains("an upgrade is under way");
     }
 
     @Test
@@ -306,7 +342,7 @@ class SeveralLocksTest {
 
     @Test
     void thereIsAMostOfNamesAndNumbers() {
-        String most = IntStream.range(0, SeveralLocks.MAX_LOCKS)
+        String most = IntStream.range(0, Compound.MAX_PARTS)
                 .mapToObj(i -> "resource=/most" + i)
                 .collect(Collectors.joining("&"));
         String last = "/locks/" + SeveralLocks.MAX_NUMBER;
@@ -325,7 +361,7 @@ class SeveralLocksTest {
                     .contains(Long.toString(single));
             server.askLease(anna, "DELETE", "/locks/" + single, "");
         }
-        assertThat(server.askLease(anna, "GET", "", "").body().get("locks")).hasSize(SeveralLocks.MAX_LOCKS);
+        assertThat(server.askLease(anna, "GET", "", "").body().get("locks")).hasSize(Compound.MAX_PARTS);
         assertThat(put(anna, 1, most + "&resource=/one").body().get("allowed").asString())
                 .isEqualTo("at most 16 values");
         assertThat(server.askLease(anna, "PUT", "/locks/" + (SeveralLocks.MAX_NUMBER + 1), most)

@@ -1,0 +1,43 @@
+package io.flomd.wire;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an answer adds for a request with {@link CompoundAttributes}.
+ *
+ * @param locks the granted locks in {@link ResourceName#ACQUISITION_ORDER}; empty unless the request has all of them
+ * @param name bytes of the name that the request waits for or was refused, each as one character; null if missing
+ */
+public record CompoundAnswer(List<Granted> locks, @Nullable String name) {
+
+    /**
+     * One granted lock.
+     *
+     * @param element element of a set, value of a sequence or time of a timestamp, else null
+     */
+    public record Granted(long token, @Nullable String element) {}
+
+    /** Returns the value of the attribute {@code locks}; null if there is none. */
+    @Nullable
+    String locksText() {
+        StringJoiner text = new StringJoiner(" ");
+        for (Granted lock : locks) {
+            text.add(lock.token + "," + CompoundAttributes.encodeText(lock.element));
+        }
+        return locks.isEmpty() ? null : text.toString();
+    }
+
+    /** Returns null if the answer has neither attribute. */
+    static @Nullable CompoundAnswer parse(@Nullable String locks, @Nullable String name)
+            throws MalformedMessageException {
+        List<Granted> parsed = new ArrayList<>();
+        for (String lock : locks == null ? new String[0] : locks.split(" ", -1)) {
+            String[] fields = CompoundAttributes.fields(lock, 2);
+            parsed.add(new Granted(CompoundAttributes.int64(fields[0]), CompoundAttributes.decodeText(fields[1])));
+        }
+        return locks == null && name == null ? null : new CompoundAnswer(parsed, name);
+    }
+}

@@ -1,0 +1,195 @@
+package io.flomd.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.flomd.server.TestServer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What requests for several locks do, whether the server or the client acquires them. */
+abstract class SeveralLocksContract extends ServedClients {
+    static final LockRequest A = LockRequest.ofText("a");
+    static final LockRequest B = LockRequest.ofText("b");
+
+    SeveralLocksContract(TestServer server) {
+        super(server);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRequestGetsAllLocksAndReleasesAll(boolean hasLease) throws Exception {
+        FlomClient client = client(hasLease);
+        try (HeldLock lock = client.acquire(B.and(A.and(LockRequest.of("red.green"))))) {
+            assertThat(held()).containsExactlyInAnyOrder("a", "b", "red.green");
+            assertThat(lock.isHeld()).isTrue();
+            assertThat(lock.elements()).containsExactly("red");
+            assertThat(lock.parts()).extracting(part -> part.resource().text()).containsExactly("a", "b", "red.green");
+            assertThat(lock.token()).isEqualTo(lock.parts().get(2).token());
+        }
+        await().atMost(LIMIT).until(() -> held().isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBusyLockReleasesTheOthers(boolean hasLease) throws Exception {
+        HeldLock busy = client(false).acquire(B);
+        FlomClient client = client(hasLease);
+        assertThat(client.tryAcquire(A.and(B).notWaiting())).isEmpty();
+        assertThatThrownBy(() -> client.acquire(A.and(B).waitingAtMost(Duration.ofMillis(300))))
+                .isInstanceOf(LockNotAcquiredException.class)
+                .hasMessageContaining("after 300 ms");
+        CompletableFuture<HeldLock> waiting = client.acquireAsync(A.and(B));
+        await().atMost(LIMIT).until(() -> waiters() == 1);
+        waiting.cancel(true);
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(held()).containsExactly("b"));
+        busy.release();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void clientsThatNameLocksInAnyOrderDoNotWaitForEachOther(boolean hasLease) throws Exception {
+        List<CompletableFuture<Void>> all = new ArrayList<>();
+        for (LockRequest request : List.of(A.and(B), B.and(A), A.and(B), B.and(A))) {
+            FlomClient client = client(hasLease);
+            all.add(CompletableFuture.runAsync(() -> {
+                for (int i = 0; i < 20; i++) {
+                    client.acquireUninterruptibly(request).release();
+                }
+            }));
+        }
+        CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).get(60, TimeUnit.SECONDS);
+    }
+
+    /** Without its first lock, the request would wait behind the client that waits for that lock. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRequestThatWouldWaitForItsOwnLockBeginsAgain(boolean hasLease) throws Exception {
+        HeldLock second = client(false).acquire(LockRequest.ofText("/t/b"));
+        CompletableFuture<HeldLock> both = client(hasLease)
+                .acquireAsync(LockRequest.ofText("/t/a").and(LockRequest.ofText("/t/b"), LockRequest.ofText("/t/c")));
+        await().atMost(LIMIT).until(() -> waiters() == 1);
+        CompletableFuture<HeldLock> tree = client(false).acquireAsync(LockRequest.ofText("/t"));
+        await().atMost(LIMIT).until(() -> waiters() == 2);
+        FlomClient others = client(false);
+        for (int i = 0; i < 20; i++) {
+            others.tryAcquire(LockRequest.ofText("/t/d").notWaiting()).ifPresent(HeldLock::release);
+        }
+        second.release();
+        tree.thenAccept(HeldLock::release);
+        both.get(60, TimeUnit.SECONDS).release();
+        tree.get(60, TimeUnit.SECONDS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRequestForTheTreeWithAHigherPriorityDoesNotStopBoth(boolean hasLease) throws Exception {
+        HeldLock second = client(false).acquire(LockRequest.ofText("/t/b"));
+        CompletableFuture<HeldLock> both =
+                client(hasLease).acquireAsync(LockRequest.ofText("/t/a").and(LockRequest.ofText("/t/b")));
+        await().atMost(LIMIT).until(() -> waiters() == 1);
+        CompletableFuture<Void> tree = client(false)
+                .acquireAsync(LockRequest.ofText("/t").withPriority(9))
+                .thenAccept(HeldLock::release);
+        await().atMost(LIMIT).until(() -> waiters() == 2);
+        second.release();
+        both.get(60, TimeUnit.SECONDS).release();
+        tree.get(60, TimeUnit.SECONDS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theLossOfOneLockIsTheLossOfAll(boolean hasLease) throws Exception {
+        HeldLock lock = client(hasLease).acquire(A.and(B));
+        List<LockLoss> losses = new CopyOnWriteArrayList<>();
+        lock.onLost(losses::add);
+        revoke(A);
+        await().atMost(LIMIT).until(() -> !losses.isEmpty());
+        assertThat(losses.get(0).detail()).startsWith("with resource 'a': ").endsWith(": a test says so");
+        assertThat(lock.isHeld()).isFalse();
+        // The work under the locks may not have ended yet.
+        assertThat(client(false).tryAcquire(B.notWaiting())).isEmpty();
+        assertThatThrownBy(lock::release).isInstanceOf(LockLostException.class).hasMessageContaining("'a'");
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(held()).doesNotContain("b"));
+        assertThat(losses).hasSize(1);
+    }
+
+    @Test
+    void closingTheClientTellsTheHolderOnce() throws Exception {
+        FlomClient client = client(false);
+        HeldLock lock = client.acquire(A.and(B));
+        List<LockLoss.Kind> losses = new ArrayList<>();
+        lock.onLost(loss -> {
+            losses.add(loss.kind());
+            throw new IllegalStateException("a listener that fails");
+        });
+        assertThatThrownBy(client::close).hasMessage("a listener that fails");
+        assertThat(losses).containsExactly(LockLoss.Kind.CLOSED_BY_CLIENT);
+        await().atMost(LIMIT).until(() -> held().isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPartThatIsReleasedEarlyIsFreeWhileTheOtherStaysLocked(boolean hasLease) throws Exception {
+        HeldLock both = client(hasLease).acquire(A.and(B));
+
+        both.parts().get(0).release();
+
+        client(false).acquire(A).release();
+        assertThat(both.parts().get(1).isHeld()).isTrue();
+        assertThat(client(false).tryAcquire(B.notWaiting())).isEmpty();
+        both.parts().get(1).release();
+        await().atMost(LIMIT).until(() -> held().isEmpty());
+    }
+
+    @Test
+    void leavingTheClientWithdrawsARequestThatStillWaits() throws Exception {
+        client(false).acquire(B);
+        FlomClient client = client(true);
+        client.acquire(LockRequest.ofText("mine"));
+        CompletableFuture<HeldLock> both = client.acquireAsync(A.and(B));
+        await().atMost(LIMIT).until(() -> waiters() == 1);
+
+        client.leave(Duration.ofHours(1));
+
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(held()).containsExactlyInAnyOrder("b", "mine"));
+        assertThat(waiters()).isZero();
+        assertThat(both).failsWithin(LIMIT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRefusalAndAQuestionNameTheHolderOfTheLockThatIsBusy(boolean hasLease) throws Exception {
+        client(false).acquire(B.withReason("has b"));
+        FlomClient client = client(hasLease);
+
+        assertThatExceptionOfType(LockNotAcquiredException.class)
+                .isThrownBy(() -> client.acquire(A.and(B).notWaiting()))
+                .satisfies(busy -> assertThat(busy.resource()).isEqualTo("b"))
+                .satisfies(busy -> assertThat(busy.holder()).endsWith("(has b)"));
+        assertThat(client.holder(A.and(B))).get().asString().endsWith("(has b)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRequestMayHaveMoreLocksThanFitInOneMessage(boolean hasLease) throws Exception {
+        LockRequest many = A;
+        for (int i = 0; i < 16; i++) {
+            many = many.and(LockRequest.ofText("/many/" + i));
+        }
+
+        try (HeldLock lock = client(hasLease).acquire(many)) {
+            assertThat(lock.parts()).hasSize(17);
+            assertThat(held()).hasSize(17);
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.flomd.requests;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a client knows of its request, or has to know.
+ *
+ * @param states the state in words; several if an interface gives the same answer for them
+ * @param text the message that the client has got, or words that it has to contain
+ */
+record Result(Set<String> states, String text) {
+    static final Result WAITING = of("waiting");
+    static final Result ENDED = of("ended");
+
+    /** State of a request whose connection or lease the server has ended. */
+    static final String CUT_OFF = "cut off";
+
+    record Lock(String name, long token, @Nullable String element) {
+        @Override
+        public String toString() {
+            return name + " #" + token + (element == null ? "" : " '" + element + "'");
+        }
+    }
+
+    static Result of(String state) {
+        return new Result(Set.of(state), "");
+    }
+
+    static Result of(String text, String... states) {
+        return new Result(Set.of(states), text);
+    }
+
+    static Result held(List<Lock> locks) {
+        return of("held " + locks.stream().map(Lock::toString).sorted().collect(Collectors.joining(", ")));
+    }
+
+    /** Returns the result of {@code flom --take}, which prints elements but no tokens. */
+    static Result taken(List<String> elements) {
+        return of("taken " + elements.stream().sorted().toList());
+    }
+
+    /** Returns the result for the message of the library about a refusal, which the command also prints. */
+    static Result ofRefusal(String message) {
+        if (message.contains("has replaced it")) {
+            return of(message, "refused REPLACED");
+        } else if (message.contains("deadlock") || message.contains("this thread")) {
+            return of(message, "refused DEADLOCK");
+        } else if (message.matches("(?s).*(does not cover|does not hold|belongs to another task).*")) {
+            return of(message, "refused NOT_COVERED");
+        } else if (message.contains("has waited for as long as it might")) {
+            return of(message, "refused TIMED_OUT");
+        } else if (message.matches("(?s).*refused by server \\S+ (the lock .* has ended|repair-|job-).*")) {
+            // If an operator has taken the parent, the message has only the operator's reason.
+            return of(message, "refused PARENT_ENDED");
+        } else if (message.contains("has removed the request from the queue")) {
+            return of(message, "refused REVOKED");
+        } else if (message.contains("own connection or lease")) {
+            return of(message, "refused WAITS_FOR_ITSELF");
+        } else if (message.contains("it does not exist")) {
+            return of(message, "refused NO_SUCH_RESOURCE");
+        } else if (message.matches("(?s).*(are asked for|has fewer than|times are used up).*")) {
+            return of(message, "refused IMPOSSIBLE");
+        } else if (message.matches("(?s).*(shutting down|no server took the request|about to end).*")) {
+            return of(message, "refused RETIRED", CUT_OFF);
+        }
+        return of(message, message.contains("': locked") ? "refused BUSY" : "failed");
+    }
+
+    /** Returns the result for the message of the library about a loss, which the command also prints. */
+    static Result ofLoss(String message) {
+        if (message.contains("an operator took")) {
+            return of(message, "lost REVOKED", CUT_OFF);
+        } else if (message.contains("under which it runs has ended")) {
+            return of(message, "lost PARENT_ENDED");
+        } else if (message.contains("it was held for")) {
+            return of(message, "lost EXPIRED");
+        }
+        return of(message, message.contains("has ended the lease") ? CUT_OFF : "lost");
+    }
+
+    boolean meets(Result expected) {
+        return !Collections.disjoint(states, expected.states) && text.contains(expected.text);
+    }
+
+    @Override
+    public String toString() {
+        return states.stream().sorted().collect(Collectors.joining(" or ")) + (text.isEmpty() ? "" : " (" + text + ")");
+    }
+}

@@ -1,0 +1,205 @@
+package io.flomd.requests;
+
+import io.flomd.access.AccessControl;
+import io.flomd.admin.api.LockApi;
+import io.flomd.admin.api.PendingRevocations;
+import io.flomd.engine.EngineClock;
+import io.flomd.engine.LeaseBounds;
+import io.flomd.engine.LeaseSecret;
+import io.flomd.engine.LockEngine;
+import io.flomd.engine.NoTimer;
+import io.flomd.engine.StandaloneEngine;
+import io.flomd.journal.EffectRingBuffer;
+import io.flomd.journal.Journal;
+import io.flomd.lock.LeaseCommand;
+import io.flomd.lock.LeaseKey;
+import io.flomd.lock.LockCommand;
+import io.flomd.lock.LockEffect;
+import io.flomd.lock.LockLimits;
+import io.flomd.lock.LockTable;
+import io.flomd.lock.SessionId;
+import io.flomd.lock.TableLimit;
+import io.flomd.lock.TableZone;
+import io.flomd.lock.ViewQuery;
+import io.flomd.observability.Meters;
+import io.flomd.observability.RequestTraces;
+import io.flomd.server.Drain;
+import io.flomd.server.FlomServer;
+import io.flomd.server.ServerListener;
+import io.flomd.server.ServerSettings;
+import io.flomd.server.TestServer;
+import io.flomd.testing.FreePorts;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Real server for one script, whose clock moves only when the script says so. It has no deadlock detector, because that
+ * acts in real time.
+ */
+final class ScriptServer implements AutoCloseable, EngineClock {
+    static final String HOST = "127.0.0.1";
+    static final long FIRST_TOKEN = 1;
+    static final LockLimits LIMITS = LockLimits.INITIAL.with(TableLimit.LEASES, 100);
+
+    private static final LeaseBounds BOUNDS =
+            new LeaseBounds(Duration.ofSeconds(1), Duration.ofDays(24), Duration.ofDays(24));
+    private static final ServerSettings SETTINGS =
+            TestServer.with(TestServer.with(TestServer.settings(HOST), "leases", BOUNDS), "eventLoops", 1);
+
+    private final Board board;
+    private final HttpService http;
+    private final Path longLeaseConfig;
+    private final AtomicLong nowMicros = new AtomicLong(TableText.START_MICROS);
+    private final PendingRevocations revocations = new PendingRevocations();
+
+    /** Guarded by the lock of the engine. */
+    private final TableText text = new TableText();
+
+    private final Map<LeaseKey, Integer> renewals = new ConcurrentHashMap<>();
+    private final List<SessionId> retired = new CopyOnWriteArrayList<>();
+    private final LockEngine engine;
+    private final FlomServer server;
+    private final int port = FreePorts.one();
+    private volatile @Nullable Throwable fatalError;
+
+    ScriptServer(Board board, HttpService http, Path longLeaseConfig) {
+        this.board = board;
+        this.http = http;
+        this.longLeaseConfig = longLeaseConfig;
+        LockTable table = new LockTable(LIMITS, TableZone.UTC, FIRST_TOKEN);
+        engine = new StandaloneEngine(table, this, new NoTimer(), 0, this::onApplied, this::onFatalError);
+        server = new FlomServer(
+                TestServer.with(SETTINGS, "port", port),
+                engine,
+                this,
+                new ServerListener() {},
+                RequestTraces.NONE,
+                AccessControl.OPEN,
+                immediate -> {},
+                this::onFatalError,
+                "");
+        server.start();
+        http.serve(LockApi.routes(
+                engine,
+                this,
+                new Journal(new EffectRingBuffer(), this, engine::counts, 100, 1),
+                revocations,
+                new LockApi.ServiceFacts(
+                        "test", 0, Instant.EPOCH, true, null, () -> true, () -> false, reason -> {}, () -> null),
+                event -> {},
+                null,
+                1,
+                new LockApi.LeaseSettings(BOUNDS, 100, AccessControl.OPEN, RequestTraces.NONE),
+                http.worker));
+    }
+
+    private void onApplied(LockCommand command, List<LockEffect> effects) {
+        revocations.onApplied(command, effects);
+        text.onApplied(command, effects);
+        if (command instanceof LeaseCommand.Renew renew) {
+            renewals.merge(renew.key(), 1, Integer::sum);
+        } else if (command instanceof LeaseCommand.Retire retire) {
+            retired.add(retire.key().session());
+        } else if (command instanceof LockCommand.RetireSession retire) {
+            retired.add(retire.session());
+        }
+        // Each query causes a tick.
+        if (!(command instanceof LockCommand.Tick)) {
+            board.signal();
+        }
+    }
+
+    private void onFatalError(String where, Throwable cause) {
+        fatalError = cause;
+        board.signal();
+    }
+
+    @Override
+    public long nowMicros() {
+        return nowMicros.get();
+    }
+
+    @Override
+    public long monotonicMicros() {
+        return nowMicros.get();
+    }
+
+    int port() {
+        return port;
+    }
+
+    HttpService http() {
+        return http;
+    }
+
+    String origin() {
+        return http.origin();
+    }
+
+    /** Returns a configuration file of the command whose lease outlasts every script. */
+    Path longLeaseConfig() {
+        return longLeaseConfig;
+    }
+
+    boolean isDraining() {
+        return engine.isDrainingLeases();
+    }
+
+    int renewals(String secret) {
+        return renewals.getOrDefault(LeaseSecret.keyOf(secret), 0);
+    }
+
+    List<String> lines() {
+        if (fatalError != null) {
+            throw new AssertionError("the server has failed", fatalError);
+        }
+        return engine.query(
+                table -> text.lines(table.view(ViewQuery.all(Integer.MAX_VALUE)).view(), table::lease));
+    }
+
+    private List<TableText.Claim> claims() {
+        return TableText.claims(engine.view(ViewQuery.all(Integer.MAX_VALUE)).view());
+    }
+
+    void advance(long micros) {
+        nowMicros.addAndGet(micros);
+        engine.submit(now -> new LockCommand.Tick(now, now, true));
+    }
+
+    /** Revokes the claim with this index in {@link TableText#claims}, as an operator does over HTTP. */
+    void revoke(Step.Revoke step, int index) {
+        TableText.Claim claim = claims().get(index);
+        String path = step.endsSession() ? "/sessions/" + claim.session() : "/locks/" + claim.token();
+        HttpService.Answer answer = http.ask("DELETE", path + "?reason=" + step.reason(), null, "");
+        if (answer.status() != 200) {
+            throw new AssertionError("the operator has got " + answer);
+        }
+    }
+
+    /** Drains until no request waits. Returns the order of the sessions, as {@link ReferenceClients#drain} takes it. */
+    List<Integer> drain() {
+        List<SessionId> sessions =
+                claims().stream().map(TableText.Claim::session).toList();
+        new Drain(server, Duration.ZERO, new Meters(new SimpleMeterRegistry()), board::signal).begin("a script");
+        board.await(() -> isDraining() && claims().stream().allMatch(claim -> claim.token() != 0)
+                ? null
+                : "requests wait in spite of the drain:\n" + String.join("\n", lines()));
+        return retired.stream()
+                .map(sessions::indexOf)
+                .filter(index -> index >= 0)
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        server.stop();
+    }
+}

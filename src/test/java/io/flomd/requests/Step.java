@@ -1,0 +1,50 @@
+package io.flomd.requests;
+
+/**
+ * Step of a script. Times are in hours of the server's clock, so that no timer of a client fires. A step that is not
+ * possible in the state of its request is skipped.
+ */
+sealed interface Step permits Ask, Step.OfRequest, Step.Advance, Step.Drain {
+
+    /** Step that concerns the {@link Ask} with this id. */
+    sealed interface OfRequest extends Step {
+        int request();
+    }
+
+    /**
+     * Releases a lock, withdraws a waiting request, or gives a key back.
+     *
+     * @param fails whether the work under the lock has failed, which rolls a sequence back
+     * @param keepHours time for which the library keeps the lock from now; 0 for none
+     */
+    record Release(int request, boolean fails, int keepHours) implements OfRequest {}
+
+    record Downgrade(int request, String mode) implements OfRequest {}
+
+    /** Extends the hold time. */
+    record Extend(int request, int hours) implements OfRequest {}
+
+    /** Sets the time to live of the request's lease, with {@code flom --extend} or over HTTP. */
+    record SetTtl(int request, int hours) implements OfRequest {}
+
+    /** Ends the client of the request, but leaves its locks behind. */
+    record Leave(int request) implements OfRequest {}
+
+    /** Closes the client of the request, or ends its lease. */
+    record Disconnect(int request) implements OfRequest {}
+
+    /**
+     * Revokes a lock as an operator, or ends the session of a holder or waiter.
+     *
+     * @param part index among the locks that the request has in the table, modulo their number
+     */
+    record Revoke(int request, int part, boolean endsSession) implements OfRequest {
+        String reason() {
+            return "repair-" + request;
+        }
+    }
+
+    record Advance(int hours) implements Step {}
+
+    record Drain() implements Step {}
+}

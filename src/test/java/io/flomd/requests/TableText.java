@@ -1,0 +1,129 @@
+package io.flomd.requests;
+
+import io.flomd.lock.AcquireOptions;
+import io.flomd.lock.LeaseCommand;
+import io.flomd.lock.LeaseKey;
+import io.flomd.lock.LeaseStatus;
+import io.flomd.lock.LeaseView;
+import io.flomd.lock.LockCommand;
+import io.flomd.lock.LockEffect;
+import io.flomd.lock.LockView;
+import io.flomd.lock.SessionId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes a table in lines that are equal for the server and the reference. They leave out the ids of sessions and
+ * requests, which clients choose. Not thread-safe.
+ */
+final class TableText {
+    static final long START_MICROS = 1_800_000_000_000_000L;
+    static final long MINUTE_MICROS = 60_000_000;
+    static final long HOUR_MICROS = 60 * MINUTE_MICROS;
+
+    /** The open connections that have requested a lock. */
+    private final Set<SessionId> connections = new HashSet<>();
+
+    private final Map<SessionId, LeaseKey> leases = new HashMap<>();
+
+    /** @param token 0 for a waiter */
+    record Claim(SessionId session, long request, long token) {}
+
+    void onApplied(LockCommand command, List<LockEffect> effects) {
+        if (command instanceof LockCommand.Acquire acquire) {
+            connections.add(acquire.session());
+        }
+        for (LockEffect effect : effects) {
+            if (effect instanceof LockEffect.SessionEnded ended) {
+                connections.remove(ended.session());
+                leases.remove(ended.session());
+            } else if (effect instanceof LockEffect.LeaseReply reply
+                    && reply.standing() == LeaseStatus.OPENED
+                    && command instanceof LeaseCommand.Open open) {
+                leases.put(reply.session(), open.key());
+            }
+        }
+    }
+
+    private static List<LockView.Resource> resources(LockView view) {
+        return view.resources().stream()
+                .sorted(Comparator.comparing(LockView.Resource::name))
+                .toList();
+    }
+
+    private static List<LockView.Waiter> awaitingCreation(LockView view) {
+        return view.awaitingCreation().stream()
+                .sorted(Comparator.comparing(LockView.Waiter::name).thenComparingLong(LockView.Waiter::sinceMicros))
+                .toList();
+    }
+
+    /** Returns all holders and waiters. In tables with equal lines, an index means the same claim. */
+    static List<Claim> claims(LockView view) {
+        List<Claim> claims = new ArrayList<>();
+        for (LockView.Resource resource : resources(view)) {
+            resource.holders()
+                    .forEach(holder -> claims.add(new Claim(holder.session(), holder.request(), holder.token())));
+            resource.waiters().forEach(waiter -> claims.add(new Claim(waiter.session(), waiter.request(), 0)));
+        }
+        awaitingCreation(view).forEach(waiter -> claims.add(new Claim(waiter.session(), waiter.request(), 0)));
+        return claims;
+    }
+
+    List<String> lines(LockView view, Function<LeaseKey, @Nullable LeaseView> views) {
+        List<String> lines = new ArrayList<>();
+        for (LockView.Resource resource : resources(view)) {
+            lines.add(resource.name() + " with lifespan " + resource.lifespanMillis());
+            for (LockView.Holder holder : resource.holders()) {
+                lines.add("  holds " + holder.name() + " " + holder.mode() + " x" + holder.quantity() + " #"
+                        + holder.token() + (holder.element() == null ? "" : " '" + holder.element() + "'")
+                        + describe(holder.sinceMicros(), holder.options())
+                        + owner(holder.session(), holder.request(), views));
+            }
+            resource.waiters().forEach(waiter -> lines.add("  awaits " + describe(waiter, views)));
+        }
+        awaitingCreation(view).forEach(waiter -> lines.add("awaits the creation of " + describe(waiter, views)));
+        lines.add(connections.size() + " connections, " + leases.size() + " leases");
+        return lines;
+    }
+
+    private String describe(LockView.Waiter waiter, Function<LeaseKey, @Nullable LeaseView> views) {
+        return waiter.name() + " " + waiter.mode() + " x" + waiter.quantity()
+                + describe(waiter.sinceMicros(), waiter.options()) + owner(waiter.session(), waiter.request(), views);
+    }
+
+    private static String describe(long sinceMicros, AcquireOptions options) {
+        String reason = options.reason();
+        return " since " + minutes(sinceMicros - START_MICROS)
+                + (options.priority() == 0 ? "" : " priority=" + options.priority())
+                + (options.group() == null ? "" : " group=" + options.group())
+                + (options.element() == null ? "" : " element=" + options.element())
+                // The server adds the name of an operator.
+                + (reason == null ? "" : " reason=" + reason.split(" ", 2)[0])
+                + (options.takesOver() ? " take-over" : "");
+    }
+
+    private String owner(SessionId session, long request, Function<LeaseKey, @Nullable LeaseView> views) {
+        LeaseKey key = leases.get(session);
+        LeaseView lease = key == null ? null : views.apply(key);
+        if (lease == null) {
+            return session.isKept() ? ", kept" : "";
+        }
+        long leftMicros = lease.requests().stream()
+                .filter(reply -> reply.request() == request)
+                .mapToLong(LockEffect.LeaseReply::leftMicros)
+                .sum();
+        return ", lease of " + minutes(lease.ttlMicros()) + (leftMicros == 0 ? "" : ", ends in " + minutes(leftMicros));
+    }
+
+    /** Rounds, because clients subtract the real time that has passed from the times that they send. */
+    private static String minutes(long micros) {
+        return (micros + MINUTE_MICROS / 2) / MINUTE_MICROS + " min";
+    }
+}

@@ -1,0 +1,320 @@
+package io.flomd.testing;
+
+import io.flomd.lock.AcquireRequest;
+import io.flomd.lock.LeaseStatus;
+import io.flomd.lock.LeasedLock;
+import io.flomd.lock.LockEffect;
+import io.flomd.lock.Refusal;
+import io.flomd.lock.RequestPart;
+import io.flomd.lock.SessionId;
+import io.flomd.lock.SessionInfo;
+import io.flomd.lock.TableLimit;
+import io.flomd.resource.ResourceName;
+import io.flomd.testing.ReferenceCompound.Part;
+import io.flomd.testing.ReferenceCompound.Phase;
+import io.flomd.testing.ReferenceRequest.Holder;
+import io.flomd.testing.ReferenceState.Session;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The compound requests of the reference table, which get all their locks or none. */
+final class ReferenceCompounds {
+    /** In order of arrival. */
+    final List<ReferenceCompound> all = new ArrayList<>();
+
+    private final ReferenceState state;
+
+    ReferenceCompounds(ReferenceState state) {
+        this.state = state;
+    }
+
+    List<ReferenceCompound> of(Session session) {
+        return all.stream()
+                .filter(whole -> whole.session == session)
+                .sorted(Comparator.comparingLong(whole -> whole.number))
+                .toList();
+    }
+
+    @Nullable
+    ReferenceCompound find(SessionId session, long number) {
+        return all.stream()
+                .filter(whole -> whole.session.id.equals(session) && whole.number == number)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns the oldest request of the session that has asked for the name, or null. */
+    @Nullable
+    ReferenceCompound find(Session session, ResourceName name) {
+        return of(session).stream()
+                .filter(whole -> whole.hasAskedFor(name))
+                .findFirst()
+                .orElse(null);
+    }
+
+    @Nullable
+    Holder holder(ReferenceCompound whole, Part part) {
+        ReferenceResource resource = state.resource(part.filed);
+        return (resource == null ? List.<Holder>of() : resource.holders)
+                .stream()
+                        .filter(holder -> holder.request().whole() == whole
+                                && holder.request().name().equals(part.filed))
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    List<Holder> holders(ReferenceCompound whole) {
+        return whole.parts.stream()
+                .flatMap(part -> Stream.ofNullable(holder(whole, part)))
+                .toList();
+    }
+
+    /** Returns the part that waits in a queue or for the creation of its resource, or null. */
+    private @Nullable ReferenceRequest waiter(ReferenceCompound whole) {
+        return Stream.concat(
+                        state.resources.stream().flatMap(resource -> resource.waiters.stream()),
+                        state.awaitingCreation.stream())
+                .filter(waiter -> waiter.whole() == whole)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private List<Part> missing(ReferenceCompound whole) {
+        return whole.parts.stream()
+                .filter(part -> holder(whole, part) == null)
+                .sorted(Comparator.comparing(part -> part.filed, ResourceName.ACQUISITION_ORDER))
+                .toList();
+    }
+
+    /** Returns the part that effects name if none is in a queue. */
+    private Part shown(ReferenceCompound whole) {
+        return missing(whole).stream().findFirst().orElse(whole.parts.get(0));
+    }
+
+    List<LeasedLock> locks(ReferenceCompound whole) {
+        List<LeasedLock> locks = new ArrayList<>();
+        for (Part part : whole.parts) {
+            RequestPart wanted = part.wanted;
+            Holder held = whole.phase == Phase.HELD ? holder(whole, part) : null;
+            locks.add(new LeasedLock(
+                    wanted.resource(),
+                    wanted.mode(),
+                    StatelessRules.shownQuantity(wanted.resource(), wanted.quantity()),
+                    held == null ? null : held.element(),
+                    held == null ? 0 : held.token(),
+                    held == null ? whole.sinceMicros : held.sinceMicros(),
+                    whole.optionsWith(wanted.element())));
+        }
+        return locks;
+    }
+
+    void begin(Session session, long number, AcquireRequest asked) {
+        session.hasLetGo = true;
+        ReferenceCompound whole = new ReferenceCompound(session, number, state.nowMicros, asked);
+        asked.parts().forEach(wanted -> whole.parts.add(state.families.partFor(wanted)));
+        LockEffect refused = refusalOf(whole);
+        if (refused != null) {
+            state.effects.add(refused);
+            return;
+        }
+        all.add(whole);
+        advance(whole);
+        while (whole.phase == Phase.STEPPING_BACK) {
+            beginAgain(whole);
+            advance(whole);
+        }
+        if (whole.phase != Phase.ENDED && asked.options().group() != null) {
+            state.groups.onArrival(whole);
+        }
+    }
+
+    private @Nullable LockEffect refusalOf(ReferenceCompound whole) {
+        for (Part part : whole.parts) {
+            Refusal refusal = refusalOf(whole, part);
+            if (refusal != null) {
+                return whole.refused(part, refusal, null, null);
+            }
+        }
+        long created = whole.parts.stream()
+                .filter(part -> state.resource(part.filed) == null)
+                .map(part -> StatelessRules.resourceOf(part.filed))
+                .distinct()
+                .count();
+        Refusal refusal =
+                state.locksOf(whole.session.id) + whole.parts.size() > state.limit(TableLimit.LOCKS_PER_SESSION)
+                        ? Refusal.TOO_MANY_LOCKS
+                        : created == 0 ? null : state.arrivals.whyNotCreated(whole.session, created);
+        return refusal == null ? null : whole.refused(whole.parts.get(0), refusal, null, null);
+    }
+
+    private @Nullable Refusal refusalOf(ReferenceCompound whole, Part part) {
+        ReferenceRequest request = whole.requestFor(part, state.nowMicros);
+        ReferenceResource existing = state.resource(part.filed);
+        ReferenceResource resource =
+                existing == null ? new ReferenceResource(StatelessRules.resourceOf(part.filed), 0) : existing;
+        boolean namesForeignLock = resource.holders.stream()
+                .anyMatch(holder -> whole.beside().contains(holder.token()) && !request.isBeside(holder));
+        if (namesForeignLock || state.families.lacksParent(part)) {
+            return Refusal.NOT_COVERED;
+        }
+        Refusal ofName = state.arrivals.refusalOf(part.filed);
+        boolean takesOver = whole.asked.options().takesOver();
+        if (ofName != null) {
+            return ofName;
+        } else if (whole.parts.stream()
+                .anyMatch(other -> other != part && StatelessRules.contains(other.filed, part.filed))) {
+            return Refusal.IMPOSSIBLE;
+        } else if (existing == null && !request.asked().mayCreate() && (takesOver || !whole.asked.mayWait())) {
+            return Refusal.NO_SUCH_RESOURCE;
+        } else if (resource.isImpossible(request)) {
+            return Refusal.IMPOSSIBLE;
+        }
+        return takesOver && !resource.hasElementNow(state.nowMicros, state.zone) ? Refusal.BUSY : null;
+    }
+
+    /** Lets the earliest request that neither waits nor is complete continue. Returns whether there was one. */
+    boolean advanceNext() {
+        for (ReferenceCompound whole : all) {
+            if (whole.phase == Phase.ACQUIRING && waiter(whole) == null) {
+                advance(whole);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void advance(ReferenceCompound whole) {
+        while (whole.phase == Phase.ACQUIRING && waiter(whole) == null) {
+            state.letGoOfWhatIsIdle();
+            List<Part> missing = missing(whole);
+            if (missing.isEmpty()) {
+                whole.phase = Phase.HELD;
+                state.effects.add(
+                        new LockEffect.AllGranted(whole.session.id, whole.number, locks(whole), !whole.isAnswered));
+            } else {
+                state.arrivals.acquire(whole.session, whole.requestFor(missing.get(0), state.nowMicros));
+            }
+        }
+        whole.isAnswered |= whole.phase != Phase.STEPPING_BACK;
+    }
+
+    /** Ends the request at once for its client. Its parts are free at the end of the command. */
+    void end(ReferenceCompound whole, LeaseStatus outcome, @Nullable Refusal refusal) {
+        if (whole.phase != Phase.ENDED) {
+            boolean wasIncomplete = whole.isIncomplete();
+            whole.phase = Phase.ENDED;
+            state.leases.onEnded(whole, whole.loss == null ? outcome : whole.loss, refusal);
+            state.later.add(() -> {
+                releaseParts(whole);
+                all.remove(whole);
+                whole.parts.forEach(part -> state.families.onChildGone(wasIncomplete ? part.parent : 0));
+            });
+        }
+    }
+
+    /** Called when a lock of the request was released, revoked or kept. */
+    void onLockGone(ReferenceCompound whole, ResourceName filed, LeaseStatus outcome) {
+        if (whole.phase == Phase.HELD) {
+            state.families.onChildGone(whole.part(filed).parent);
+            if (holders(whole).isEmpty()) {
+                end(whole, outcome, null);
+            }
+        }
+    }
+
+    /** Releases or withdraws the request on behalf of its client. */
+    void release(ReferenceCompound whole, boolean rollback) {
+        if (whole.phase == Phase.HELD) {
+            holders(whole).forEach(holder -> state.releaseAndWalk(holder, rollback));
+            return;
+        } else if (waiter(whole) == null) {
+            RequestPart shown = shown(whole).wanted;
+            state.effects.add(new LockEffect.WaitEnded(
+                    whole.session.id,
+                    whole.number,
+                    shown.resource(),
+                    shown.mode(),
+                    state.nowMicros - whole.sinceMicros));
+        }
+        end(whole, LeaseStatus.RELEASED, null);
+    }
+
+    /** Refuses the request if it is incomplete. */
+    void refuse(ReferenceCompound whole, Refusal refusal, @Nullable SessionInfo other, @Nullable String reason) {
+        if (!whole.isIncomplete()) {
+            return;
+        }
+        ReferenceRequest waiter = waiter(whole);
+        if (waiter == null || state.awaitingCreation.contains(waiter)) {
+            state.effects.add(whole.refused(shown(whole), refusal, other, reason));
+            end(whole, LeaseStatus.REFUSED, refusal);
+        } else {
+            state.refuse(waiter, refusal, other, reason);
+            state.walkLater(state.resourceOf(waiter));
+        }
+    }
+
+    /** Notifies the client of the first loss of a complete request. */
+    void lose(ReferenceCompound whole, Part part, LeaseStatus loss, String reason) {
+        if (whole.phase == Phase.HELD && whole.loss == null) {
+            whole.loss = loss;
+            state.effects.add(
+                    new LockEffect.Lost(whole.session.id, whole.number, part.wanted.resource(), loss, reason));
+        }
+    }
+
+    /** Makes incomplete requests of a lower priority step back if they block the waiter. */
+    void yieldTo(ReferenceRequest waiter, ReferenceResource resource) {
+        for (Holder holder : resource.holders) {
+            ReferenceCompound whole = holder.request().whole();
+            if (whole != null
+                    && whole.canStepBack()
+                    && whole.asked.options().priority()
+                            < waiter.asked().options().priority()
+                    && holder.canBlock()
+                    && resource.isInTheWay(holder, waiter)) {
+                stepBack(whole);
+            }
+        }
+    }
+
+    /** Steps back if the request would wait for itself and has a provisional part there. Returns whether it does. */
+    boolean stepsBackInstead(ReferenceRequest request, ReferenceResource resource) {
+        ReferenceCompound whole = request.whole();
+        if (whole != null
+                && whole.canStepBack()
+                && resource.holders.stream().anyMatch(holder -> holder.request().whole() == whole)) {
+            stepBack(whole);
+        }
+        return whole != null && whole.phase == Phase.STEPPING_BACK;
+    }
+
+    void stepBack(ReferenceCompound whole) {
+        if (whole.phase == Phase.ACQUIRING) {
+            whole.phase = Phase.STEPPING_BACK;
+            whole.stepsBack++;
+            state.later.add(() -> beginAgain(whole));
+        }
+    }
+
+    private void beginAgain(ReferenceCompound whole) {
+        if (whole.phase == Phase.STEPPING_BACK) {
+            releaseParts(whole);
+            whole.phase = whole.phase == Phase.ENDED ? Phase.ENDED : Phase.ACQUIRING;
+        }
+    }
+
+    private void releaseParts(ReferenceCompound whole) {
+        ReferenceRequest waiter = waiter(whole);
+        if (waiter != null && state.awaitingCreation.contains(waiter)) {
+            state.endWait(waiter);
+        } else if (waiter != null) {
+            state.endWait(waiter);
+            state.walk(state.resourceOf(waiter));
+        }
+        holders(whole).forEach(holder -> state.releaseAndWalk(holder, true));
+    }
+}
