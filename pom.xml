@@ -167,6 +167,14 @@
       <artifactId>jspecify</artifactId>
     </dependency>
     <dependency>
+      <!-- @GuardedBy. No jar contains it, so only classes that are not public may use it: compilers of programs would warn of it. -->
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <version>${errorprone.version}</version>
+      <scope>provided</scope>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <!-- What the console in the browser draws with; static/console/lit.js names the version, too. -->
       <groupId>org.webjars.npm</groupId>
       <artifactId>lit-html</artifactId>
@@ -690,6 +698,17 @@
               <artifactId>*</artifactId>
             </exclusion>
           </exclusions>
+        </dependency>
+        <dependency>
+          <!-- This and the next one: a real database for the transactions of locked methods. -->
+          <groupId>com.h2database</groupId>
+          <artifactId>h2</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework</groupId>
+          <artifactId>spring-jdbc</artifactId>
+          <scope>test</scope>
         </dependency>
         <dependency>
           <groupId>com.tngtech.archunit</groupId>

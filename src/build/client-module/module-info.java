@@ -1,11 +1,13 @@
 /** The Java client of flomd and of other lock servers that speak the FLoM protocol. */
 module io.flomd.client {
+    // Reads the names in certificates.
+    requires java.naming;
     requires jdk.net;
 
     exports io.flomd.client;
     // Deprecated names of values, for programs that were written for the first release.
     exports io.flomd.lock;
-    // Values that the client names: codes of failures, names and modes of locks, files of TLS.
+    // Values that the client names: codes of failures, names and modes of locks, files of TLS. Their other types are internal.
     exports io.flomd.resource;
     exports io.flomd.tls;
     exports io.flomd.wire;

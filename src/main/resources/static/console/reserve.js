@@ -50,8 +50,8 @@ export function reserve(name) {
     },
     done: () => {
       openDialog('Reserved', () => html`<h2>Reserved</h2>
-        <p>This gives it back before its time is over. The key is shown only now:</p>
-        <pre class="key"><code>flom --give-back=${key}</code></pre>
+        <p>This releases it before its time is over. The key is shown only now:</p>
+        <pre class="key"><code>flom --release-key=${key}</code></pre>
         <p class="quiet">Operators can also end it here.</p>
         <div class="buttons"><button class="primary" autofocus @click=${closeDialog}>Close</button></div>`);
       return 'Reserved.';

@@ -11,7 +11,11 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** Health of the client with Spring Boot 3.5, whose classes are in other packages than in Spring Boot 4. */
+/**
+ * Health of the client with Spring Boot 3.5, whose classes are in other packages than in Spring Boot 4.
+ *
+ * <p>Internal: public only for Spring Boot. Applications may name this class to exclude it or to order their own.
+ */
 @AutoConfiguration(after = FlomClientAutoConfiguration.class)
 @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
 @ConditionalOnEnabledHealthIndicator("flom")

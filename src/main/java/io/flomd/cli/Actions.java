@@ -5,7 +5,7 @@ import io.flomd.resource.EscapedText;
 /** Checks the options that make flom do something else than run a command. */
 final class Actions {
     private static final String[] OPTIONS = {
-        "quiesce-exit", "immediate-exit", "take", "extend", "give-back", "release", "show", "console"
+        "quiesce-exit", "immediate-exit", "take", "extend", "release-key", "release", "show", "console"
     };
 
     private Actions() {}
@@ -30,7 +30,7 @@ final class Actions {
 
     private static String advice(String action) {
         return switch (action) {
-            case "take", "give-back" -> "; --hold=TIME limits the time of a command";
+            case "take", "release-key" -> "; --hold=TIME limits the time of a command";
             case "quiesce-exit", "immediate-exit" ->
                 "; -x and -X shut the server down, and a lock is exclusive without an option";
             default -> "";

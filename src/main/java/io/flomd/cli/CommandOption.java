@@ -29,7 +29,7 @@ record CommandOption(String shortName, String longName, String argument) {
             -l, --lock-mode=MODE | NL, CR, CW, PR, PW or EX, or its long name
             --element=NAME | Element of a set to lock, instead of any free one
             --priority=NUMBER | 0 to 9: waiting requests with a higher one go first (0)
-            --replace=GROUP | End the waiting requests of the same group: only the newest one waits
+            --group=GROUP | End the waiting requests of the same group: only the newest one waits
             --reason=TEXT | Why: others see it. --release needs it
             --name-hint=yes|no | Say so when the name of a set looks like that of one thing (yes)
             --lease[=MILLIS] | Keep the lock for so long without a server, so that it survives a restart (30s)
@@ -38,7 +38,7 @@ record CommandOption(String shortName, String longName, String argument) {
             --hold=MILLIS | End the command after so long, and free the lock
             --take[=MILLIS] | Run no command: hold the lock for so long at most, and print a key to it (1h)
             --extend=KEY=MILLIS | Hold the lock of --take for so long from now
-            --give-back=KEY | Give back the lock of --take
+            --release-key=KEY | Release the lock of --take
             --without-server=run|fail | Run the command without a lock if no server answers (fail)
             --under=KEY | Run the command under the lock of --take, on its name or a path below
             -s, --socket-name=PATH | Unix domain socket of the server
@@ -79,7 +79,9 @@ record CommandOption(String shortName, String longName, String argument) {
             --console | Print a link to the service's console, with the token to end locks
             --take-over | Take the lock from its holders at once, before all who wait; needs --reason
             --release=NAME|TOKEN | Take the lock of this name or fencing token from its holder
-            --show-url=URL | HTTP address of the service for --show, --console and --release""";
+            --show-url=URL | HTTP address of the service for --show, --console and --release
+            --replace=GROUP | Deprecated name of --group
+            --give-back=KEY | Deprecated name of --release-key""";
 
     static final List<CommandOption> ALL = all();
 
@@ -99,9 +101,11 @@ record CommandOption(String shortName, String longName, String argument) {
         return all;
     }
 
+    /** Returns the option with this name, or the successor of a deprecated one; null if there is none. */
     static @Nullable CommandOption ofLong(String name) {
+        String current = name.equals("replace") ? "group" : name.equals("give-back") ? "release-key" : name;
         for (CommandOption option : ALL) {
-            if (option.longName.equals(name)) {
+            if (option.longName.equals(current)) {
                 return option;
             }
         }

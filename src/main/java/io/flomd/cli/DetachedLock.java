@@ -6,7 +6,7 @@ import io.flomd.resource.EscapedText;
 import java.time.Duration;
 import java.util.regex.Pattern;
 
-/** A lock that {@code flom --take} acquires and {@code flom --give-back=KEY} releases. */
+/** A lock that {@code flom --take} acquires and {@code flom --release-key=KEY} releases. */
 final class DetachedLock {
     private static final Pattern KEY = Pattern.compile("[A-Za-z0-9_-]{22,64}");
 
@@ -37,8 +37,8 @@ final class DetachedLock {
     }
 
     /** @param line output of {@code --take} */
-    static int giveBack(FlomClient client, String line, Output output) throws CommandFailure {
-        return status(client.giveBack(key("--give-back", line)), output);
+    static int release(FlomClient client, String line, Output output) throws CommandFailure {
+        return status(client.release(key("--release-key", line)), output);
     }
 
     /** @param source the option or variable that has the line */
@@ -55,7 +55,7 @@ final class DetachedLock {
         if (isThere) {
             return ExitStatus.OK;
         }
-        output.err("flom: the lock is not there any more: its time was over, or it was given back or taken away");
+        output.err("flom: the lock is not there any more: its time was over, or it was released or taken away");
         return ExitStatus.NOT_THERE;
     }
 }

@@ -131,8 +131,8 @@ public final class FlomCommand {
         if (options.has("extend")) {
             return extend(settings, trace, String.valueOf(options.value("extend")));
         }
-        if (options.has("give-back")) {
-            return giveBack(settings, trace, options.value("give-back"));
+        if (options.has("release-key")) {
+            return releaseKey(settings, trace, options.value("release-key"));
         }
         if (options.has("take")) {
             return take(settings, trace);
@@ -186,8 +186,8 @@ public final class FlomCommand {
                 }
             }
             // The key was not delivered, so no command could release the lock.
-            giveBack(settings, trace, key);
-            throw CommandFailure.error("flom: the key cannot be written to stdout; the lock is given back");
+            releaseKey(settings, trace, key);
+            throw CommandFailure.error("flom: the key cannot be written to stdout; the lock is released");
         }
     }
 
@@ -199,9 +199,9 @@ public final class FlomCommand {
         }
     }
 
-    private int giveBack(CommandSettings settings, CommandTrace trace, @Nullable String key) throws CommandFailure {
+    private int releaseKey(CommandSettings settings, CommandTrace trace, @Nullable String key) throws CommandFailure {
         try (FlomClient client = new FlomClient(clientSettings(settings, null), trace)) {
-            return DetachedLock.giveBack(client, key == null ? "" : key, output);
+            return DetachedLock.release(client, key == null ? "" : key, output);
         } catch (FlomException e) {
             throw new RequestFailures(settings).noServer(e);
         }

@@ -76,7 +76,7 @@ record LeaseValues(CommandSettings settings) {
                         + "', and no time keeps it; allowed are one lock, as /backup, and units, as licences[5]");
             }
         }
-        if (!settings.resourceCreate && settings.resourceTimeoutMillis != 0 && !settings.options.has("give-back")) {
+        if (!settings.resourceCreate && settings.resourceTimeoutMillis != 0 && !settings.options.has("release-key")) {
             throw mistake("a lease does not wait until others create the resource: -e no needs -o 0, or no lease");
         }
     }
@@ -95,10 +95,10 @@ record LeaseValues(CommandSettings settings) {
     static LockRequest withTimes(LockRequest request, CommandSettings settings) {
         LockRequest timed = request;
         if (settings.keepMillis > 0 && !settings.keepsAfterSuccess) {
-            timed = timed.keptFor(Duration.ofMillis(settings.keepMillis));
+            timed = timed.keepFor(Duration.ofMillis(settings.keepMillis));
         }
         if (settings.holdMillis > 0) {
-            timed = timed.endingAfter(Duration.ofMillis(settings.holdMillis + killingMillis(settings)));
+            timed = timed.holdFor(Duration.ofMillis(settings.holdMillis + killingMillis(settings)));
         }
         return timed;
     }

@@ -103,9 +103,9 @@ final class LockRequester {
         if (priority != null) {
             request = request.withPriority(priority);
         }
-        String group = settings.options.value("replace");
+        String group = settings.options.value("group");
         if (group != null) {
-            request = request.replacing(group);
+            request = request.withGroup(group);
         }
         String reason = settings.options.value("reason");
         if (reason != null) {

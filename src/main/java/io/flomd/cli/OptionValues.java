@@ -89,7 +89,7 @@ final class OptionValues extends SettingValues {
                 || options.has("hold")
                 || options.has("take")
                 || options.has("take-over")
-                || options.has("give-back");
+                || options.has("release-key");
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Set;
@@ -18,10 +19,16 @@ final class ConnectAttempt {
 
     private final ChangeSignal changes = new ChangeSignal();
     /** Resource of the unfinished connection, closed if the attempt is abandoned. */
+    @GuardedBy("this")
     private @Nullable Closeable part;
 
+    @GuardedBy("this")
     private @Nullable Connection connection;
+
+    @GuardedBy("this")
     private @Nullable Throwable failure;
+
+    @GuardedBy("this")
     private boolean abandoned;
 
     ConnectAttempt() {

@@ -27,7 +27,7 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
     private final @Nullable CompletableFuture<FlomMessage.Ping> partLost;
 
     private final LockRequest request;
-    private @Nullable HeldLock holder;
+    private volatile @Nullable HeldLock holder;
 
     ConnectionLockHandle(
             Connection connection, ConnectionPool pool, LockRequest request, boolean isAlone, ClientSettings settings) {

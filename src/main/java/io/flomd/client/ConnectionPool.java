@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
 import java.util.ArrayDeque;
@@ -26,12 +27,16 @@ final class ConnectionPool {
     private final int maxLocks;
     private final UnresponsiveServers silent;
     /** Connections without a current request, least recently used first. */
+    @GuardedBy("this")
     private final ArrayDeque<Connection> ready = new ArrayDeque<>();
     /** Resources that each connection holds or requests. */
+    @GuardedBy("this")
     private final Map<Connection, NavigableSet<ResourceName>> carried = new HashMap<>();
     /** Connections on which the server refuses every request until a lock is released there. */
+    @GuardedBy("this")
     private final Set<Connection> full = new HashSet<>();
 
+    @GuardedBy("this")
     private boolean closed;
 
     /**
@@ -64,6 +69,7 @@ final class ConnectionPool {
         return null;
     }
 
+    @GuardedBy("this")
     private NavigableSet<ResourceName> names(Connection connection) {
         NavigableSet<ResourceName> names = carried.get(connection);
         return names == null ? new TreeSet<>() : names;
@@ -163,6 +169,7 @@ final class ConnectionPool {
     }
 
     /** @param isReady whether the next request can use the connection */
+    @GuardedBy("this")
     private boolean forget(Connection connection, ResourceName name, boolean isReady) {
         NavigableSet<ResourceName> names = carried.get(connection);
         if (names == null) {
@@ -198,19 +205,22 @@ final class ConnectionPool {
 
     /** Removes the unused connections to a server; the caller closes them. */
     synchronized List<Connection> takeIdle(String server) {
-        List<Connection> idle = ready.stream()
-                .filter(connection ->
-                        connection.server().equals(server) && names(connection).isEmpty())
-                .toList();
+        List<Connection> idle = new ArrayList<>();
+        for (Connection connection : ready) {
+            if (connection.server().equals(server) && names(connection).isEmpty()) {
+                idle.add(connection);
+            }
+        }
         ready.removeAll(idle);
         carried.keySet().removeAll(idle);
         return idle;
     }
 
     synchronized List<Connection> inUse() {
-        List<Connection> used = new ArrayList<>(carried.keySet());
-        used.removeIf(connection -> names(connection).isEmpty());
-        return used;
+        return carried.entrySet().stream()
+                .filter(one -> !one.getValue().isEmpty())
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     synchronized List<Connection> connections() {

@@ -12,6 +12,11 @@ import org.jspecify.annotations.Nullable;
 public final class DeadlockException extends LockNotAcquiredException {
     private static final long serialVersionUID = 1L;
 
+    /** Creates the exception, for example in a test of an application. */
+    public DeadlockException(String resource, String message) {
+        super(Reason.BUSY, resource, message);
+    }
+
     DeadlockException(ReturnCode code, ResourceName resource, String server, @Nullable String reason) {
         super(code, resource, "a deadlock was ended at server " + server + (reason == null ? "" : ": " + reason));
     }

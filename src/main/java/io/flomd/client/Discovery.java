@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Finds a server by a query to a multicast group or to one host.
  *
  * <p>The first valid answer to any query wins; all others are ignored.
+ *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */
 public final class Discovery {
     private static final int MAX_ANSWER_BYTES = 1024;

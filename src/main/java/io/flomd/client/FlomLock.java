@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@link Lock} view of a resource, without conditions. All views of one name are the same lock: a thread can lock it
- * through one view and unlock it through another.
+ * through one view and unlock it through another. The sides of a {@link FlomReadWriteLock} are stricter.
  *
  * <p>Reentrant: a thread that holds the lock can lock it again in the same or a weaker mode. The last {@link #unlock()}
  * releases it. A stronger mode, such as writing while reading, throws an {@link IllegalStateException}, because the
@@ -24,69 +24,30 @@ import org.jspecify.annotations.Nullable;
 public final class FlomLock implements Lock {
     private final FlomClient client;
     private final LockRequest request;
-    private final ThreadLocal<Map<ResourceName, Hold>> holds;
+    private final ThreadLocal<Map<ResourceName, ThreadHold>> holds;
 
-    static final class Hold {
-        private HeldLock lock;
-        private LockRequest request;
-        /** Number of lock calls without an unlock. */
-        private int count;
-        /** Number of these calls, the earliest, that were made before a loss. */
-        private int lostCount;
-
-        private @Nullable LockLoss loss;
-
-        Hold(HeldLock lock, LockRequest request) {
-            this.lock = lock;
-            this.request = request;
-        }
-
-        /**
-         * Replaces a lock that counts as lost, after the thread has locked again. Also releases it, because a server
-         * may still count it as held.
-         */
-        void renew(HeldLock newLock, LockRequest newRequest) {
-            loss = LockLoss.UNCONFIRMED;
-            lostCount = count;
-            try {
-                lock.release();
-            } catch (LockLostException e) {
-                loss = e.loss();
-            } catch (FlomException unsent) {
-                // The server frees the lock when it notices the end of the connection.
-            }
-            lock = newLock;
-            request = newRequest;
-        }
-
-        /** Counts an unlock. Returns the loss since the matching lock call; null if there was none. */
-        @Nullable
-        LockLoss end() {
-            count--;
-            LockLoss known = lock.loss();
-            if (known == null && count < lostCount) {
-                known = loss;
-            }
-            return known;
-        }
-
-        /** Whether this lock includes what the other request needs. */
-        boolean covers(LockRequest other) {
-            int forbidden = ~other.mode().compatibleModes();
-            return (request.mode().compatibleModes() & forbidden) == 0
-                    && request.quantity() >= other.quantity()
-                    && (other.element() == null || lock.elements().contains(other.element()));
-        }
-    }
+    /** Whether this is a side of a {@link FlomReadWriteLock}, which counts its own lock calls. */
+    private final boolean isSide;
 
     /** @param holds locks of the current thread, through all views of the client */
-    FlomLock(FlomClient client, LockRequest request, ThreadLocal<Map<ResourceName, Hold>> holds) {
+    FlomLock(FlomClient client, LockRequest request, ThreadLocal<Map<ResourceName, ThreadHold>> holds) {
+        this(client, request, holds, false);
+    }
+
+    private FlomLock(
+            FlomClient client, LockRequest request, ThreadLocal<Map<ResourceName, ThreadHold>> holds, boolean isSide) {
         if (request.parts().size() > 1) {
             throw new IllegalArgumentException("several locks are no java.util.concurrent.locks.Lock: use acquire");
         }
         this.client = client;
         this.request = request.waitingForever().ownedByThread();
         this.holds = holds;
+        this.isSide = isSide;
+    }
+
+    /** Returns this view as a side of a {@link FlomReadWriteLock}. */
+    FlomLock asSide() {
+        return isSide ? this : new FlomLock(client, request, holds, true);
     }
 
     @Override
@@ -106,45 +67,51 @@ public final class FlomLock implements Lock {
 
     @Override
     public boolean tryLock() {
-        return lockAgain() || hold(client.tryAcquireUninterruptibly(request.notWaiting()));
+        return !isUpgradeOfReader() && (lockAgain() || hold(client.tryAcquireUninterruptibly(request.notWaiting())));
     }
 
     @Override
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
         FlomClient.requireNoInterrupt(request);
-        return lockAgain() || hold(client.tryAcquire(request.waitingAtMost(Duration.ofNanos(unit.toNanos(time)))));
+        LockRequest limited = request.waitingAtMost(Duration.ofNanos(unit.toNanos(time)));
+        return !isUpgradeOfReader() && (lockAgain() || hold(client.tryAcquire(limited)));
     }
 
     /**
-     * Like {@link #tryLock(long, TimeUnit)}, but the lock ends after the lease time. Requires a client with a
+     * Like {@link #tryLock(long, TimeUnit)}, but the lock ends after the hold time. Requires a client with a
      * {@linkplain ClientSettings.Builder#lease lease}. If the thread already holds the lock, it is extended to at least
-     * the lease time.
+     * the hold time.
      *
-     * @param leaseTime -1 for a lock without a maximum hold time
+     * @param holdTime -1 for a lock without a maximum hold time
      */
-    public boolean tryLock(long waitTime, long leaseTime, TimeUnit unit) throws InterruptedException {
-        if (leaseTime == -1) {
+    public boolean tryLock(long waitTime, long holdTime, TimeUnit unit) throws InterruptedException {
+        if (holdTime == -1) {
             return tryLock(waitTime, unit);
         }
-        Duration lease = Duration.ofNanos(unit.toNanos(leaseTime));
-        Hold hold = current();
-        if (hold != null && hold.request.holdMillis() > 0) {
-            hold.lock.extend(lease);
+        Duration time = Duration.ofNanos(unit.toNanos(holdTime));
+        ThreadHold hold = current();
+        if (hold != null && hold.covers(request) && hold.request().holdMillis() > 0) {
+            hold.lock().extend(time);
         }
-        return new FlomLock(client, request.endingAfter(lease), holds).tryLock(waitTime, unit);
+        return new FlomLock(client, request.holdFor(time), holds, isSide).tryLock(waitTime, unit);
+    }
+
+    private boolean isUpgradeOfReader() {
+        ThreadHold hold = isSide ? current() : null;
+        return hold != null && !hold.covers(request);
     }
 
     private boolean lockAgain() {
-        Hold hold = current();
+        ThreadHold hold = current();
         if (hold == null) {
             return false;
         }
         if (!hold.covers(request)) {
             throw new IllegalStateException("this thread holds the lock on resource '" + request.resource()
-                    + "' in mode " + describe(hold.request) + " and asks for " + describe(request)
+                    + "' in mode " + describe(hold.request()) + " and asks for " + describe(request)
                     + ": it would wait for itself");
         }
-        hold.count++;
+        hold.onLock(request.mode());
         return true;
     }
 
@@ -155,9 +122,9 @@ public final class FlomLock implements Lock {
     }
 
     /** Returns null if this thread has no lock, or has lost it. */
-    private @Nullable Hold current() {
-        Hold hold = holds.get().get(request.resource());
-        return hold != null && hold.lock.isHeld() ? hold : null;
+    private @Nullable ThreadHold current() {
+        ThreadHold hold = holds.get().get(request.resource());
+        return hold != null && hold.lock().isHeld() ? hold : null;
     }
 
     private boolean hold(Optional<HeldLock> lock) {
@@ -169,14 +136,14 @@ public final class FlomLock implements Lock {
     }
 
     private void hold(HeldLock lock) {
-        Hold hold = holds.get().get(request.resource());
+        ThreadHold hold = holds.get().get(request.resource());
         if (hold == null) {
-            hold = new Hold(lock, request);
+            hold = new ThreadHold(lock, request);
             holds.get().put(request.resource(), hold);
         } else {
             hold.renew(lock, request);
         }
-        hold.count++;
+        hold.onLock(request.mode());
     }
 
     /**
@@ -187,34 +154,40 @@ public final class FlomLock implements Lock {
      */
     @Override
     public void unlock() {
-        Map<ResourceName, Hold> all = holds.get();
-        Hold hold = all.get(request.resource());
-        if (hold == null) {
-            throw notHeld();
-        }
-        LockLoss loss = hold.end();
-        if (hold.count == 0) {
+        Map<ResourceName, ThreadHold> all = holds.get();
+        ThreadHold hold = lockedHold();
+        LockLoss loss = hold.onUnlock(request.mode());
+        if (hold.isUnlocked()) {
             all.remove(request.resource());
             if (all.isEmpty()) {
                 holds.remove();
             }
-            if (hold.lock.loss() == null) {
-                hold.lock.release();
-            }
+            hold.lock().release();
+        } else if (isSide) {
+            hold.downgradeToRemainingCalls();
         }
         if (loss != null) {
             throw new LockLostException(request.resource().text(), loss);
         }
     }
 
-    private IllegalMonitorStateException notHeld() {
-        return new IllegalMonitorStateException(
-                "this thread does not hold the lock on resource '" + request.resource() + "'");
+    /** Returns the hold of this thread, even if the lock is lost. */
+    private ThreadHold lockedHold() {
+        ThreadHold hold = holds.get().get(request.resource());
+        if (hold == null || (isSide && !hold.hasCall(request.mode()))) {
+            throw new IllegalMonitorStateException("this thread does not hold the lock on resource '"
+                    + request.resource() + "'" + (hold == null ? "" : " in mode " + request.mode()));
+        }
+        return hold;
     }
 
-    /** Whether the current thread holds the lock, and no loss is known. */
+    /**
+     * Whether the current thread holds the lock in this view's mode or a stronger one, and no loss is known. A side of
+     * a {@link FlomReadWriteLock} is only held if the thread has locked that side.
+     */
     public boolean isHeld() {
-        return current() != null;
+        ThreadHold hold = current();
+        return hold != null && hold.covers(request) && (!isSide || hold.hasCall(request.mode()));
     }
 
     /**
@@ -223,11 +196,7 @@ public final class FlomLock implements Lock {
      * @throws IllegalMonitorStateException if this thread has not locked it
      */
     public void onLost(Consumer<LockLoss> listener) {
-        Hold hold = holds.get().get(request.resource());
-        if (hold == null) {
-            throw notHeld();
-        }
-        hold.lock.onLost(listener);
+        lockedHold().lock().onLost(listener);
     }
 
     @Override

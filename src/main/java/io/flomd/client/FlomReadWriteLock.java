@@ -3,13 +3,21 @@ package io.flomd.client;
 import java.util.concurrent.locks.ReadWriteLock;
 
 /**
- * Lock that readers share and a writer holds alone.
+ * Lock that readers share and a writer holds alone, like {@link java.util.concurrent.locks.ReentrantReadWriteLock}.
  *
- * <p>Both are views of one lock, see {@link FlomLock}. A thread that writes can also read; the lock stays exclusive
- * until its last {@code unlock()}. A thread that reads must unlock before it writes; otherwise it gets an
- * {@link IllegalStateException}, because it would wait for itself.
+ * <p>Each side counts its own lock calls, and throws an {@link IllegalMonitorStateException} for an unlock without one.
+ * A writer can also read. If it then unlocks the write lock, it goes on as a reader, and no other writer comes between.
+ * With a server that cannot {@linkplain HeldLock#downgrade downgrade}, other readers wait until its last unlock.
+ *
+ * <p>A reader must unlock before it writes. Otherwise {@code tryLock} returns false at once, and {@code lock} throws an
+ * {@link IllegalStateException} instead of waiting for ever.
  *
  * @param readLock excludes only writers (mode PR)
  * @param writeLock excludes all others (mode EX)
  */
-public record FlomReadWriteLock(FlomLock readLock, FlomLock writeLock) implements ReadWriteLock {}
+public record FlomReadWriteLock(FlomLock readLock, FlomLock writeLock) implements ReadWriteLock {
+    public FlomReadWriteLock {
+        readLock = readLock.asSide();
+        writeLock = writeLock.asSide();
+    }
+}

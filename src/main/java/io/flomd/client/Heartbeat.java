@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -24,6 +25,8 @@ final class Heartbeat implements Runnable {
     private final long answerNanos;
     private final long intervalNanos;
     private final CountDownLatch closed = new CountDownLatch(1);
+
+    @GuardedBy("this")
     private boolean running;
 
     Heartbeat(ConnectionPool pool, ClientSettings settings, SleepDetector sleep) {

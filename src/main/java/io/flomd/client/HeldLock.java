@@ -3,10 +3,7 @@ package io.flomd.client;
 import io.flomd.resource.EscapedText;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
-import io.flomd.resource.ResourceType;
-import io.flomd.wire.CompoundAnswer;
 import io.flomd.wire.FlomMessage;
-import io.flomd.wire.ReturnCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,19 +32,22 @@ public final class HeldLock implements AutoCloseable {
     /** Number of locks that the owning thread has lost; null if no thread owns the lock. */
     private final @Nullable AtomicInteger lossesOfThread;
 
-    private final List<Consumer<LockLoss>> lossListeners = new ArrayList<>(1);
-    private boolean released;
-    private @Nullable LockLoss loss;
+    private final HolderState state = new HolderState();
     private volatile LockMode mode;
     /** Whether a part was released with a rollback before the others. */
-    private boolean isPartRolledBack;
+    private volatile boolean isPartRolledBack;
     /** Whether the server keeps the lock after its release. */
     private volatile boolean isKept;
     /** Whether {@link SeveralLocks} still waits for other locks, so that the application does not know this one. */
     volatile boolean isProvisional;
 
     HeldLock(FlomClient client, LockHandle handle, LockRequest request, FlomMessage.LockAnswer grant) {
-        this(client, handle, request, grantedLocks(client, request, grant), grant.warning());
+        this(
+                client,
+                handle,
+                request,
+                GrantedPart.allOf(request, grant, client.settings().tokenWanted()),
+                grant.warning());
     }
 
     /** @param granted one for each of the request's parts */
@@ -55,7 +55,7 @@ public final class HeldLock implements AutoCloseable {
             FlomClient client,
             LockHandle handle,
             LockRequest request,
-            List<Granted> granted,
+            List<GrantedPart> granted,
             @Nullable String warning) {
         this.client = client;
         this.handle = handle;
@@ -66,7 +66,7 @@ public final class HeldLock implements AutoCloseable {
         this.lossesOfThread = request.isOwnedByThread() ? ThreadTask.losses() : null;
         if (granted.size() == 1) {
             this.parts = List.of(this);
-            this.elements = elementsOf(granted.get(0).element());
+            this.elements = granted.get(0).elementsOf(request.resource());
             this.token = granted.get(0).token();
             return;
         }
@@ -94,32 +94,6 @@ public final class HeldLock implements AutoCloseable {
                 .findFirst()
                 .orElse(null);
         this.lossesOfThread = null;
-    }
-
-    private record Granted(@Nullable Long token, @Nullable String element) {}
-
-    /** @throws FlomException if the answer does not have a lock for each part of the request */
-    private static List<Granted> grantedLocks(FlomClient client, LockRequest request, FlomMessage.LockAnswer grant) {
-        if (!request.isCompound()) {
-            return List.of(new Granted(grant.token(), grant.element()));
-        }
-        CompoundAnswer compound = grant.compound();
-        if (compound == null || compound.locks().size() != request.parts().size()) {
-            throw new FlomException(
-                    ReturnCode.PROTOCOL_ERROR,
-                    "resource '" + request.resource() + "': the server has granted other locks than were requested");
-        }
-        boolean hasTokens = client.settings().tokenWanted();
-        return compound.locks().stream()
-                .map(lock -> new Granted(hasTokens ? (Long) lock.token() : null, lock.element()))
-                .toList();
-    }
-
-    private List<String> elementsOf(@Nullable String granted) {
-        if (granted == null) {
-            return List.of();
-        }
-        return resource().type() == ResourceType.SET ? List.of(granted.split(" ")) : List.of(granted);
     }
 
     private static List<String> elementsOf(List<HeldLock> parts) {
@@ -196,8 +170,8 @@ public final class HeldLock implements AutoCloseable {
      * false for a lock that was lost, {@link #loss} has the reason.
      */
     public boolean isHeld() {
-        if (isKnownAsHeld() && handle.isConfirmedSince(client.wokenNanos())) {
-            return isKnownAsHeld();
+        if (state.isHeld() && handle.isConfirmedSince(client.wokenNanos())) {
+            return state.isHeld();
         }
         // The thread that noticed the loss may still be reporting it to other locks.
         LockLoss noticed = handle.noticedLoss();
@@ -207,13 +181,9 @@ public final class HeldLock implements AutoCloseable {
         return false;
     }
 
-    private synchronized boolean isKnownAsHeld() {
-        return !released && loss == null;
-    }
-
     /** Returns how the lock was lost; null if it was not. */
-    public synchronized @Nullable LockLoss loss() {
-        return loss;
+    public @Nullable LockLoss loss() {
+        return state.loss();
     }
 
     /**
@@ -221,21 +191,12 @@ public final class HeldLock implements AutoCloseable {
      * on one of the client's 16 listener threads.
      */
     public void onLost(Consumer<LockLoss> listener) {
-        LockLoss known;
-        synchronized (this) {
-            known = loss;
-            if (known == null) {
-                lossListeners.add(listener);
-            }
-        }
-        if (known != null) {
-            listener.accept(known);
-        }
+        state.onLost(listener);
     }
 
     /**
      * Extends the lock to at least this time from now. Only for locks of a {@linkplain ClientSettings.Builder#lease
-     * lease} with a {@linkplain LockRequest#endingAfter maximum hold time}. Does not wait for the server: if its
+     * lease} with a {@linkplain LockRequest#holdFor maximum hold time}. Does not wait for the server: if its
      * confirmation comes too late, {@link #onLost} reports the loss. If it refuses the time, the lock keeps its old
      * end, and {@link #release} throws the reason.
      *
@@ -264,7 +225,7 @@ public final class HeldLock implements AutoCloseable {
 
     /**
      * Blocks the lock for other clients for at least this time from now, even after its release or the end of its
-     * holder. Like {@link LockRequest#keptFor}, for a job that learns only while it runs when it may run next. Never
+     * holder. Like {@link LockRequest#keepFor}, for a job that learns only while it runs when it may run next. Never
      * shortens the time, and extends an earlier end of the lock. If the server refuses the time, nothing changes, and
      * {@link #release} throws the reason.
      *
@@ -295,7 +256,7 @@ public final class HeldLock implements AutoCloseable {
     public void downgrade(LockMode weaker) {
         requireHeld();
         List<HeldLock> changed = parts.stream()
-                .filter(part -> part.resource().type().hasModes() && part.isKnownAsHeld())
+                .filter(part -> part.resource().type().hasModes() && part.state.isHeld())
                 .toList();
         if (changed.isEmpty()) {
             throw new IllegalArgumentException("resource '" + resource() + "' has no lock modes");
@@ -311,12 +272,8 @@ public final class HeldLock implements AutoCloseable {
         changed.forEach(part -> part.mode = weaker);
     }
 
-    private synchronized void requireHeld() {
-        if (loss != null) {
-            throw new LockLostException(resource().text(), loss);
-        } else if (released) {
-            throw new IllegalStateException("the lock on resource '" + resource() + "' was released");
-        }
+    void requireHeld() {
+        state.requireHeld(resource());
     }
 
     /**
@@ -380,20 +337,14 @@ public final class HeldLock implements AutoCloseable {
 
     /** Releases the whole after its last part. Before that, frees the part for others if that is possible. */
     void onPartReleased(ResourceName name, boolean rollback) {
-        boolean rollsBack;
-        synchronized (this) {
-            isPartRolledBack |= rollback;
-            rollsBack = isPartRolledBack;
+        if (rollback) {
+            isPartRolledBack = true;
         }
-        if (parts.stream().allMatch(HeldLock::isReleased)) {
-            end(rollsBack);
-        } else if (name.type().hasModes() && !isKept && isKnownAsHeld()) {
+        if (parts.stream().allMatch(part -> part.state.isReleased())) {
+            end(isPartRolledBack);
+        } else if (name.type().hasModes() && !isKept && state.isHeld()) {
             handle.downgrade(Set.of(name), LockMode.NL, Duration.ZERO);
         }
-    }
-
-    private synchronized boolean isReleased() {
-        return released;
     }
 
     /** Returns the parts that have no handle at the server, and so share the state of this lock. */
@@ -403,11 +354,8 @@ public final class HeldLock implements AutoCloseable {
 
     /** Marks the lock as released. Returns false if it was released before. */
     private boolean markReleased() {
-        synchronized (this) {
-            if (released) {
-                return false;
-            }
-            released = true;
+        if (!state.release()) {
+            return false;
         }
         dependentParts().forEach(HeldLock::markReleased);
         return true;
@@ -425,7 +373,7 @@ public final class HeldLock implements AutoCloseable {
             if (part.resource().type().hasModes()
                     && part.isAround(other.resource())
                     && !part.mode.isCompatibleWith(other.mode())
-                    && !part.isReleased()
+                    && !part.state.isReleased()
                     && (part.token == null || !other.besideTokens().contains(part.token))) {
                 return true;
             }
@@ -456,8 +404,8 @@ public final class HeldLock implements AutoCloseable {
 
     @Override
     public String toString() {
-        String state = loss() != null ? "lost" : isKnownAsHeld() ? "held" : "released";
-        return state + " lock on resource "
+        String status = loss() != null ? "lost" : state.isHeld() ? "held" : "released";
+        return status + " lock on resource "
                 + parts.stream().map(lock -> "'" + lock.resource() + "'").collect(Collectors.joining(" and "))
                 + (elements.isEmpty() ? "" : ", element " + String.join(", ", elements))
                 + (token == null ? "" : ", token " + token) + ", at server " + server();
@@ -473,15 +421,9 @@ public final class HeldLock implements AutoCloseable {
     /** Returns the calls for the listeners; null if the lock was released or lost before. */
     @Nullable
     List<Runnable> lose(LockLoss known) {
-        List<Runnable> calls = new ArrayList<>();
-        synchronized (this) {
-            if (released || loss != null) {
-                return null;
-            }
-            loss = known;
-            for (Consumer<LockLoss> listener : lossListeners) {
-                calls.add(() -> listener.accept(known));
-            }
+        List<Runnable> calls = state.lose(known);
+        if (calls == null) {
+            return null;
         }
         for (HeldLock part : dependentParts()) {
             calls.addAll(Objects.requireNonNullElse(part.lose(known), List.of()));

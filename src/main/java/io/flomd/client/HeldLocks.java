@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.flomd.resource.ResourceName;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -9,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Locks that a client holds. Thread-safe. */
 final class HeldLocks {
+    @GuardedBy("this")
     private final Set<HeldLock> locks = new LinkedHashSet<>();
+
+    @GuardedBy("this")
     private boolean closed;
 
     /** Returns false if the client is closed. */

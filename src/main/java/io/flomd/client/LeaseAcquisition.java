@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.flomd.client.LockAcquirer.Grant;
 import io.flomd.wire.FlomMessage.LockAnswer;
 import io.flomd.wire.LeaseReplyAttributes;
@@ -7,7 +8,7 @@ import io.flomd.wire.ReturnCode;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ final class LeaseAcquisition {
     private volatile @Nullable LeaseLockHandle latest;
     private volatile boolean cancelled;
     /** Deadline for finding a server that accepts the request; null while a server has it. */
+    @GuardedBy("this")
     private @Nullable Long searchUntilNanos;
 
     /** @param begun request that has begun over HTTP; null if there is none */
@@ -118,11 +120,11 @@ final class LeaseAcquisition {
         switch (from.state()) {
             case SENT -> {}
             case QUEUED -> giveUpIfLate();
-            case HELD -> decide(() -> new Grant(from, Objects.requireNonNull(from.answer())));
+            case HELD, LOST -> decide(() -> new Grant(from, Objects.requireNonNull(from.answer())));
             case REFUSED -> fail(() -> Refusals.of(request, from.server(), Objects.requireNonNull(from.answer())));
             case FAILED -> fail(() -> Objects.requireNonNull(from.failure()).copy());
             case DISCONNECTED -> askAgain(from);
-            case RELEASING, ENDED -> fail(() -> ended(from));
+            case KEEPING, RELEASING, ENDED -> fail(() -> ended(from));
         }
     }
 
@@ -157,7 +159,7 @@ final class LeaseAcquisition {
     private void giveUpIfLate() {
         LeaseLockHandle last = Objects.requireNonNull(latest);
         FlomException outage = Objects.requireNonNull(renewer).outage();
-        boolean isQueued = last.state() == PendingRequest.State.QUEUED;
+        boolean isQueued = last.state() == LeaseLockMachine.State.QUEUED;
         if (isOver(isQueued ? deadlineNanos : answerDeadlineNanos) && fail(() -> timeout(last, outage))) {
             cancel();
         }
@@ -165,7 +167,7 @@ final class LeaseAcquisition {
 
     private boolean isQueued() {
         LeaseLockHandle last = latest;
-        return last != null && last.state() == PendingRequest.State.QUEUED;
+        return last != null && last.state() == LeaseLockMachine.State.QUEUED;
     }
 
     private @Nullable Connection connection() {
@@ -210,13 +212,11 @@ final class LeaseAcquisition {
     private void watchDeadline() {
         Long next = nextDeadlineNanos();
         if (next != null && !decision.isDone()) {
-            CompletableFuture<@Nullable Void> timer = new CompletableFuture<>();
+            Future<?> timer = AsyncThreads.runAfter(next - System.nanoTime(), () -> {
+                giveUpIfLate();
+                watchDeadline();
+            });
             decision.thenRun(() -> timer.cancel(false));
-            timer.completeOnTimeout(null, next - System.nanoTime(), TimeUnit.NANOSECONDS)
-                    .thenRunAsync(() -> {
-                        giveUpIfLate();
-                        watchDeadline();
-                    });
         }
     }
 

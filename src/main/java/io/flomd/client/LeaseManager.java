@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -15,10 +16,17 @@ final class LeaseManager {
     final LeaseRpc rpc;
     final Duration ttl;
     final SleepDetector sleep;
+
+    @GuardedBy("this")
     private final Deque<String> givenUp = new ArrayDeque<>();
+
+    @GuardedBy("this")
     private @Nullable LeaseRenewer renewer;
+
+    @GuardedBy("this")
     private Set<LockHandle> leftLocks = Set.of();
     /** How long the lease outlives the client, 0 to end with it; null while the client is open. */
+    @GuardedBy("this")
     private @Nullable Duration left;
 
     LeaseManager(LockAcquirer servers, LeaseRpc rpc, Duration ttl, SleepDetector sleep) {

@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.flomd.client.Refusals.Scope;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.ReturnCode;
@@ -24,11 +25,16 @@ final class LockAcquirer {
     private final ConnectionPool pool;
     private final Heartbeat heartbeat;
     final UnresponsiveServers silent;
+
+    @GuardedBy("this")
     private final Set<Connection> active = new LinkedHashSet<>();
 
+    @GuardedBy("this")
     private final Set<ConnectAttempt> connectAttempts = new LinkedHashSet<>();
+
     private final ChangeSignal changes = new ChangeSignal();
 
+    @GuardedBy("this")
     private boolean closed;
 
     LockAcquirer(

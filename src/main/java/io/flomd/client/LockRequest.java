@@ -9,7 +9,6 @@ import io.flomd.wire.OptionAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -28,106 +27,32 @@ public final class LockRequest {
     static final int MAX_GROUP_LENGTH = 100;
     static final int MAX_REASON_LENGTH = 200;
 
-    private static final long FOREVER = -1;
-
-    private final OneLock lock;
-    private final Terms terms;
-    private final Options options;
+    private final RequestedLock lock;
+    private final RequestTerms terms;
+    private final RequestOptions options;
     /** The other locks, if this request is for several. */
-    private final List<OneLock> others;
+    private final List<RequestedLock> others;
 
-    /**
-     * What a request says of one lock.
-     *
-     * @param under the lock under which it runs, as {@link CompoundAttributes.Part#under}; null for none
-     */
-    private record OneLock(
-            ResourceName resource,
-            LockMode mode,
-            int quantity,
-            boolean mayCreate,
-            int lifespanMillis,
-            @Nullable String element,
-            @Nullable String under) {
-        OneLock {
-            if (element != null
-                    && (resource.type() != ResourceType.SET
-                            || !List.of(resource.body().split("\\.")).contains(element))) {
-                throw new IllegalArgumentException("resource '" + resource + "' has no element '" + element
-                        + "': it needs a set that contains the element, such as 'red.green.blue'");
-            } else if (element != null && quantity != 1) {
-                throw new IllegalArgumentException("quantity " + quantity + " is not 1, the only one for element '"
-                        + element + "' of set '" + resource + "'");
-            }
-        }
-
-        OneLock withMode(LockMode other) {
-            return new OneLock(resource, other, quantity, mayCreate, lifespanMillis, element, under);
-        }
-
-        OneLock under(@Nullable String parent) {
-            return new OneLock(resource, mode, quantity, mayCreate, lifespanMillis, element, parent);
-        }
-    }
-
-    /** Times and owner of the whole request. */
-    private record Terms(long waitLimitMillis, long holdMillis, long keepMillis, boolean isOwnedByThread) {
-        static final Terms DEFAULT = new Terms(FOREVER, 0, 0, false);
-
-        Terms {
-            if (holdMillis > 0 && keepMillis > holdMillis) {
-                throw new IllegalArgumentException("a lock cannot end after " + holdMillis + " ms and be kept for "
-                        + keepMillis + " ms: nobody else would get it");
-            }
-        }
-    }
-
-    /**
-     * Other options of the whole request.
-     *
-     * @param beside fencing tokens of held locks that do not block the request
-     */
-    private record Options(
-            int priority, @Nullable String group, @Nullable String reason, List<Long> beside) {
-        static final Options NONE = new Options(0, null, null, List.of());
-
-        /** @throws IllegalArgumentException if the groups differ */
-        Options and(Options other) {
-            if (group != null && other.group != null && !group.equals(other.group)) {
-                throw new IllegalArgumentException("a request has one group for all its locks, but these have '" + group
-                        + "' and '" + other.group + "'");
-            }
-            boolean hasTwoReasons = reason != null && other.reason != null && !reason.contains(other.reason);
-            Set<Long> tokens = new LinkedHashSet<>(beside);
-            tokens.addAll(other.beside);
-            return new Options(
-                    Math.max(priority, other.priority),
-                    group == null ? other.group : group,
-                    hasTwoReasons ? cut(reason + "; " + other.reason) : reason == null ? other.reason : reason,
-                    List.copyOf(tokens));
-        }
-    }
-
-    private LockRequest(OneLock lock, Terms terms, Options options, List<OneLock> others) {
+    private LockRequest(RequestedLock lock, RequestTerms terms, RequestOptions options, List<RequestedLock> others) {
         this.lock = lock;
         this.terms = terms;
         this.options = options;
         this.others = others;
     }
 
-    private LockRequest with(OneLock changed) {
+    private LockRequest with(RequestedLock changed) {
         return new LockRequest(changed, terms, options, others);
     }
 
-    private LockRequest with(Terms changed) {
+    private LockRequest with(RequestTerms changed) {
         return new LockRequest(lock, changed, options, others);
     }
 
-    private LockRequest with(Options changed) {
+    private LockRequest with(RequestOptions changed) {
         return new LockRequest(lock, terms, changed, others);
     }
 
-    private LockRequest withEach(UnaryOperator<OneLock> change) {
+    private LockRequest withEach(UnaryOperator<RequestedLock> change) {
         return new LockRequest(
                 change.apply(lock), terms, options, others.stream().map(change).toList());
     }
@@ -144,8 +69,8 @@ public final class LockRequest {
     }
 
     public static LockRequest of(ResourceName resource) {
-        OneLock lock = new OneLock(resource, LockMode.EX, 1, true, 0, null, null);
-        return new LockRequest(lock, Terms.DEFAULT, Options.NONE, List.of());
+        RequestedLock lock = new RequestedLock(resource, LockMode.EX, 1, true, 0, null, null);
+        return new LockRequest(lock, RequestTerms.DEFAULT, RequestOptions.NONE, List.of());
     }
 
     /** @deprecated replaced by {@link #of(ResourceName)} */
@@ -194,12 +119,12 @@ public final class LockRequest {
         if (newQuantity < 1) {
             throw new IllegalArgumentException("quantity " + newQuantity + " is less than 1");
         }
-        return with(new OneLock(resource(), mode(), newQuantity, mayCreate(), lifespanMillis(), element(), lock.under));
+        return with(lock.withQuantity(newQuantity));
     }
 
     /** Returns a copy that waits without limit. */
     public LockRequest waitingForever() {
-        return waiting(FOREVER);
+        return waiting(RequestTerms.FOREVER);
     }
 
     /** Returns a copy that does not wait. */
@@ -213,12 +138,12 @@ public final class LockRequest {
     }
 
     private LockRequest waiting(long limitMillis) {
-        return with(new Terms(limitMillis, holdMillis(), keepMillis(), isOwnedByThread()));
+        return with(new RequestTerms(limitMillis, holdMillis(), keepMillis(), isOwnedByThread()));
     }
 
     /** Returns a copy that does not create the resource, but waits until another client does. */
     public LockRequest withoutCreation() {
-        return with(new OneLock(resource(), mode(), quantity(), false, lifespanMillis(), element(), lock.under));
+        return with(lock.withoutCreation());
     }
 
     /**
@@ -232,7 +157,7 @@ public final class LockRequest {
             throw new IllegalArgumentException(
                     "lifespan " + lifespan + " is not between 0 and " + Integer.MAX_VALUE + " ms");
         }
-        return with(new OneLock(resource(), mode(), quantity(), mayCreate(), (int) millis, element(), lock.under));
+        return with(lock.withLifespan((int) millis));
     }
 
     /**
@@ -242,9 +167,16 @@ public final class LockRequest {
      *
      * @throws IllegalArgumentException if the time is less than a millisecond
      */
+    public LockRequest holdFor(Duration time) {
+        long newHoldMillis = Times.atLeastOneMilli("hold time", time);
+        return with(new RequestTerms(waitLimitMillis(), newHoldMillis, keepMillis(), isOwnedByThread()));
+    }
+
+    /** @deprecated replaced by {@link #holdFor} */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // its annotation is in a library that programs do not have
     public LockRequest endingAfter(Duration time) {
-        long newHoldMillis = Times.atLeastOneMilli("holding time", time);
-        return with(new Terms(waitLimitMillis(), newHoldMillis, keepMillis(), isOwnedByThread()));
+        return holdFor(time);
     }
 
     /**
@@ -254,8 +186,15 @@ public final class LockRequest {
      *
      * @throws IllegalArgumentException if the time is less than a millisecond
      */
+    public LockRequest keepFor(Duration time) {
+        return with(new RequestTerms(waitLimitMillis(), holdMillis(), millisToKeep(time), isOwnedByThread()));
+    }
+
+    /** @deprecated replaced by {@link #keepFor} */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // its annotation is in a library that programs do not have
     public LockRequest keptFor(Duration time) {
-        return with(new Terms(waitLimitMillis(), holdMillis(), millisToKeep(time), isOwnedByThread()));
+        return keepFor(time);
     }
 
     /**
@@ -263,7 +202,7 @@ public final class LockRequest {
      * releases none. This lets the server detect deadlocks, and end the latest wait with a {@link DeadlockException}.
      */
     public LockRequest ownedByThread() {
-        return with(new Terms(waitLimitMillis(), holdMillis(), keepMillis(), true));
+        return with(new RequestTerms(waitLimitMillis(), holdMillis(), keepMillis(), true));
     }
 
     /**
@@ -275,7 +214,7 @@ public final class LockRequest {
         if (priority < 0 || priority > MAX_PRIORITY) {
             throw new IllegalArgumentException("priority " + priority + " is not 0 to " + MAX_PRIORITY);
         }
-        return with(new Options(priority, group(), reason(), options.beside));
+        return with(new RequestOptions(priority, group(), reason(), options.beside()));
     }
 
     /**
@@ -284,12 +223,19 @@ public final class LockRequest {
      *
      * @throws IllegalArgumentException if the group does not have 1 to 100 characters
      */
-    public LockRequest replacing(String group) {
+    public LockRequest withGroup(String group) {
         if (group.isEmpty() || group.length() > MAX_GROUP_LENGTH) {
             throw new IllegalArgumentException(
                     "group '" + group + "' does not have 1 to " + MAX_GROUP_LENGTH + " characters");
         }
-        return with(new Options(priority(), group, reason(), options.beside));
+        return with(new RequestOptions(priority(), group, reason(), options.beside()));
+    }
+
+    /** @deprecated replaced by {@link #withGroup} */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // its annotation is in a library that programs do not have
+    public LockRequest replacing(String group) {
+        return withGroup(group);
     }
 
     /**
@@ -298,7 +244,7 @@ public final class LockRequest {
      * @throws IllegalArgumentException if the resource is no set with this element, or the quantity is not 1
      */
     public LockRequest withElement(String element) {
-        return with(new OneLock(resource(), mode(), quantity(), mayCreate(), lifespanMillis(), element, lock.under));
+        return with(lock.withElement(element));
     }
 
     /**
@@ -369,16 +315,13 @@ public final class LockRequest {
                 }
             }
         }
-        return with(options.and(new Options(0, null, null, tokens)));
+        return with(options.and(new RequestOptions(0, null, null, tokens)));
     }
 
     /** Returns a copy with a reason, which others see while they wait for the lock. Only 200 characters are sent. */
     public LockRequest withReason(String reason) {
-        return with(new Options(priority(), group(), reason.isEmpty() ? null : cut(reason), options.beside));
-    }
-
-    private static String cut(String reason) {
-        return reason.length() > MAX_REASON_LENGTH ? reason.substring(0, MAX_REASON_LENGTH) : reason;
+        return with(new RequestOptions(
+                priority(), group(), reason.isEmpty() ? null : RequestOptions.cut(reason), options.beside()));
     }
 
     /**
@@ -389,37 +332,21 @@ public final class LockRequest {
      *     request has times or an owner of its own
      */
     public LockRequest and(LockRequest... more) {
-        List<OneLock> all = new ArrayList<>(others);
-        Options joined = options;
+        List<RequestedLock> all = new ArrayList<>(others);
+        RequestOptions joined = options;
         for (LockRequest other : more) {
-            if (!other.terms.equals(Terms.DEFAULT)) {
+            if (!other.terms.equals(RequestTerms.DEFAULT)) {
                 throw new IllegalArgumentException("request for resource '" + other.resource()
                         + "' has times or an owner: they are those of all locks, as in a.and(b).notWaiting()");
             }
             joined = joined.and(other.options);
-            for (OneLock part : other.sortedLocks()) {
-                requireSeparate(resource(), part.resource);
-                all.forEach(one -> requireSeparate(one.resource, part.resource));
+            for (RequestedLock part : other.sortedLocks()) {
+                lock.requireSeparate(part);
+                all.forEach(one -> one.requireSeparate(part));
                 all.add(part);
             }
         }
         return new LockRequest(lock, terms, joined, all);
-    }
-
-    private static void requireSeparate(ResourceName one, ResourceName other) {
-        if (one.equals(other)) {
-            throw new IllegalArgumentException("resource '" + one + "' is named twice: name it once"
-                    + (one.type() == ResourceType.NUMERIC || one.type() == ResourceType.SET
-                            ? ", with the sum as quantity"
-                            : ""));
-        }
-        boolean isFirstAbove = other.isSameOrBelow(one);
-        ResourceName above = isFirstAbove ? one : other;
-        ResourceName below = isFirstAbove ? other : one;
-        if (below.isSameOrBelow(above)) {
-            throw new IllegalArgumentException(
-                    "the lock on resource '" + above + "' includes '" + below + "': name only '" + above + "'");
-        }
     }
 
     static long millisToKeep(Duration time) {
@@ -427,28 +354,28 @@ public final class LockRequest {
     }
 
     public ResourceName resource() {
-        return lock.resource;
+        return lock.resource();
     }
 
     public LockMode mode() {
-        return lock.mode;
+        return lock.mode();
     }
 
     public int quantity() {
-        return lock.quantity;
+        return lock.quantity();
     }
 
     public boolean mayWait() {
-        return terms.waitLimitMillis != 0;
+        return terms.waitLimitMillis() != 0;
     }
 
     public boolean waitsForever() {
-        return terms.waitLimitMillis == FOREVER;
+        return terms.waitLimitMillis() == RequestTerms.FOREVER;
     }
 
     /** Returns how long to wait, in milliseconds; -1 without limit, 0 not at all. */
     public long waitLimitMillis() {
-        return terms.waitLimitMillis;
+        return terms.waitLimitMillis();
     }
 
     /** Returns null if the request has no limit, or does not wait. */
@@ -458,7 +385,7 @@ public final class LockRequest {
     }
 
     public boolean mayCreate() {
-        return lock.mayCreate;
+        return lock.mayCreate();
     }
 
     /**
@@ -466,84 +393,86 @@ public final class LockRequest {
      * default.
      */
     public int lifespanMillis() {
-        return lock.lifespanMillis;
+        return lock.lifespanMillis();
     }
 
     /** Returns the maximum hold time in milliseconds; 0 for none. */
     public long holdMillis() {
-        return terms.holdMillis;
+        return terms.holdMillis();
     }
 
     /** Returns the minimum hold time in milliseconds; 0 for none. */
     public long keepMillis() {
-        return terms.keepMillis;
+        return terms.keepMillis();
     }
 
     /** Whether only the requesting thread releases the lock. */
     public boolean isOwnedByThread() {
-        return terms.isOwnedByThread;
+        return terms.isOwnedByThread();
     }
 
     /** Returns 0 to 9; waiting requests with a higher priority are granted first. */
     public int priority() {
-        return options.priority;
+        return options.priority();
     }
 
     /** Returns the group in which this request replaces waiting ones; null for none. */
     public @Nullable String group() {
-        return options.group;
+        return options.group();
     }
 
     /** Returns the requested element of a set; null for any. */
     public @Nullable String element() {
-        return lock.element;
+        return lock.element();
     }
 
     /** Returns the reason that others see; null for none. */
     public @Nullable String reason() {
-        return options.reason;
+        return options.reason();
     }
 
     /**
-     * Returns a request for each lock, in the order in which they are acquired. Only the last one has the holding
+     * Returns a request for each lock, in the order in which they are acquired. Only the last one has the hold and keep
      * times, because they begin when all locks are granted.
      */
     public List<LockRequest> parts() {
         if (others.isEmpty()) {
             return List.of(this);
         }
-        Terms ofOthers = new Terms(waitLimitMillis(), 0, 0, isOwnedByThread());
+        RequestTerms ofOthers = new RequestTerms(waitLimitMillis(), 0, 0, isOwnedByThread());
         List<LockRequest> parts = new ArrayList<>();
-        for (OneLock one : sortedLocks()) {
+        for (RequestedLock one : sortedLocks()) {
             parts.add(new LockRequest(one, parts.size() == others.size() ? terms : ofOthers, options, List.of()));
         }
         return parts;
     }
 
-    private List<OneLock> sortedLocks() {
-        List<OneLock> all = new ArrayList<>(others);
+    private List<RequestedLock> sortedLocks() {
+        List<RequestedLock> all = new ArrayList<>(others);
         all.add(lock);
-        all.sort(Comparator.comparing(OneLock::resource, ResourceName.ACQUISITION_ORDER));
+        all.sort(Comparator.comparing(RequestedLock::resource, ResourceName.ACQUISITION_ORDER));
         return all;
     }
 
     /** Whether only servers from table level 4 on know such a request. */
     boolean isCompound() {
-        return !others.isEmpty() || lock.under != null || !options.beside.isEmpty();
+        return !others.isEmpty() || lock.under() != null || !options.beside().isEmpty();
     }
 
     /** Whether any of the locks runs under another. */
     boolean hasParent() {
-        boolean found = lock.under != null;
-        for (OneLock other : others) {
-            found |= other.under != null;
+        boolean found = lock.under() != null;
+        for (RequestedLock other : others) {
+            found |= other.under() != null;
         }
         return found;
     }
 
     /** Whether the request is {@link #underKeyIfHeld} and under no other lock. */
     boolean hasOnlyOptionalParents() {
-        return hasParent() && sortedLocks().stream().allMatch(one -> one.under == null || one.under.startsWith("?"));
+        return hasParent()
+                && sortedLocks().stream()
+                        .allMatch(one -> one.under() == null || one.under().startsWith("?"));
     }
 
     LockRequest withoutParents() {
@@ -552,21 +481,21 @@ public final class LockRequest {
 
     /** Returns the fencing tokens of the held locks that do not block the request. */
     List<Long> besideTokens() {
-        return options.beside;
+        return options.beside();
     }
 
     LockRequest withoutBeside() {
-        return with(new Options(priority(), group(), reason(), List.of()));
+        return with(new RequestOptions(priority(), group(), reason(), List.of()));
     }
 
     /** Returns a copy without priority and group, which only matter to a request that waits. */
     LockRequest withoutQueueOptions() {
-        return with(new Options(0, null, reason(), options.beside));
+        return with(new RequestOptions(0, null, reason(), options.beside()));
     }
 
     /** Returns a copy in which the locks with these names have this mode. */
     LockRequest withMode(Set<ResourceName> names, LockMode newMode) {
-        return withEach(one -> names.contains(one.resource) ? one.withMode(newMode) : one);
+        return withEach(one -> names.contains(one.resource()) ? one.withMode(newMode) : one);
     }
 
     /** Compares no records, because the first comparison in a process takes a fifth of a run of {@code flom}. */
@@ -600,44 +529,21 @@ public final class LockRequest {
     }
 
     CompoundAttributes compound(boolean downgrades) {
-        List<CompoundAttributes.Part> parts = new ArrayList<>();
-        for (OneLock one : sortedLocks()) {
-            parts.add(new CompoundAttributes.Part(
-                    one.resource.bytesAsText(),
-                    one.mode.code(),
-                    one.quantity,
-                    one.mayCreate,
-                    one.lifespanMillis,
-                    one.element,
-                    one.under));
-        }
-        return new CompoundAttributes(parts, options.beside, downgrades);
+        List<CompoundAttributes.Part> parts =
+                sortedLocks().stream().map(RequestedLock::onWire).toList();
+        return new CompoundAttributes(parts, options.beside(), downgrades);
     }
 
     boolean needsLease() {
-        return terms.holdMillis > 0 || terms.keepMillis > 0;
+        return terms.holdMillis() > 0 || terms.keepMillis() > 0;
     }
 
     @Override
     public String toString() {
-        return "request for resource '" + resource() + "'" + (resource().type().hasModes() ? ", mode " + mode() : "")
-                + (quantity() == 1 ? "" : ", quantity " + quantity())
-                + (waitsForever() ? "" : mayWait() ? ", waiting " + waitLimitMillis() + " ms" : ", not waiting")
-                + (mayCreate() ? "" : ", not creating it")
-                + (holdMillis() == 0 ? "" : ", ending after " + holdMillis() + " ms")
-                + (keepMillis() == 0 ? "" : ", kept for " + keepMillis() + " ms")
-                + (priority() == 0 ? "" : ", priority " + priority())
-                + (group() == null ? "" : ", replacing '" + group() + "'")
-                + (element() == null ? "" : ", element '" + element() + "'")
-                + (reason() == null ? "" : ", reason '" + reason() + "'")
-                + (lock.under == null ? "" : ", under a held lock")
-                + (options.beside.isEmpty() ? "" : ", beside tokens " + options.beside)
-                + (others.isEmpty()
-                        ? ""
-                        : ", and "
-                                + others.stream()
-                                        .map(one -> new LockRequest(one, Terms.DEFAULT, Options.NONE, List.of()))
-                                        .toList());
+        List<String> more = others.stream()
+                .map(one -> one.describe(RequestTerms.DEFAULT, RequestOptions.NONE))
+                .toList();
+        return lock.describe(terms, options) + (others.isEmpty() ? "" : ", and " + more);
     }
 
     @Override

@@ -6,7 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the machine id, which identifies this host in FLoM's messages: 32 lower-case hexadecimal digits. */
+/**
+ * Reads the machine id, which identifies this host in FLoM's messages: 32 lower-case hexadecimal digits.
+ *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
+ */
 public final class MachineId {
     private static final int LENGTH = 32;
     private static final String[] FILES = {"/var/lib/dbus/machine-id", "/etc/machine-id"};

@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.flomd.resource.EscapedText;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.FlomMessage.LockAnswer;
@@ -17,7 +18,11 @@ final class QueueWatch {
     private final LockRequest request;
     private final ClientObserver observer;
     private final BooleanSupplier isQueued;
+
+    @GuardedBy("this")
     private @Nullable String holder;
+
+    @GuardedBy("this")
     private int position;
 
     /** @param isQueued whether the request still waits */

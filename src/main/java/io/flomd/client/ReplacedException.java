@@ -4,11 +4,20 @@ import io.flomd.resource.ResourceName;
 import io.flomd.wire.ReturnCode;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown if a later request of the same {@linkplain LockRequest#replacing group} has ended the wait. */
+/** Thrown if a later request of the same {@linkplain LockRequest#withGroup group} has ended the wait. */
 public final class ReplacedException extends LockNotAcquiredException {
     private static final long serialVersionUID = 1L;
 
     private final @Nullable String successor;
+
+    /** Creates the exception, for example in a test of an application. */
+    public ReplacedException(String resource, @Nullable String successor) {
+        super(
+                Reason.BUSY,
+                resource,
+                "a later request of its group has replaced it" + (successor == null ? "" : ": " + successor));
+        this.successor = successor;
+    }
 
     ReplacedException(ReturnCode code, ResourceName resource, String server, @Nullable String successor) {
         super(

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class ServerUnavailableException extends FlomException {
     private static final long serialVersionUID = 1L;
 
-    ServerUnavailableException(String message, @Nullable Throwable cause) {
+    public ServerUnavailableException(String message, @Nullable Throwable cause) {
         super(ReturnCode.CONNECT_ERROR, message, cause);
     }
 

@@ -70,14 +70,14 @@ record SeveralLocks(List<HeldLock> locks) implements LockHandle {
      * Acquires the locks one after the other. Releases all if one is refused, and begins again if that ends a deadlock
      * or one was lost meanwhile.
      */
-    static SeveralLocks acquire(List<LockRequest> parts, FlomClient client, Call call) throws InterruptedException {
+    static SeveralLocks acquire(List<LockRequest> parts, RequestRouter router, Call call) throws InterruptedException {
         int deadlocks = 0;
         while (true) {
             SeveralLocks granted = new SeveralLocks(new ArrayList<>());
             boolean isComplete = false;
             try {
                 for (LockRequest part : parts) {
-                    granted.locks.add(client.acquireOne(part, call));
+                    granted.locks.add(router.acquireOne(part, call));
                 }
                 isComplete = granted.locks.stream().allMatch(lock -> lock.loss() == null);
                 if (isComplete) {

@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -14,8 +15,11 @@ final class UnresponsiveServers {
     static final int MAX = 64;
 
     private final ClientObserver observer;
+
+    @GuardedBy("this")
     private final Set<String> servers = new LinkedHashSet<>();
     /** Whether the observer knows that there is no server. */
+    @GuardedBy("this")
     private boolean away;
 
     UnresponsiveServers(ClientObserver observer) {

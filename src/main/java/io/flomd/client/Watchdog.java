@@ -1,27 +1,31 @@
 package io.flomd.client;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Time limit of a blocking operation. */
-@SuppressWarnings("FutureReturnValueIgnored") // the dependent stage does all the work
 final class Watchdog implements AutoCloseable {
-    private final CompletableFuture<@Nullable Void> expiry = new CompletableFuture<>();
+    private final AtomicBoolean isOver = new AtomicBoolean();
+    private final Future<?> timer;
 
-    /** @param end ends the operation when the limit has passed; must not block */
+    /** @param end ends the operation when the limit has passed */
     Watchdog(Duration limit, Runnable end) {
-        expiry.thenRun(end);
-        expiry.completeOnTimeout(null, Times.nanos(limit), TimeUnit.NANOSECONDS);
+        timer = AsyncThreads.runAfter(Times.nanos(limit), () -> {
+            if (isOver.compareAndSet(false, true)) {
+                end.run();
+            }
+        });
     }
 
+    /** Whether the limit has passed; only meaningful before {@link #close}. */
     boolean hasExpired() {
-        return expiry.isDone();
+        return isOver.get();
     }
 
     @Override
     public void close() {
-        expiry.cancel(false);
+        isOver.set(true);
+        timer.cancel(false);
     }
 }

@@ -4,26 +4,79 @@ import io.flomd.client.ServerAddress;
 import io.flomd.server.EmbeddedServer;
 import io.flomd.spring.FlomConnectionDetails;
 import java.net.InetAddress;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
 
-/** Starts a lock service for each application context of a test, so that tests do not share locks. */
+/**
+ * Starts a lock service for each application context of a test, so that tests do not share locks.
+ *
+ * <p>Internal: public only for Spring Boot. Applications may name this class to exclude it or to order their own.
+ */
 @AutoConfiguration
 @ConditionalOnBooleanProperty(name = "flom.test.embedded", matchIfMissing = true)
 @ConditionalOnMissingBean(FlomConnectionDetails.class)
 public class EmbeddedServerAutoConfiguration {
+    private static final Logger LOG = LoggerFactory.getLogger(EmbeddedServerAutoConfiguration.class);
+
+    /** Not lazy, so that an application with this library on its class path fails at its start. */
     @Bean
+    @Lazy(false)
+    static InitializingBean flomEmbeddedGuard(Environment environment) {
+        return () -> guard(environment, TestThreads.exist());
+    }
+
+    /** @throws IllegalStateException if no test runs, and the application has not asked for the service */
+    static void guard(Environment environment, boolean isTest) {
+        if (isTest) {
+            return;
+        } else if (!environment.containsProperty("flom.test.embedded")) {
+            throw new IllegalStateException("flomd-spring-boot-test is on the class path, but no test runs. It would"
+                    + " replace flom.client.server, so each instance would have locks of its own. Give the dependency"
+                    + " the scope test, or set flom.test.embedded to false (use the server) or true (use local locks)");
+        }
+        LOG.warn("flom.test.embedded is true: this application ignores flom.client.server, and its locks exclude no"
+                + " other instance. Never use this in production.");
+    }
+
+    @Bean
+    static ServerCloser flomEmbeddedServerCloser() {
+        return new ServerCloser();
+    }
+
+    @Bean(destroyMethod = "")
     @Lazy
-    EmbeddedServer flomEmbeddedServer() {
-        return new EmbeddedServer();
+    @DependsOn("flomEmbeddedGuard")
+    EmbeddedServer flomEmbeddedServer(Environment environment, ServerCloser closer) {
+        Binder binder = Binder.get(environment);
+        return closer.closeLast(new EmbeddedServer(
+                binder.bind("flom.test.lease.min-ttl", Duration.class).orElse(EmbeddedServer.DEFAULT_MIN_TTL),
+                binder.bind("flom.test.lease.max-ttl", Duration.class).orElse(EmbeddedServer.DEFAULT_MAX_TTL),
+                binder.bind("flom.test.lease.max-hold", Duration.class).orElse(EmbeddedServer.DEFAULT_MAX_HOLD)));
     }
 
     @Bean
     @Lazy
     FlomConnectionDetails flomEmbeddedConnectionDetails(EmbeddedServer server) {
-        return () -> new ServerAddress.Tcp(InetAddress.getLoopbackAddress().getHostAddress(), server.port());
+        return new FlomConnectionDetails() {
+            @Override
+            public ServerAddress server() {
+                return new ServerAddress.Tcp(InetAddress.getLoopbackAddress().getHostAddress(), server.port());
+            }
+
+            @Override
+            public boolean allowsTls() {
+                return false;
+            }
+        };
     }
 }

@@ -7,6 +7,8 @@ import java.util.TreeSet;
 
 /**
  * Detects set names that look like the name of a file, host or class, because the user probably means a single lock.
+ *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */
 public final class AmbiguousSet {
     /** Last words of file and host names. */

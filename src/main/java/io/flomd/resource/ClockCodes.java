@@ -3,7 +3,11 @@ package io.flomd.resource;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Codes in the format of a timestamp that change at least once an hour. As in FLoM, a plain text search finds them. */
+/**
+ * Codes in the format of a timestamp that change at least once an hour. As in FLoM, a plain text search finds them.
+ *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
+ */
 public final class ClockCodes {
     public static final List<String> OF_SECONDS = List.of("%S", "%T", "%X", "%c", "%r", "%s");
     public static final List<String> OF_MINUTES = List.of("%M", "%R");

@@ -5,6 +5,8 @@ import java.util.HexFormat;
 /**
  * Makes text from outside safe for logs, tables and terminals: a single line without characters that move the cursor,
  * change the direction of writing or are invisible.
+ *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */
 public final class EscapedText {
     private static final HexFormat HEX = HexFormat.of();

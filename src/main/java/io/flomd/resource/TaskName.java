@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
  * processes. While one of its requests waits, it releases nothing.
  *
  * <p>The name of a nested task is that of the outer one, a colon and its own.
+ *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */
 public final class TaskName {
     /** Maximum length in characters. A task with a longer name has none. */

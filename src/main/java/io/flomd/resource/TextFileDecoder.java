@@ -3,7 +3,11 @@ package io.flomd.resource;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
-/** Decodes text files as editors save them: UTF-8, with or without a byte order mark, or UTF-16 with one. */
+/**
+ * Decodes text files as editors save them: UTF-8, with or without a byte order mark, or UTF-16 with one.
+ *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
+ */
 public final class TextFileDecoder {
     /** Replacement for bytes that cannot be decoded. */
     public static final char DAMAGED = '\uFFFD';

@@ -12,6 +12,8 @@ import java.util.List;
  *
  * <p>Two texts have the same name only if one of them begins with a slash. The name of a text must never change,
  * because programs of different releases exclude each other by it.
+ *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */
 public final class TextName {
     /**

@@ -4,7 +4,11 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import org.jspecify.annotations.Nullable;
 
-/** Times with units: {@code 250ms}, {@code 1.5s}, {@code 10m}, {@code 2h}, {@code 1d}. */
+/**
+ * Times with units: {@code 250ms}, {@code 1.5s}, {@code 10m}, {@code 2h}, {@code 1d}.
+ *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
+ */
 public final class TimeWithUnit {
     private enum Unit {
         DAY("d", 86_400_000),

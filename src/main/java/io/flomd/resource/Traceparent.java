@@ -5,6 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The header {@code traceparent} of W3C Trace Context, version 00, for example
  * {@code 00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01}.
+ *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */
 public final class Traceparent {
     /** The header with a zero for each hexadecimal digit. A trace or step of zeros only is invalid. */

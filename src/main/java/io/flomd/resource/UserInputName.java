@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts user input to a resource name. Input that matches FLoM's grammar is used as it is; other text names a single
  * lock. Input that seems to be meant for the grammar but does not match it is an error.
+ *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */
 public final class UserInputName {
     private UserInputName() {}

@@ -2,12 +2,14 @@ package io.flomd.server;
 
 import io.flomd.access.AccessControl;
 import io.flomd.engine.DeadlineTimer;
+import io.flomd.engine.DeadlockDetector;
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LeaseBounds;
 import io.flomd.engine.LockEngine;
 import io.flomd.engine.LockSession;
 import io.flomd.engine.StandaloneEngine;
 import io.flomd.engine.ZoneTables;
+import io.flomd.lock.Deadlock;
 import io.flomd.lock.LockLimits;
 import io.flomd.lock.LockTable;
 import io.flomd.lock.SessionInfo;
@@ -36,25 +38,36 @@ import org.slf4j.LoggerFactory;
 /**
  * A lock service for tests in the same JVM, on a free port of the loopback interface. It has the rules and locks of
  * {@link FlomServer}, but no Netty, settings, or protection against bad clients.
+ *
+ * <p>Internal: public for technical reasons only. It may change in any release.
  */
 public final class EmbeddedServer implements AutoCloseable {
+    public static final Duration DEFAULT_MIN_TTL = Duration.ofSeconds(1);
+    public static final Duration DEFAULT_MAX_TTL = Duration.ofDays(1);
+    public static final Duration DEFAULT_MAX_HOLD = Duration.ofDays(7);
+
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedServer.class);
     private static final int MAX_MESSAGE_BYTES = 65_536;
     private static final int BUFFER_BYTES = 8_192;
     private static final int MAX_UNANSWERED_REQUESTS = 1_000;
     private static final int MAX_LEASES = 1_000;
-    private static final LeaseBounds LEASES =
-            new LeaseBounds(Duration.ofMillis(100), Duration.ofDays(1), Duration.ofDays(365));
 
     private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor(EmbeddedServer::thread);
 
     private final Set<Socket> clients = ConcurrentHashMap.newKeySet();
+    private final DeadlockDetector deadlocks = new DeadlockDetector(DeadlockDetector.Action.END);
     private final LockEngine engine;
     private final ServerSocket listener;
     private final ConversationContext context;
     private final LockAnswers answers = new LockAnswers("embedded");
 
+    /** Creates a service with the default limits for leases. */
     public EmbeddedServer() {
+        this(DEFAULT_MIN_TTL, DEFAULT_MAX_TTL, DEFAULT_MAX_HOLD);
+    }
+
+    /** Creates a service with these limits, which mean the same as the settings below {@code flom.lease}. */
+    public EmbeddedServer(Duration minTtl, Duration maxTtl, Duration maxHold) {
         EngineClock clock = EngineClock.WALL;
         LockTable table = new LockTable(
                 LockLimits.INITIAL.with(TableLimit.LEASES, MAX_LEASES),
@@ -65,7 +78,7 @@ public final class EmbeddedServer implements AutoCloseable {
                 clock,
                 new DeadlineTimer(clock),
                 0,
-                (command, effects) -> {},
+                deadlocks,
                 (where, cause) -> LOG.error("The lock service of this test is broken: {}", where, cause));
         try {
             listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
@@ -84,7 +97,8 @@ public final class EmbeddedServer implements AutoCloseable {
                 "",
                 this::port,
                 clock,
-                LEASES);
+                new LeaseBounds(minTtl, maxTtl, maxHold));
+        deadlocks.start(engine, new DeadlockLog());
         thread(this::accept).start();
     }
 
@@ -132,6 +146,7 @@ public final class EmbeddedServer implements AutoCloseable {
         }
         clients.forEach(EmbeddedServer::close);
         loop.shutdownNow();
+        deadlocks.close();
         engine.close();
     }
 
@@ -141,6 +156,23 @@ public final class EmbeddedServer implements AutoCloseable {
         } catch (IOException e) {
             // The socket is no longer used.
             return;
+        }
+    }
+
+    private static final class DeadlockLog implements DeadlockDetector.Listener {
+        @Override
+        public void onEnded(Deadlock deadlock) {
+            LOG.debug("The lock service of this test has ended a deadlock: {}", deadlock);
+        }
+
+        @Override
+        public void onReported(Deadlock deadlock) {
+            LOG.warn("The lock service of this test has found a deadlock: {}", deadlock);
+        }
+
+        @Override
+        public void onTooManySteps() {
+            LOG.warn("The lock service of this test has too many waiters to find all deadlocks");
         }
     }
 

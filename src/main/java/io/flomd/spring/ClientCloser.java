@@ -3,6 +3,7 @@ package io.flomd.spring;
 import io.flomd.client.FlomClient;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
@@ -19,6 +20,7 @@ final class ClientCloser implements BeanFactoryPostProcessor, MergedBeanDefiniti
     private static final Logger LOG = LoggerFactory.getLogger(ClientCloser.class);
 
     private final List<FlomClient> clients = new CopyOnWriteArrayList<>();
+    private volatile @Nullable RunningJobs jobs;
 
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {}
@@ -35,6 +37,8 @@ final class ClientCloser implements BeanFactoryPostProcessor, MergedBeanDefiniti
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (bean instanceof FlomClient client) {
             clients.add(client);
+        } else if (bean instanceof RunningJobs running) {
+            jobs = running;
         }
         return bean;
     }
@@ -42,6 +46,10 @@ final class ClientCloser implements BeanFactoryPostProcessor, MergedBeanDefiniti
     /** Closes each client, even if a listener of another one fails. */
     @Override
     public void destroy() {
+        RunningJobs running = jobs;
+        if (running != null) {
+            running.awaitLateJobs();
+        }
         for (FlomClient client : clients) {
             try {
                 client.close();

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.convert.DurationUnit;
 
@@ -60,10 +61,40 @@ public record FlomClientProperties(
     private static final Pattern HOST =
             Pattern.compile("[^\\s/:]+|[0-9a-fA-F]*:[0-9a-fA-F]*:[0-9a-fA-F:.]*(%[^\\s/:]+)?");
 
+    @ConstructorBinding
     public FlomClientProperties {
         if (registry.isBlank()) {
             throw new IllegalArgumentException(PREFIX + ".registry is empty, and must name a registry");
         }
+    }
+
+    /**
+     * Creates settings with the default timeouts.
+     *
+     * @deprecated replaced by the constructor that also takes the timeouts
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // its annotation is in a library that programs do not have
+    public FlomClientProperties(
+            String server,
+            Duration lease,
+            String tlsBundle,
+            String registry,
+            boolean interruptOnLoss,
+            Leader leader,
+            Shedlock shedlock) {
+        this(
+                server,
+                lease,
+                Duration.ofSeconds(5),
+                Duration.ofSeconds(10),
+                Duration.ofSeconds(30),
+                Duration.ofMinutes(2),
+                tlsBundle,
+                registry,
+                interruptOnLoss,
+                leader,
+                shedlock);
     }
 
     /**

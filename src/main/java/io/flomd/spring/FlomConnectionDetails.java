@@ -7,4 +7,9 @@ import org.springframework.boot.autoconfigure.service.connection.ConnectionDetai
 @FunctionalInterface
 public interface FlomConnectionDetails extends ConnectionDetails {
     ServerAddress server();
+
+    /** Whether the application's TLS settings apply to this server. If not, the client connects without TLS. */
+    default boolean allowsTls() {
+        return true;
+    }
 }

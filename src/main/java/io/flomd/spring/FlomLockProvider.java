@@ -50,10 +50,10 @@ public final class FlomLockProvider implements ExtensibleLockProvider {
         LockRequest request = LockRequest.of(TextName.path(List.of(PARENT, configuration.getName())))
                 .notWaiting();
         if (atMost == JobEnd.CONFIGURED) {
-            request = request.endingAfter(atLeastOneMilli(configuration.getLockAtMostFor()));
+            request = request.holdFor(atLeastOneMilli(configuration.getLockAtMostFor()));
         }
         if (configuration.getLockAtLeastFor().toMillis() > 0) {
-            request = request.keptFor(configuration.getLockAtLeastFor());
+            request = request.keepFor(configuration.getLockAtLeastFor());
         }
         return client.tryAcquireUninterruptibly(request).map(lock -> new JobLock(configuration, lock, atMost));
     }
@@ -77,11 +77,7 @@ public final class FlomLockProvider implements ExtensibleLockProvider {
         /** Ignores the loss of the lock, because an exception here would hide that of the job. */
         @Override
         protected void doUnlock() {
-            try {
-                lock.release();
-            } catch (LockLostException e) {
-                return;
-            }
+            lock.releaseQuietly();
         }
 
         @Override

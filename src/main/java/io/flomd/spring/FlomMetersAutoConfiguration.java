@@ -11,7 +11,11 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 
-/** The meter {@code flom.client.lease.left}: time for which the application's locks are safe if no server answers. */
+/**
+ * The meter {@code flom.client.lease.left}: time for which the application's locks are safe if no server answers.
+ *
+ * <p>Internal: public only for Spring Boot. Applications may name this class to exclude it or to order their own.
+ */
 @AutoConfiguration(after = FlomClientAutoConfiguration.class)
 @ConditionalOnClass(MeterBinder.class)
 public class FlomMetersAutoConfiguration {

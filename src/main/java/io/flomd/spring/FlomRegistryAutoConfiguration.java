@@ -20,7 +20,11 @@ import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** Lock registry and leader election for Spring Integration. */
+/**
+ * Lock registry and leader election for Spring Integration.
+ *
+ * <p>Internal: public only for Spring Boot. Applications may name this class to exclude it or to order their own.
+ */
 @AutoConfiguration(after = FlomClientAutoConfiguration.class)
 @ConditionalOnClass(LockRegistry.class)
 public class FlomRegistryAutoConfiguration {

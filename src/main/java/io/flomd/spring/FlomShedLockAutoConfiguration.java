@@ -8,7 +8,11 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.annotation.Bean;
 
-/** Lock provider for ShedLock. */
+/**
+ * Lock provider for ShedLock.
+ *
+ * <p>Internal: public only for Spring Boot. Applications may name this class to exclude it or to order their own.
+ */
 @AutoConfiguration(after = FlomClientAutoConfiguration.class)
 @ConditionalOnClass(LockProvider.class)
 public class FlomShedLockAutoConfiguration {

@@ -7,14 +7,15 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
+import org.springframework.core.annotation.AliasFor;
 
 /**
  * Runs a method while its thread holds a lock. The lock is acquired before the method's transaction and released after
- * it. If the caller has already begun a transaction, the lock is released when that one ends, so that the next holder
- * sees its changes.
+ * it. If the method runs in its caller's transaction, the lock is released when that one ends, so that the next holder
+ * sees its changes. A transaction that has done work under a lost lock is rolled back.
  *
- * <p>Like {@code @Transactional}, this works only for calls from other beans. A nested call in the same thread uses the
- * lock that the thread already holds.
+ * <p>Like {@code @Transactional}, this works only for calls from other beans. A call uses the locks that its thread
+ * already holds, and never waits for them.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
@@ -63,7 +64,7 @@ public @interface Locked {
     /** Maximum wait, for example {@code 10s}. The default is 10 seconds, or no wait with {@link OnBusy#SKIP}. */
     String waitFor() default "";
 
-    /** Time after which the lock ends even if the method still runs; empty for no limit. */
+    /** Maximum hold time, after which the lock ends even if the method still runs; empty for no limit. */
     String holdFor() default "";
 
     /**
@@ -76,6 +77,16 @@ public @interface Locked {
     int priority() default 0;
 
     /** Group of calls of which only the latest one waits: it ends the wait of the others. Empty for none. */
+    @AliasFor("replacing")
+    String group() default "";
+
+    /**
+     * Group of calls of which only the latest one waits.
+     *
+     * @deprecated replaced by {@link #group}
+     */
+    @Deprecated
+    @AliasFor("group")
     String replacing() default "";
 
     /** Reason that others see while they wait for the lock; empty for none. */

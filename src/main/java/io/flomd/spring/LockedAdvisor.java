@@ -17,7 +17,7 @@ final class LockedAdvisor extends StaticMethodMatcherPointcutAdvisor implements 
      */
     private static final int ORDER = Ordered.LOWEST_PRECEDENCE - 100;
 
-    private final transient LockedMethods methods;
+    final transient LockedMethods methods;
     private final transient ConfigurableBeanFactory beans;
     /** Null until a {@link Locked} method is found, because the interceptor loads the client's classes. */
     private transient volatile @Nullable LockedInterceptor interceptor;

@@ -1,9 +1,10 @@
 package io.flomd.spring;
 
 import io.flomd.client.LockRequest;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -16,6 +17,8 @@ import org.springframework.util.ClassUtils;
 /** Runs {@link Locked} methods while their thread holds the lock. Thread-safe. */
 final class LockedInterceptor implements MethodInterceptor {
     static final String TRANSACTIONS = "org.springframework.transaction.support.TransactionSynchronization";
+    private static final boolean HAS_TRANSACTIONS =
+            ClassUtils.isPresent(TRANSACTIONS, LockedInterceptor.class.getClassLoader());
 
     private final LockedMethods methods;
     private final BeanFactory beans;
@@ -41,40 +44,34 @@ final class LockedInterceptor implements MethodInterceptor {
         }
         ObservedClient client = client(locked);
         LockRequest request = locked.request(target, call.getArguments());
-        ObservedLock outer = LockedScope.find(client.client, request);
-        if (outer != null) {
-            locked.keep(outer.held());
-            return new Invocation(outer).proceed(call);
-        }
-        Optional<ObservedLock> lock = acquire(client, request, locked.onBusy);
-        if (lock.isEmpty()) {
+        ThreadLocks thread = ThreadLocks.ofThread();
+        List<ThreadLocks.Transaction> ofCaller = activeTransactions();
+        List<ThreadLocks.SharedLock> locks = select(new LockSelection(thread, client, locked, request), request);
+        if (locks == null) {
             return locked.skipped();
         }
-        if (locked.onLost == Locked.OnLost.INTERRUPT) {
-            lock.get().interruptHolderOnLoss();
-        }
-        try (Invocation invocation = new Invocation(lock.get())) {
-            return invocation.proceed(call);
+        try (ThreadLocks.Call running = thread.begin(client.client, request, locks, locked.onLost, ofCaller)) {
+            try {
+                return awaitEnd(call.proceed());
+            } finally {
+                running.onReturn(activeTransactions());
+            }
         }
     }
 
+    private static List<ThreadLocks.Transaction> activeTransactions() {
+        return HAS_TRANSACTIONS ? TransactionWatch.active() : List.of();
+    }
+
     /**
-     * Returns an empty result if the method must be skipped.
+     * Returns null if the method must be skipped.
      *
      * @throws CancellationException if the thread is interrupted, because most methods do not declare
      *     {@link InterruptedException}
      */
-    private static Optional<ObservedLock> acquire(ObservedClient client, LockRequest request, Locked.OnBusy onBusy) {
+    private static @Nullable List<ThreadLocks.SharedLock> select(LockSelection selection, LockRequest request) {
         try {
-            if (onBusy == Locked.OnBusy.THROW) {
-                return Optional.of(client.acquire(request));
-            }
-            Optional<ObservedLock> lock = client.tryAcquire(request);
-            if (lock.isEmpty() && LockedScope.excludes(client.client, request)) {
-                throw new IllegalStateException("the method with the lock on resource '" + request.resource()
-                        + "' would never run: its caller holds the lock in another mode");
-            }
-            return lock;
+            return selection.select();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             CancellationException cancelled =
@@ -85,55 +82,24 @@ final class LockedInterceptor implements MethodInterceptor {
     }
 
     /**
-     * A call of a {@link Locked} method. The current thread holds the lock until this object is closed, or until the
-     * caller's transaction ends.
+     * Returns the result when its work has ended. Waits even if the thread is interrupted, because the work goes on.
      */
-    private record Invocation(ObservedLock lock) implements AutoCloseable {
-        private static final boolean HAS_TRANSACTIONS =
-                ClassUtils.isPresent(TRANSACTIONS, Invocation.class.getClassLoader());
-
-        /**
-         * Calls the method while this thread holds the lock. Waits for the end of a returned {@link Future}: only
-         * {@code @Async} methods may return one, and their executor waits, too.
-         */
-        @Nullable
-        Object proceed(MethodInvocation call) throws Throwable {
-            LockedScope.enter(lock);
+    private static @Nullable Object awaitEnd(@Nullable Object result) {
+        Object work = result instanceof CompletionStage<?> stage ? stage.toCompletableFuture() : result;
+        boolean wasInterrupted = false;
+        while (work instanceof Future<?> future && !future.isDone()) {
             try {
-                Object result = call.proceed();
-                if (result instanceof Future<?> work) {
-                    awaitEnd(work);
-                }
-                return result;
-            } finally {
-                LockedScope.leave();
+                future.get();
+            } catch (InterruptedException e) {
+                wasInterrupted = true;
+            } catch (ExecutionException | CancellationException e) {
+                // The caller gets the same future with its failure.
+                break;
             }
         }
-
-        /** Waits even if the thread is interrupted, because the work goes on. */
-        private static void awaitEnd(Future<?> work) {
-            boolean wasInterrupted = false;
-            while (!work.isDone()) {
-                try {
-                    work.get();
-                } catch (InterruptedException e) {
-                    wasInterrupted = true;
-                } catch (ExecutionException | CancellationException e) {
-                    // The caller gets the same future with its failure.
-                    break;
-                }
-            }
-            if (wasInterrupted) {
-                Thread.currentThread().interrupt();
-            }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
         }
-
-        @Override
-        public void close() {
-            lock.endInterrupts();
-            if (!HAS_TRANSACTIONS || !TransactionEnd.releasesLater(lock)) {
-                lock.release();
-            }
-        }
+        return result;
     }
 }

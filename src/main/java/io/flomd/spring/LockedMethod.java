@@ -1,6 +1,5 @@
 package io.flomd.spring;
 
-import io.flomd.client.HeldLock;
 import io.flomd.client.LockRequest;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.TextName;
@@ -26,6 +25,7 @@ import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.context.expression.MethodBasedEvaluationContext;
 import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ClassUtils;
@@ -38,11 +38,22 @@ final class LockedMethod {
     /** Types of results whose work may continue after the method has returned, besides futures and reactive types. */
     private static final List<String> LATE_RESULTS = List.of(
             "java.util.concurrent.Callable",
+            "java.util.concurrent.Flow$Publisher",
             "java.util.stream.BaseStream",
+            "kotlin.sequences.Sequence",
+            "kotlinx.coroutines.flow.Flow",
+            "org.reactivestreams.Publisher",
             "org.springframework.web.context.request.async.DeferredResult",
             "org.springframework.web.context.request.async.WebAsyncTask",
             "org.springframework.web.servlet.mvc.method.annotation.ResponseBodyEmitter",
             "org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody");
+
+    /** Types of results that only carry another result. */
+    private static final List<String> WRAPPERS = List.of(
+            "java.util.Optional",
+            "java.util.concurrent.CompletionStage",
+            "java.util.concurrent.Future",
+            "org.springframework.http.HttpEntity");
 
     private static final Map<Class<?>, Object> EMPTY_RESULTS = Map.of(
             Optional.class, Optional.empty(),
@@ -131,7 +142,21 @@ final class LockedMethod {
         } else if (isSuspending()) {
             throw new IllegalArgumentException(
                     "a suspend function returns to its caller before its work is done, and the lock would end then; lock a function that calls it in runBlocking");
-        } else if (isLate(type) && !isAsync()) {
+        }
+        ResolvableType result = ResolvableType.forMethodReturnType(method);
+        boolean isAwaited = isAsync() && Future.class.isAssignableFrom(type);
+        if (!isAwaited) {
+            requireEager(type);
+        }
+        if (isAny(type, WRAPPERS)) {
+            requireEager(result.getGeneric(0).toClass());
+        }
+    }
+
+    private static void requireEager(Class<?> type) {
+        if (Future.class.isAssignableFrom(type)
+                || ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null
+                || isAny(type, LATE_RESULTS)) {
             throw new IllegalArgumentException("the lock would end before the work, which a " + type.getSimpleName()
                     + " does after the method has returned; lock what does the work");
         }
@@ -144,13 +169,9 @@ final class LockedMethod {
                 && parameters[parameters.length - 1].getName().equals("kotlin.coroutines.Continuation");
     }
 
-    private static boolean isLate(Class<?> type) {
-        if (Future.class.isAssignableFrom(type)
-                || ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null) {
-            return true;
-        }
+    private static boolean isAny(Class<?> type, List<String> names) {
         ClassLoader loader = LockedMethod.class.getClassLoader();
-        return LATE_RESULTS.stream()
+        return names.stream()
                 .anyMatch(name -> ClassUtils.isPresent(name, loader)
                         && ClassUtils.resolveClassName(name, loader).isAssignableFrom(type));
     }
@@ -208,29 +229,31 @@ final class LockedMethod {
         return EMPTY_RESULTS.get(method.getReturnType());
     }
 
-    /** Applies {@link Locked#keepFor} to a lock that the caller already holds. */
-    void keep(HeldLock lock) {
-        if (keep != null) {
-            lock.keepFor(keep);
+    /** Returns the request for these locks, with all options of the annotation. */
+    LockRequest request(List<ResourceName> resources) {
+        LockRequest request = locks(resources).waitingAtMost(wait).withPriority(locked.priority());
+        String group = resolve(locked.group());
+        if (!group.isEmpty()) {
+            request = request.withGroup(group);
         }
+        return hold == null ? request : request.holdFor(hold);
     }
 
-    private LockRequest request(List<ResourceName> resources) {
+    /** Returns a request that only keeps these locks, which other locks of the thread cover. */
+    LockRequest requestToKeep(List<ResourceName> resources) {
+        return locks(resources).notWaiting();
+    }
+
+    private LockRequest locks(List<ResourceName> resources) {
         LockRequest request = null;
         for (ResourceName resource : new LinkedHashSet<>(resources)) {
-            LockRequest next = LockRequest.of(resource)
-                    .withMode(locked.mode())
-                    .withPriority(locked.priority())
-                    .withReason(resolve(locked.reason()));
-            String group = resolve(locked.replacing());
-            next = group.isEmpty() ? next : next.replacing(group);
+            LockRequest next = LockRequest.of(resource).withMode(locked.mode());
             request = request == null ? next : request.and(next);
         }
-        request = Objects.requireNonNull(request).waitingAtMost(wait).ownedByThread();
-        if (hold != null) {
-            request = request.endingAfter(hold);
-        }
-        return keep == null ? request : request.keptFor(keep);
+        request = Objects.requireNonNull(request)
+                .withReason(resolve(locked.reason()))
+                .ownedByThread();
+        return keep == null ? request : request.keepFor(keep);
     }
 
     /** Value of {@code #root} in the name of a lock, as in the names of caches. */

@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,17 +41,18 @@ final class ObservedClient {
 
     final FlomClient client;
     private final LockObservations observations;
-    private final Consumer<ObservedLock> onGranted;
+    private final @Nullable RunningJobs jobs;
     private volatile boolean isOutage;
 
     ObservedClient(FlomClient client) {
-        this(client, LockObservations.NONE, lock -> {});
+        this(client, LockObservations.NONE, null);
     }
 
-    ObservedClient(FlomClient client, LockObservations observations, Consumer<ObservedLock> onGranted) {
+    /** @param jobs null if the locks do not delay the shutdown */
+    ObservedClient(FlomClient client, LockObservations observations, @Nullable RunningJobs jobs) {
         this.client = client;
         this.observations = observations;
-        this.onGranted = onGranted;
+        this.jobs = jobs;
     }
 
     ObservedLock acquire(LockRequest request) throws InterruptedException {
@@ -60,13 +60,34 @@ final class ObservedClient {
     }
 
     private ObservedLock acquire(LockRequest request, boolean interruptible) throws InterruptedException {
+        if (jobs == null) {
+            return acquireObserved(request, interruptible);
+        }
+        RunningJobs.Job job = jobs.begin();
+        ObservedLock lock = null;
+        boolean hasStarted = false;
+        try {
+            lock = acquireObserved(request, interruptible);
+            jobs.onGranted(job, lock);
+            hasStarted = true;
+            return lock;
+        } finally {
+            if (!hasStarted) {
+                jobs.end(job);
+                if (lock != null) {
+                    lock.releaseQuietly();
+                }
+            }
+        }
+    }
+
+    private ObservedLock acquireObserved(LockRequest request, boolean interruptible) throws InterruptedException {
         Observation wait = observations.begin("wait", request);
         String outcome = "failed";
         try {
             HeldLock held = interruptible ? client.acquire(request) : client.acquireUninterruptibly(request);
             held.onLost(loss -> logLoss(request, loss));
             ObservedLock lock = new ObservedLock(client, held, observations.begin("hold", request));
-            onGranted.accept(lock);
             outcome = "acquired";
             isOutage = false;
             return lock;
@@ -115,12 +136,18 @@ final class ObservedClient {
         try {
             return Optional.of(acquire(request, interruptible));
         } catch (LockNotAcquiredException e) {
-            if (e.reason() == Reason.BUSY || e.reason() == Reason.TIMEOUT || e.reason() == Reason.CANNOT_WAIT) {
-                LOG.debug("Not acquired: {}", e.getMessage());
-                return Optional.empty();
-            }
-            throw e;
+            requireBusy(e);
+            return Optional.empty();
         }
+    }
+
+    /** Logs the refusal if it means that the lock is busy, and otherwise throws it. */
+    static void requireBusy(LockNotAcquiredException refusal) {
+        Reason reason = refusal.reason();
+        if (reason != Reason.BUSY && reason != Reason.TIMEOUT && reason != Reason.CANNOT_WAIT) {
+            throw refusal;
+        }
+        LOG.debug("Not acquired: {}", refusal.getMessage());
     }
 
     Optional<ObservedLock> tryAcquireUninterruptibly(LockRequest request) {

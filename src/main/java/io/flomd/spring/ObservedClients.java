@@ -7,7 +7,7 @@ import org.springframework.beans.factory.BeanFactory;
 /** Creates clients for the features of the starter, such as the lock registry. */
 record ObservedClients(BeanFactory beans, RunningJobs jobs) {
     ObservedClient of(String user) {
-        return new ObservedClient(beans.getBean(FlomClient.class), observations(user), lock -> {});
+        return new ObservedClient(beans.getBean(FlomClient.class), observations(user), null);
     }
 
     /**
@@ -17,7 +17,7 @@ record ObservedClients(BeanFactory beans, RunningJobs jobs) {
      */
     ObservedClient ofJobs(String user, String name) {
         FlomClient client = name.isEmpty() ? beans.getBean(FlomClient.class) : beans.getBean(name, FlomClient.class);
-        return new ObservedClient(client, observations(user), jobs::add);
+        return new ObservedClient(client, observations(user), jobs);
     }
 
     private LockObservations observations(String user) {

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A granted lock and the observation of its hold time. */
 final class ObservedLock {
-    final Thread holder = Thread.currentThread();
+    private final Thread holder = Thread.currentThread();
     /** Completed when the lock is released or lost. */
     final CompletableFuture<Void> end = new CompletableFuture<>();
 
@@ -19,6 +19,7 @@ final class ObservedLock {
     private final HeldLock lock;
     private final Observation hold;
     private final AtomicBoolean isReleased = new AtomicBoolean();
+    private boolean isListening;
     private boolean interruptsHolder;
     private boolean hasInterruptedHolder;
 
@@ -42,10 +43,15 @@ final class ObservedLock {
 
     /** Interrupts the holder when the lock is lost, until {@link #endInterrupts}. */
     void interruptHolderOnLoss() {
+        boolean isFirst;
         synchronized (this) {
             interruptsHolder = true;
+            isFirst = !isListening;
+            isListening = true;
         }
-        lock.onLost(loss -> interruptHolder());
+        if (isFirst || lock.loss() != null) {
+            lock.onLost(loss -> interruptHolder());
+        }
     }
 
     private synchronized void interruptHolder() {
@@ -64,6 +70,16 @@ final class ObservedLock {
         if (hasInterruptedHolder) {
             hasInterruptedHolder = false;
             Thread.interrupted();
+        }
+    }
+
+    /** Releases the lock without reporting its loss. */
+    void releaseQuietly() {
+        try {
+            release();
+        } catch (LockLostException e) {
+            // ObservedClient has logged the loss.
+            return;
         }
     }
 

@@ -81,7 +81,7 @@ class RegistryLock implements Lock {
     /** Like {@link #lock()}, but the lock ends after this time; null for no limit. */
     public void lock(@Nullable Duration ttl) {
         if (!lockAgainOrThrow(ttl)) {
-            hold(client.acquirePatientlyUninterruptibly(endingAfter(ttl)), ttl);
+            hold(client.acquirePatientlyUninterruptibly(requestWith(ttl)), ttl);
         }
     }
 
@@ -111,7 +111,7 @@ class RegistryLock implements Lock {
     public boolean tryLock(Duration waitTime, @Nullable Duration ttl) throws InterruptedException {
         throwIfInterrupted();
         return switch (lockAgain(ttl)) {
-            case FIRST -> hold(client.tryAcquire(endingAfter(ttl).waitingAtMost(waitTime)), ttl);
+            case FIRST -> hold(client.tryAcquire(requestWith(ttl).waitingAtMost(waitTime)), ttl);
             case AGAIN -> true;
             case LOST -> false;
         };
@@ -123,8 +123,8 @@ class RegistryLock implements Lock {
         }
     }
 
-    private LockRequest endingAfter(@Nullable Duration ttl) {
-        return ttl == null ? request : request.endingAfter(ttl);
+    private LockRequest requestWith(@Nullable Duration ttl) {
+        return ttl == null ? request : request.holdFor(ttl);
     }
 
     private Reentry lockAgain(@Nullable Duration ttl) {

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Names of the owner of a certificate.
  *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
+ *
  * @param commonName first CN of the subject, which FLoM compares with a machine id; null if there is none
  * @param alternativeNames host names, addresses, mail addresses and URIs among the subject alternative names
  */

@@ -15,6 +15,8 @@ import javax.net.ssl.TrustManagerFactory;
 /**
  * Certificate chain, private key and trusted authorities of this peer, loaded from {@link TlsFiles}.
  *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
+ *
  * @param chain certificate of this peer first
  * @param authorities authorities whose certificates are accepted from peers
  */

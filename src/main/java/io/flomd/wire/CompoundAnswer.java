@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What an answer adds for a request with {@link CompoundAttributes}.
  *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
+ *
  * @param locks the granted locks in {@link ResourceName#ACQUISITION_ORDER}; empty unless the request has all of them
  * @param name bytes of the name that the request waits for or was refused, each as one character; null if missing
  */

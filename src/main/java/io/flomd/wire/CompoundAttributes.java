@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * The locks of a request that has several, or that refers to held locks. The receiver must check the values. Such a
  * message has {@code ++} before the name, so that a server that does not know these attributes refuses it.
  *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
+ *
  * @param parts all locks, including the one that the message names
  * @param beside fencing tokens of locks of the request's own task, which do not block it
  * @param downgrades whether the request only weakens the modes of locks that the connection holds

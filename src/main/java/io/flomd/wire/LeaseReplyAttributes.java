@@ -5,6 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * State of a lease or of one of its requests, in a server's answer.
  *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
+ *
  * @param state one word
  * @param request number of the request; 0 for the lease
  * @param leftMillis remaining time of the lease or lock; 0 if it does not end by itself

@@ -5,6 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lease attributes of a lock request. Times are in milliseconds; 0 disables them.
  *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
+ *
  * @param secret secret of the lease, also for the following messages; null for the connection's last lease
  * @param ttlMillis time that the lease lives without a heartbeat; opens the lease if necessary. 0 ends the lease, null
  *     only renews it

@@ -1,6 +1,10 @@
 package io.flomd.wire;
 
-/** Thrown for bytes that are not a message of the protocol. The connection cannot be read any further. */
+/**
+ * Thrown for bytes that are not a message of the protocol. The connection cannot be read any further.
+ *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
+ */
 public final class MalformedMessageException extends Exception {
     private static final long serialVersionUID = 1L;
 

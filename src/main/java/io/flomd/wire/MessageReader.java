@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A message ends with the first {@code </msg>}. White space between messages is ignored. {@link #feed} does not keep
  * the caller's array. Not thread-safe.
+ *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */
 public final class MessageReader {
     private static final byte[] END = MessageWriter.END;

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Writes messages byte for byte like the original programs, including the order of attributes and superfluous blanks.
  *
  * <p>Unlike the original, it escapes texts. Extensions of flomd come last in their element, and only if they are used.
+ *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */
 public final class MessageWriter {
     static final byte[] XML_DECLARATION = Bytes.ascii("<?xml version=\"1.0\" encoding=\"UTF-8\" ?>");

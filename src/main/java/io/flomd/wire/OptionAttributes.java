@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
  * Options of a lock request that FLoM does not have. The receiver must check the values. A message with options has a
  * {@code +} before the name, so that a server that does not know them refuses it.
  *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
+ *
  * @param priority {@link LeaseRequestAttributes#NO_NUMBER} if it is no number
  * @param group null if missing, like all texts
  * @param element element of a set that the request needs

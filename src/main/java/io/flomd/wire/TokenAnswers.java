@@ -2,7 +2,11 @@ package io.flomd.wire;
 
 import java.util.Arrays;
 
-/** Encodes answers that differ only in their fencing token. All other bytes are made once. Thread-safe. */
+/**
+ * Encodes answers that differ only in their fencing token. All other bytes are made once. Thread-safe.
+ *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
+ */
 public final class TokenAnswers {
     private static final int TAIL = MessageWriter.CLOSE.length + MessageWriter.END.length;
 

@@ -95,6 +95,7 @@ public final class ArchitectureRules {
             "RequestValidator");
 
     private static final String NULLNESS = "org.jspecify.annotations";
+    private static final String GUARDS = "com.google.errorprone.annotations.concurrent";
 
     private final String base;
 
@@ -162,7 +163,7 @@ public final class ArchitectureRules {
                 .resideInAPackage(inside(name))
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage(Stream.concat(Stream.of(base + "..", NULLNESS), used.stream())
+                .resideInAnyPackage(Stream.concat(Stream.of(base + "..", NULLNESS, GUARDS), used.stream())
                         .toArray(String[]::new))
                 .allowEmptyShould(true);
     }

@@ -307,6 +307,13 @@ class CommandLineTest {
     }
 
     @Test
+    void deprecatedOptionsMeanTheirSuccessors() throws CommandFailure {
+        CommandOptions options = CommandOptions.parse(new String[] {"--replace=main", "--give-back", "key"});
+        assertThat(options.value("group")).isEqualTo("main");
+        assertThat(options.value("release-key")).isEqualTo("key");
+    }
+
+    @Test
     void theGuideNamesEveryOptionAndKey() throws IOException {
         String guide = Files.readString(Path.of("src", "docs", "flom.md"));
         assertThat(CommandOption.ALL).allSatisfy(option -> assertThat(guide).contains("--" + option.longName()));

@@ -58,7 +58,7 @@ class CronRecipesTest {
     @Test
     void aScheduledMethodRunsInOneInstance() throws InterruptedException {
         LockRequest once = LockRequest.ofText("once-a-night")
-                .keptFor(Duration.ofMinutes(50))
+                .keepFor(Duration.ofMinutes(50))
                 .notWaiting();
         try (FlomClient client = new FlomClient(ClientSettings.builder(
                         new ServerAddress.Tcp("127.0.0.1", server.address().getPort()))

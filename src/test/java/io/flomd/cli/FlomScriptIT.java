@@ -420,7 +420,7 @@ class FlomScriptIT extends FlomScriptFixture {
         script = new FlomScript(dir, server.address().getPort());
         CommandRun run = script.run("flom -r /backup --take >&-");
         assertThat(run.exitStatus()).isEqualTo(99);
-        assertThat(run.err()).isEqualTo("flom: the key cannot be written to stdout; the lock is given back\n");
+        assertThat(run.err()).isEqualTo("flom: the key cannot be written to stdout; the lock is released\n");
         assertThat(script.run("flom -r /backup -o 0 -- echo free").out()).isEqualTo("free\n");
     }
 

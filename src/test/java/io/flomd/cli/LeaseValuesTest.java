@@ -108,13 +108,13 @@ class LeaseValuesTest {
                 "-e no -o 5s --keep=1m -- true | a lease does not wait until others create the resource: -e no needs -o 0,"
                         + " or no lease",
                 "--take -- true | --take runs no command, but 'true' is one; --hold=TIME limits the time of a command",
-                "--give-back x true | --give-back runs no command, but 'true' is one; --hold=TIME limits the time of a"
+                "--release-key x true | --release-key runs no command, but 'true' is one; --hold=TIME limits the time of a"
                         + " command",
-                "--take --give-back x | --take and --give-back are two actions; run flom once for each",
+                "--take --release-key x | --take and --release-key are two actions; run flom once for each",
                 "--take --hold=1m | --take=TIME says how long the lock is held; leave out --hold",
                 "--take --lease=1m | --take=TIME says how long the lock is held; leave out the time of --lease",
-                "--give-back= | --give-back: '' is an invalid value; allowed is what --take has printed",
-                "--give-back=key | --give-back: 'key' is an invalid value; allowed is what --take has printed",
+                "--release-key= | --release-key: '' is an invalid value; allowed is what --take has printed",
+                "--release-key=key | --release-key: 'key' is an invalid value; allowed is what --take has printed",
             })
     void saysWhatIsWrongAndWhatIsAllowed(String args, String message) {
         assertThat(CommandRun.of(args.split(" "))).isEqualTo(new CommandRun(99, "", "flom: " + message + "\n"));
@@ -128,7 +128,7 @@ class LeaseValuesTest {
                 "--lease= true | Cannot parse integer value '' for --lease",
                 "--take=2147483648 | Integer value '2147483648' for --take out of range",
                 "--hold | Missing argument for --hold",
-                "--give-back | Missing argument for --give-back",
+                "--release-key | Missing argument for --release-key",
             })
     void aTimeIsOne(String args, String reason) {
         assertThat(CommandRun.of(args.split(" ")).asTheOriginal())
@@ -136,11 +136,11 @@ class LeaseValuesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--lease", "--keep=1m", "--hold=1m", "--take", "--give-back=0123456789012345678901"})
+    @ValueSource(strings = {"--lease", "--keep=1m", "--hold=1m", "--take", "--release-key=0123456789012345678901"})
     void theOriginalHasNoLeases(String option) {
         Path ran = dir.resolve("ran");
         List<String> args = new ArrayList<>(List.of("-r", "foo", option));
-        if (!option.startsWith("--take") && !option.startsWith("--give")) {
+        if (!option.startsWith("--take") && !option.startsWith("--release-key")) {
             args.addAll(List.of("--", "touch", ran.toString()));
         }
         try (ScriptedServer original = new ScriptedServer(first(-14))) {

@@ -142,22 +142,21 @@ class LeasedCommandTest {
         assertThat(first.err()).isEmpty();
         assertThat(first.out()).matches("\\S{22,64}\n");
         assertThat(isFree("/deploy")).isFalse();
-        String key = "--give-back=" + first.out();
+        String key = "--release-key=" + first.out();
         assertThat(flom(key)).isEqualTo(new CommandRun(0, "", ""));
         assertThat(isFree("/deploy")).isTrue();
         assertThat(flom(key))
-                .isEqualTo(
-                        new CommandRun(
-                                1,
-                                "",
-                                "flom: the lock is not there any more: its time was over, or it was given back or taken away\n"));
+                .isEqualTo(new CommandRun(
+                        1,
+                        "",
+                        "flom: the lock is not there any more: its time was over, or it was released or taken away\n"));
     }
 
     @Test
     void theElementStandsBehindTheKey() {
         CommandRun first = flom("-r", "red.green", "--take");
         assertThat(first.out()).matches("\\S{22,64} red\n");
-        assertThat(flom("--give-back", first.out())).isEqualTo(new CommandRun(0, "", ""));
+        assertThat(flom("--release-key", first.out())).isEqualTo(new CommandRun(0, "", ""));
     }
 
     @Test

@@ -219,7 +219,7 @@ class SharedLocksTest {
                 .isEqualTo(new CommandRun(0, "", ""));
         assertThat(flom("-r", "/elsewhere", "--under", key, "--", "true").err())
                 .contains("the key does not hold '/elsewhere' or a path above it\n");
-        assertThat(flom("--give-back", key).exitStatus()).isZero();
+        assertThat(flom("--release-key", key).exitStatus()).isZero();
         CommandRun ended = deploy.run().get(60, TimeUnit.SECONDS);
         assertThat(ended.exitStatus()).isEqualTo(99);
         assertThat(ended.err())
@@ -238,7 +238,7 @@ class SharedLocksTest {
         CompletableFuture<CommandRun> second = CompletableFuture.supplyAsync(
                 () -> flom("-r", "/stage/db", "--under", key, "--", "touch", ran.toString()));
         await().until(() -> flom("--show", inner).out().contains(" waits "));
-        assertThat(flom("--give-back", key).exitStatus()).isZero();
+        assertThat(flom("--release-key", key).exitStatus()).isZero();
         assertThat(first.run().get(60, TimeUnit.SECONDS).exitStatus()).isEqualTo(99);
         CommandRun refused = second.get(60, TimeUnit.SECONDS);
         assertThat(refused.exitStatus()).isEqualTo(99);
@@ -289,7 +289,7 @@ class SharedLocksTest {
             delimiter = '|',
             value = {
                 "--extend=KEY=5m -- true | --extend runs no command, but 'true' is one",
-                "--extend=KEY=5m --give-back=KEY | --extend and --give-back are two actions",
+                "--extend=KEY=5m --release-key=KEY | --extend and --release-key are two actions",
                 "--release=/a --reason=test true | --release runs no command",
                 "--show /a true | --show runs no command, but 'true' is one",
                 "-x -r /backup -- true | -x and -X shut the server down"
@@ -389,7 +389,7 @@ class SharedLocksTest {
         CommandRun broken = flom("-r", phones, "--element=phone2", "--take", "--reason=broken display");
         assertThat(broken.out()).endsWith(" phone2\n");
         assertThat(flom("-r", phones, "--element=phone4", "--", "true").err()).contains("has no element 'phone4'");
-        assertThat(flom("--give-back", broken.out()).exitStatus()).isZero();
+        assertThat(flom("--release-key", broken.out()).exitStatus()).isZero();
     }
 
     @Test
@@ -398,7 +398,7 @@ class SharedLocksTest {
                 flom("-r", "/staging", "--take", "--reason=demo until 5 pm").out();
         assertThat(flom("-r", "/staging", "-o", "0", "--", "true").err()).contains("demo until 5 pm");
         assertThat(flom("--show", "/staging", "--json").out()).contains("demo until 5 pm");
-        assertThat(flom("--give-back", key).exitStatus()).isZero();
+        assertThat(flom("--release-key", key).exitStatus()).isZero();
     }
 
     /** Starts a command that has to wait. */
@@ -413,9 +413,9 @@ class SharedLocksTest {
     @Test
     void onlyTheNewestDeploymentWaits() throws Exception {
         Job running = job("-r", "/production");
-        CompletableFuture<CommandRun> old = waiter("/production", 0, "--replace=web", "--", "true");
+        CompletableFuture<CommandRun> old = waiter("/production", 0, "--group=web", "--", "true");
         CompletableFuture<CommandRun> next = CompletableFuture.supplyAsync(
-                () -> flom("-r", "/production", "--replace=web", "--reason=release 7", "--", "true"));
+                () -> flom("-r", "/production", "--group=web", "--reason=release 7", "--", "true"));
         CommandRun replaced = old.get(60, TimeUnit.SECONDS);
         assertThat(replaced.exitStatus()).isEqualTo(94);
         assertThat(replaced.err())
@@ -475,7 +475,7 @@ class SharedLocksTest {
         assertThat(flom("--extend", key).err())
                 .isEqualTo("flom: --extend: '" + key
                         + "' is an invalid value; allowed is what --take has printed, and a time, as KEY=2h\n");
-        assertThat(flom("--give-back", key).exitStatus()).isZero();
+        assertThat(flom("--release-key", key).exitStatus()).isZero();
         assertThat(flom("--extend", key + "=2h").exitStatus()).isEqualTo(1);
     }
 
@@ -592,7 +592,7 @@ class SharedLocksTest {
         try (FlomClient other = client()) {
             assertThat(other.extend(key, Duration.ofHours(2))).isTrue();
             assertThat(flom("--show", "/program").out()).contains("(lease, 119 min left)");
-            assertThat(other.giveBack(key)).isTrue();
+            assertThat(other.release(key)).isTrue();
             assertThat(other.extend(key, Duration.ofHours(2))).isFalse();
         }
     }

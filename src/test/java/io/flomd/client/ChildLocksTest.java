@@ -104,7 +104,7 @@ class ChildLocksTest extends ServedClients {
         assertThat(child.element()).isEqualTo("green");
         client.acquire(DB.under(parent)).release();
         assertThatThrownBy(() -> client.acquire(
-                        LockRequest.ofText("/prod/secret").replacing("main").under(parent)))
+                        LockRequest.ofText("/prod/secret").withGroup("main").under(parent)))
                 .hasMessageContaining("an access rule denies it");
     }
 
@@ -126,7 +126,7 @@ class ChildLocksTest extends ServedClients {
     void aKeptChildKeepsItsOwnNameLockedAfterItsParent() throws Exception {
         FlomClient client = client(true);
         HeldLock parent = client.acquire(PROD);
-        client.acquire(DB.under(parent).keptFor(Duration.ofHours(1))).release();
+        client.acquire(DB.under(parent).keepFor(Duration.ofHours(1))).release();
 
         parent.release();
 

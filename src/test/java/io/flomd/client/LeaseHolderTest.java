@@ -63,7 +63,7 @@ class LeaseHolderTest extends ServedClients {
         busy.release();
         other.acquire(REQUEST).release();
         assertThat(other.tryAcquire(LockRequest.of("left").notWaiting())).isEmpty();
-        assertThat(other.giveBack(key)).isTrue();
+        assertThat(other.release(key)).isTrue();
     }
 
     @Test
@@ -73,7 +73,7 @@ class LeaseHolderTest extends ServedClients {
             HeldLock kept = client.acquire(REQUEST);
             CompletableFuture<LockLoss> told = new CompletableFuture<>();
             kept.onLost(told::complete);
-            HeldLock ending = client.acquire(LockRequest.of("ending").endingAfter(Duration.ofMillis(100)));
+            HeldLock ending = client.acquire(LockRequest.of("ending").holdFor(Duration.ofMillis(100)));
             ending.onLost(loss -> {
                 // Other tests would take it for theirs.
                 Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {});
@@ -131,7 +131,7 @@ class LeaseHolderTest extends ServedClients {
         };
         try (FlomClient client = new FlomClient(settings(3).build(), cut)) {
             client.acquire(LockRequest.of("plain"));
-            client.acquire(REQUEST.keptFor(Duration.ofHours(1)));
+            client.acquire(REQUEST.keepFor(Duration.ofHours(1)));
             // The lock without such a time shows when the lease has ended.
             other.acquire(LockRequest.of("plain").waitingAtMost(LIMIT));
             assertThat(other.tryAcquire(REQUEST.notWaiting())).isEmpty();
@@ -142,7 +142,7 @@ class LeaseHolderTest extends ServedClients {
     @Test
     void aLockThatWasExtendedTooLateIsReleased() throws Exception {
         try (FlomClient client = new FlomClient(settings(60).build())) {
-            HeldLock lock = client.acquire(REQUEST.endingAfter(Duration.ofSeconds(2)));
+            HeldLock lock = client.acquire(REQUEST.holdFor(Duration.ofSeconds(2)));
             place.holdAnswers();
             lock.extend(Duration.ofHours(1));
             await().pollInSameThread().atMost(LIMIT).until(() -> !lock.isHeld());
@@ -155,7 +155,7 @@ class LeaseHolderTest extends ServedClients {
     void aHolderLearnsWhetherTheServerAgreesToMoreTime() throws Exception {
         try (FlomClient client =
                 new FlomClient(settings(60).tryTimeout(Duration.ofSeconds(2)).build())) {
-            HeldLock lock = client.acquire(REQUEST.endingAfter(Duration.ofMinutes(1)));
+            HeldLock lock = client.acquire(REQUEST.holdFor(Duration.ofMinutes(1)));
             assertThat(lock.tryExtend(Duration.ofMinutes(2))).isTrue();
             assertThatThrownBy(() -> lock.tryExtend(Duration.ofDays(400)))
                     .isInstanceOf(FlomException.class)
@@ -179,7 +179,7 @@ class LeaseHolderTest extends ServedClients {
             assertThat(lock.tryLock(30, 2, TimeUnit.SECONDS)).isTrue();
             assertThat(lock.tryLock(30, 3600, TimeUnit.SECONDS)).isTrue();
             lock.unlock();
-            client.acquire(LockRequest.of("s").keptFor(Duration.ofSeconds(3))).release();
+            client.acquire(LockRequest.of("s").keepFor(Duration.ofSeconds(3))).release();
             client.acquire(LockRequest.of("s")).release();
             assertThat(lock.isHeld()).isTrue();
             lock.unlock();

@@ -53,7 +53,7 @@ class LockFactsTest extends ServedClients {
         revoke(JOB);
 
         assertThat(client(false).extend(key, Duration.ofHours(2))).isFalse();
-        assertThat(client(false).giveBack(key)).isFalse();
+        assertThat(client(false).release(key)).isFalse();
         assertThat(held()).isEmpty();
     }
 

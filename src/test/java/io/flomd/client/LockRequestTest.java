@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flomd.lock.AcquireOptions;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class LockRequestTest {
@@ -12,17 +13,17 @@ class LockRequestTest {
     @Test
     void hasEachOption() {
         LockRequest request =
-                PLAIN.withPriority(9).replacing("deploy").withElement("green").withReason("hotfix");
+                PLAIN.withPriority(9).withGroup("deploy").withElement("green").withReason("hotfix");
         assertThat(request.priority()).isEqualTo(9);
         assertThat(request.group()).isEqualTo("deploy");
         assertThat(request.element()).isEqualTo("green");
         assertThat(request.reason()).isEqualTo("hotfix");
         assertThat(request)
-                .hasToString("request for resource 'red.green', priority 9, replacing 'deploy', element 'green',"
+                .hasToString("request for resource 'red.green', priority 9, group 'deploy', element 'green',"
                         + " reason 'hotfix'")
                 .isEqualTo(PLAIN.withReason("hotfix")
                         .withElement("green")
-                        .replacing("deploy")
+                        .withGroup("deploy")
                         .withPriority(9))
                 .isNotEqualTo(request.withPriority(8))
                 .isNotEqualTo(PLAIN);
@@ -34,9 +35,9 @@ class LockRequestTest {
         assertThat(LockRequest.MAX_GROUP_LENGTH).isEqualTo(AcquireOptions.MAX_LABEL_LENGTH);
         assertThat(LockRequest.MAX_REASON_LENGTH).isEqualTo(AcquireOptions.MAX_REASON_LENGTH);
         String group = "x".repeat(LockRequest.MAX_GROUP_LENGTH);
-        assertThat(PLAIN.replacing(group).group()).isEqualTo(group);
-        assertRefused(() -> PLAIN.replacing(group + "x"), "does not have 1 to 100 characters");
-        assertRefused(() -> PLAIN.replacing(""), "group '' does not have 1 to 100 characters");
+        assertThat(PLAIN.withGroup(group).group()).isEqualTo(group);
+        assertRefused(() -> PLAIN.withGroup(group + "x"), "does not have 1 to 100 characters");
+        assertRefused(() -> PLAIN.withGroup(""), "group '' does not have 1 to 100 characters");
         assertRefused(() -> PLAIN.withPriority(10), "priority 10 is not 0 to 9");
         assertRefused(() -> PLAIN.withPriority(-1), "priority -1 is not 0 to 9");
         String reason = "x".repeat(LockRequest.MAX_REASON_LENGTH);
@@ -56,5 +57,15 @@ class LockRequestTest {
         assertThatThrownBy(request::run)
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(why);
+    }
+
+    @Test
+    @SuppressWarnings("deprecation")
+    void deprecatedNamesMakeTheSameRequests() {
+        LockRequest request = LockRequest.of("r");
+        Duration time = Duration.ofSeconds(3);
+        assertThat(request.endingAfter(time)).isEqualTo(request.holdFor(time));
+        assertThat(request.keptFor(time)).isEqualTo(request.keepFor(time));
+        assertThat(request.replacing("main")).isEqualTo(request.withGroup("main"));
     }
 }

@@ -189,7 +189,7 @@ class LockViewTest extends ServedClients {
             assertThat(same.readLock().tryLock()).isTrue();
             assertThat(same.writeLock()).isNotEqualTo(same.readLock());
             same.readLock().unlock();
-            assertThatThrownBy(() -> lock.writeLock().tryLock()).isInstanceOf(IllegalStateException.class);
+            assertThatThrownBy(() -> lock.writeLock().lock()).isInstanceOf(IllegalStateException.class);
             lock.readLock().unlock();
             lock.writeLock().lock();
             lock.readLock().lock();

@@ -51,10 +51,10 @@ class RequestOptionsTest extends ServedClients {
     @ValueSource(booleans = {false, true})
     void aLaterRequestOfTheGroupReplacesTheWaitingOne(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
-        HeldLock first = client.acquire(DEPLOY.replacing("main"));
-        CompletableFuture<HeldLock> second = queue(client, DEPLOY.replacing("main"), 1);
+        HeldLock first = client.acquire(DEPLOY.withGroup("main"));
+        CompletableFuture<HeldLock> second = queue(client, DEPLOY.withGroup("main"), 1);
         CompletableFuture<HeldLock> third =
-                client(hasLease).acquireAsync(DEPLOY.replacing("main").withReason("build 3"));
+                client(hasLease).acquireAsync(DEPLOY.withGroup("main").withReason("build 3"));
         assertThatThrownBy(() -> second.get(60, TimeUnit.SECONDS))
                 .cause()
                 .isInstanceOfSatisfying(

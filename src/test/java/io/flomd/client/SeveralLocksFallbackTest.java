@@ -44,9 +44,9 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
         FlomClient client = client(true);
         HeldLock parent = client.acquire(LockRequest.ofText("/prod"));
         Map<String, LockRequest> unsafe = Map.of(
-                "with a maximum hold time", A.and(B).endingAfter(Duration.ofMinutes(1)),
-                "that are kept", A.and(B).keptFor(Duration.ofMinutes(1)),
-                "in a group", A.and(B).replacing("main"),
+                "with a maximum hold time", A.and(B).holdFor(Duration.ofMinutes(1)),
+                "that are kept", A.and(B).keepFor(Duration.ofMinutes(1)),
+                "in a group", A.and(B).withGroup("main"),
                 "under another lock", LockRequest.ofText("/prod/db").under(parent));
 
         unsafe.forEach((option, request) -> {

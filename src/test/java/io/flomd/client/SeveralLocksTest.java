@@ -26,8 +26,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     @Test
     void holdingTimesBeginWhenAllAreGranted() throws Exception {
         FlomClient client = client(true);
-        HeldLock lock =
-                client.acquire(A.and(B).endingAfter(Duration.ofMinutes(1)).keptFor(Duration.ofSeconds(30)));
+        HeldLock lock = client.acquire(A.and(B).holdFor(Duration.ofMinutes(1)).keepFor(Duration.ofSeconds(30)));
         assertThat(lock.tryExtend(Duration.ofMinutes(2))).isTrue();
         lock.release();
         assertThat(client(false).tryAcquire(A.notWaiting())).isEmpty();
@@ -36,7 +35,7 @@ class SeveralLocksTest extends SeveralLocksContract {
 
     @Test
     void theHoldTimeEndsAllLocks() throws Exception {
-        HeldLock lock = client(true).acquire(A.and(B).endingAfter(Duration.ofMillis(100)));
+        HeldLock lock = client(true).acquire(A.and(B).holdFor(Duration.ofMillis(100)));
 
         await().atMost(LIMIT).until(() -> held().isEmpty());
 
@@ -61,10 +60,10 @@ class SeveralLocksTest extends SeveralLocksContract {
     void aNewerRequestOfTheGroupReplacesOneThatSharesAName(boolean hasLease) throws Exception {
         HeldLock busy = client(false).acquire(B);
         CompletableFuture<HeldLock> older =
-                client(hasLease).acquireAsync(A.and(B).replacing("main"));
+                client(hasLease).acquireAsync(A.and(B).withGroup("main"));
         await().atMost(LIMIT).until(() -> waiters() == 1);
 
-        HeldLock newer = client(hasLease).acquire(A.replacing("main"));
+        HeldLock newer = client(hasLease).acquire(A.withGroup("main"));
 
         assertThat(older).failsWithin(LIMIT).withThrowableThat().withCauseInstanceOf(ReplacedException.class);
         assertThat(newer.isHeld()).isTrue();
@@ -117,7 +116,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     void modesBelongToOneLockAndOtherOptionsToAll() {
         LockRequest both = A.and(B.withPriority(3).withReason("second"))
                 .withMode(LockMode.PR)
-                .replacing("main");
+                .withGroup("main");
 
         assertThat(both.parts()).extracting(LockRequest::mode).containsExactly(LockMode.PR, LockMode.EX);
         assertThat(both.parts()).allSatisfy(part -> {
@@ -126,12 +125,12 @@ class SeveralLocksTest extends SeveralLocksContract {
             assertThat(part.reason()).isEqualTo("second");
         });
         assertThat(A.withReason("one").and(B.withReason("two")).reason()).isEqualTo("one; two");
-        assertRefused(() -> A.replacing("x").and(B.replacing("y")), "one group for all its locks");
+        assertRefused(() -> A.withGroup("x").and(B.withGroup("y")), "one group for all its locks");
     }
 
     @Test
     void anOversizedRequestCannotHaveTimes() {
-        LockRequest large = A.and(LockRequest.ofText("/" + "x".repeat(2_200))).keptFor(Duration.ofMinutes(1));
+        LockRequest large = A.and(LockRequest.ofText("/" + "x".repeat(2_200))).keepFor(Duration.ofMinutes(1));
 
         assertRefused(
                 () -> client(true).acquireUninterruptibly(large), "at most 16 locks, and a message of 3000 bytes");

@@ -34,8 +34,8 @@ class KeptProgramInterfacesTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void theClientLibraryHasItsTypesAndMethodsAndItsSwitchesTheirCases(Release release) throws Exception {
-        compare(release, "client.txt", Today.client(), KeptProgramInterfacesTest::breaksCallers);
+    void theLibrariesHaveTheirTypesAndMethodsAndTheirSwitchesTheirCases(Release release) throws Exception {
+        compare(release, "libraries.txt", Today.libraries(), KeptProgramInterfacesTest::breaksCallers);
     }
 
     private static boolean breaksCallers(String line, Set<String> released) {

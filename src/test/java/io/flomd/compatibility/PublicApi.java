@@ -8,6 +8,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -17,10 +18,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What programs use of the client library, one line for each thing, as their class files name it: with erased types.
- * These are the public types of its package, and those of others that they name.
+ * What programs can use of the libraries, one line for each thing, as their class files name it: with erased types.
+ * These are the public types of the libraries' packages, and those of others that they name.
  */
 final class PublicApi {
+    /** Packages of the client, the starter and the jar for tests. */
+    static final List<String> PACKAGES = List.of("client", "resource", "tls", "wire", "spring", "embedded");
+
     private static final String OURS = "io.flomd.";
     /** Every type has them. */
     private static final Set<String> EVERYWHERE = Set.of("equals", "hashCode", "toString");
@@ -31,20 +35,31 @@ final class PublicApi {
     /** @param classes folder of the class files, all of which the loader finds */
     static Set<String> of(Path classes, ClassLoader loader) {
         PublicApi api = new PublicApi();
-        try (Stream<Path> files = Files.list(classes.resolve("io/flomd/client"))) {
-            for (Path file : files.toList()) {
-                String name = file.getFileName().toString();
-                Class<?> type = Class.forName(OURS + "client." + name.replace(".class", ""), false, loader);
-                if (!type.isAnonymousClass() && isPublic(type)) {
-                    api.add(type);
+        types(classes, loader).forEach(api::add);
+        return api.lines;
+    }
+
+    /** Returns the public types of the libraries' packages. */
+    static List<Class<?>> types(Path classes, ClassLoader loader) {
+        List<Class<?>> types = new ArrayList<>();
+        for (String name : PACKAGES) {
+            Path folder = classes.resolve("io/flomd").resolve(name);
+            // Earlier releases lack some of the packages.
+            try (Stream<Path> files = Files.isDirectory(folder) ? Files.list(folder) : Stream.empty()) {
+                for (Path file : files.toList()) {
+                    String simpleName = file.getFileName().toString().replace(".class", "");
+                    Class<?> type = Class.forName(OURS + name + "." + simpleName, false, loader);
+                    if (!type.isAnonymousClass() && isPublic(type)) {
+                        types.add(type);
+                    }
                 }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            } catch (ClassNotFoundException e) {
+                throw new IllegalStateException(e);
             }
-            return api.lines;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (ClassNotFoundException e) {
-            throw new IllegalStateException(e);
         }
+        return types;
     }
 
     private static boolean isPublic(Class<?> type) {
@@ -58,16 +73,12 @@ final class PublicApi {
             return;
         }
         lines.add(name);
-        for (Class<?> one = type.getSuperclass(); one != null && one != Object.class; one = one.getSuperclass()) {
-            lines.add(name + " is " + one.getName());
-        }
-        for (Class<?> one : type.getInterfaces()) {
-            if (isPublic(one)) {
-                lines.add(name + " is " + one.getName());
-            }
-        }
+        addSupertypes(name, type);
         if (type.isSealed()) {
             lines.add(name + " is sealed");
+        }
+        if (!type.isInterface() && !type.isEnum() && !Modifier.isFinal(type.getModifiers())) {
+            addProtected(type);
         }
         for (Field field : type.getFields()) {
             lines.add(name + "." + field.getName() + " " + named(field.getType()));
@@ -80,9 +91,46 @@ final class PublicApi {
             if (isOurs && !EVERYWHERE.contains(method.getName())) {
                 lines.add(name + "." + method.getName() + named(method.getParameterTypes()) + " "
                         + named(method.getReturnType()));
-                if (Modifier.isAbstract(method.getModifiers()) && !type.isSealed()) {
+                if (Modifier.isStatic(method.getModifiers())) {
+                    lines.add(name + "." + method.getName() + named(method.getParameterTypes()) + " is static");
+                }
+                if (Modifier.isAbstract(method.getModifiers())
+                        && !type.isSealed()
+                        && method.getDefaultValue() == null) {
                     lines.add(name + "." + method.getName() + " is to be implemented");
                 }
+            }
+        }
+    }
+
+    private void addSupertypes(String name, Class<?> type) {
+        List<Class<?>> direct = new ArrayList<>(List.of(type.getInterfaces()));
+        if (type.getSuperclass() != null && type.getSuperclass() != Object.class) {
+            direct.add(type.getSuperclass());
+        }
+        for (Class<?> one : direct) {
+            if (isPublic(one)) {
+                lines.add(name + " is " + one.getName());
+            }
+            addSupertypes(name, one);
+        }
+    }
+
+    /** Adds what subclasses use, if programs can write any. */
+    private void addProtected(Class<?> type) {
+        String name = type.getName();
+        for (Constructor<?> constructor : type.getDeclaredConstructors()) {
+            if (Modifier.isProtected(constructor.getModifiers())) {
+                lines.add(name + ".new" + named(constructor.getParameterTypes()));
+            }
+            if ((constructor.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0) {
+                lines.add(name + " can be extended");
+            }
+        }
+        for (Method method : type.getDeclaredMethods()) {
+            if (Modifier.isProtected(method.getModifiers())) {
+                lines.add(name + "." + method.getName() + named(method.getParameterTypes()) + " "
+                        + named(method.getReturnType()));
             }
         }
     }

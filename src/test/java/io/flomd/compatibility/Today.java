@@ -35,14 +35,17 @@ final class Today {
 
     private Today() {}
 
-    /** Public types and methods of the client library. */
-    static Set<String> client() throws URISyntaxException {
-        Path classes = Path.of(FlomClient.class
+    /** Public types and methods of the libraries. */
+    static Set<String> libraries() throws URISyntaxException {
+        return PublicApi.of(classes(), FlomClient.class.getClassLoader());
+    }
+
+    static Path classes() throws URISyntaxException {
+        return Path.of(FlomClient.class
                 .getProtectionDomain()
                 .getCodeSource()
                 .getLocation()
                 .toURI());
-        return PublicApi.of(classes, FlomClient.class.getClassLoader());
     }
 
     /** Options of the command, and keys of its file. */

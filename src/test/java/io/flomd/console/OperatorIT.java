@@ -78,7 +78,7 @@ class OperatorIT extends ConsoleFixture {
         page.getByLabel("Take it from its holder").check();
         button(page, "Reserve this lock").click();
         String command = page.locator(".key").innerText();
-        assertThat(command).matches("flom --give-back=[0-9a-f]{32}");
+        assertThat(command).matches("flom --release-key=[0-9a-f]{32}");
         assertThat(seriousFindings(page)).isEmpty();
         button(page, "Close").click();
         Locator holder = page.locator("section[aria-label='Held by'] tbody td:first-child");

@@ -150,12 +150,12 @@ class LockTracesTest {
                 .traceparent(() -> traceparent)
                 .lease(Duration.ofSeconds(30))
                 .build())) {
-            HeldLock lock = leased.acquire(LockRequest.of("a").endingAfter(Duration.ofMinutes(1)));
+            HeldLock lock = leased.acquire(LockRequest.of("a").holdFor(Duration.ofMinutes(1)));
             lock.extend(Duration.ofMinutes(2));
             lock.release();
             awaitStopped(2);
             assertThat(carried(stopped.get(0))).isEqualTo(TRACEPARENT);
-            HeldLock kept = leased.acquire(LockRequest.of("b").keptFor(Duration.ofMillis(1)));
+            HeldLock kept = leased.acquire(LockRequest.of("b").keepFor(Duration.ofMillis(1)));
             await().until(() -> traces.traced() == 1);
             kept.release();
             awaitStopped(4);

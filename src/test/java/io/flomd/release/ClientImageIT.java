@@ -3,6 +3,9 @@ package io.flomd.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.server.TestServer;
+import io.flomd.server.TlsTestServer;
+import io.flomd.tls.TestAuthority;
+import io.flomd.tls.TlsFiles;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -15,19 +18,41 @@ import org.junit.jupiter.api.io.TempDir;
 class ClientImageIT {
     private static final String LIBRARY = Path.of("target", "flomd-client.jar").toString();
 
+    private static final String SECURE = """
+            package example;
+
+            import io.flomd.client.*;
+            import io.flomd.tls.TlsFiles;
+            import java.nio.file.Path;
+
+            public class Secure {
+                public static void main(String[] args) throws Exception {
+                    TlsFiles files = new TlsFiles(Path.of(args[1]), Path.of(args[2]), Path.of(args[3]));
+                    ServerAddress server = new ServerAddress.Tcp("127.0.0.1", Integer.parseInt(args[0]));
+                    ClientTls tls = ClientTls.of(files).checkingPeerId();
+                    try (FlomClient client = new FlomClient(ClientSettings.builder(server).tls(tls).build())) {
+                        System.out.println("held: " + client.acquire(LockRequest.of("r")).isHeld());
+                    }
+                }
+            }
+            """;
+
     @TempDir
     Path folder;
 
     @Test
-    void aProgramWithItsOwnRuntimeLocks() throws Exception {
+    void aProgramWithItsOwnRuntimeLocksWithAndWithoutTls() throws Exception {
         Path source =
                 Files.writeString(folder.resolve("module-info.java"), "module example { requires io.flomd.client; }");
         String program = Path.of("src/test/sample-client/src/main/java/example/Backup.java")
                 .toString();
         String classes = folder.resolve("example").toString();
-        run("javac", "--release", "17", "-p", LIBRARY, "-d", classes, source.toString(), program);
+        String secure = Files.writeString(folder.resolve("Secure.java"), SECURE).toString();
+        run("javac", "--release", "17", "-p", LIBRARY, "-d", classes, source.toString(), program, secure);
         Path image = folder.resolve("image");
-        run("jlink", "-p", LIBRARY + ":" + classes, "--add-modules", "example", "--output", image.toString());
+        // Until JDK 21, elliptic curves are a provider in a module of its own, which no library requires.
+        String modules = Runtime.version().feature() < 22 ? "example,jdk.crypto.ec" : "example";
+        run("jlink", "-p", LIBRARY + ":" + classes, "--add-modules", modules, "--output", image.toString());
         assertThat(Files.readString(image.resolve("release")))
                 .contains("io.flomd.client")
                 .doesNotContain("java.desktop", "java.sql");
@@ -36,6 +61,19 @@ class ClientImageIT {
             assertThat(JavaProgram.runBy(image, "-m", "example/example.Backup", "127.0.0.1", port))
                     .startsWith("locked, token ")
                     .endsWith("again: false\n");
+        }
+        TestAuthority authority = new TestAuthority(Files.createDirectory(folder.resolve("tls")));
+        TlsFiles files = authority.files("program");
+        try (TestServer server = TlsTestServer.start(authority.files(TestServer.PEER_ID), false)) {
+            assertThat(JavaProgram.runBy(
+                            image,
+                            "-m",
+                            "example/example.Secure",
+                            Integer.toString(server.address().getPort()),
+                            files.certificate().toString(),
+                            files.privateKey().toString(),
+                            files.caCertificate().toString()))
+                    .isEqualTo("held: true\n");
         }
     }
 

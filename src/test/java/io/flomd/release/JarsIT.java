@@ -133,6 +133,7 @@ class JarsIT {
                             .filter(one -> !one.isPrimitive() && !inside.contains(one.getName()))
                             .map(JavaClass::getName)
                             // Annotations that are not there are ignored by the JVM.
+                            .filter(name -> !name.equals("com.google.errorprone.annotations.concurrent.GuardedBy"))
                             .filter(name -> !name.startsWith("org.jspecify.annotations.") && !isInJdk(name)))
                     .isEmpty();
             assertThat(jar.names())
@@ -141,6 +142,20 @@ class JarsIT {
                             || name.equals("META-INF/MANIFEST.MF")
                             || name.equals("META-INF/LICENSE")
                             || name.equals("META-INF/io.flomd.client/git.properties"));
+        }
+    }
+
+    /** Compilers of programs read public classes, and warn of an annotation with a value that they cannot find. */
+    @Test
+    void publicClassesOfTheClientHaveNoAnnotationsOfErrorProne() throws IOException {
+        try (JarContents jar = new JarContents(Path.of("target", "flomd-client.jar"))) {
+            noClasses()
+                    .that()
+                    .arePublic()
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage("com.google.errorprone..")
+                    .check(new ClassFileImporter().importJar(jar.jar()));
         }
     }
 

@@ -77,11 +77,11 @@ class SampleProjectsIT {
     }
 
     /**
-     * The sample has the older versions; those of flomd itself are put in their place. It runs as it is, and processed
+     * The sample has the oldest supported versions; the newest are put in their place. It runs as it is, and processed
      * ahead of time, as for a native image.
      */
     @ParameterizedTest
-    @CsvSource({"3.5.16, 6.10.0", "4.1.3, 7.10.1"})
+    @CsvSource({"3.5.16, 6.10.0", "4.2.0, 7.10.1"})
     void theStarterLocksWithEachSpringBoot(String springBoot, String shedLock) throws Exception {
         Path sample = work.resolve("sample-boot-" + springBoot);
         MavenBuild.copy(Path.of("src", "test", "sample-boot-3").toAbsolutePath(), sample);
@@ -104,10 +104,13 @@ class SampleProjectsIT {
         for (boolean isAheadOfTime : List.of(false, true)) {
             assertThat(runSample(classPath, "-Dspring.aot.enabled=" + isAheadOfTime, "example.AllLocks"))
                     .contains("method true\n", "ShedLock true\n", "registry true\n", "leader true\n", "health true\n")
+                    .contains("transaction true\n", "its locks exclude no other instance")
                     .contains(isAheadOfTime ? "Starting AOT-processed AllLocks" : "Starting AllLocks");
         }
         assertThat(runSample(classPath, "-Dflom.client.leader.role=", "example.Containers"))
                 .contains("Testcontainers localhost:28016\n", "Docker Compose localhost:28017\n");
+        assertThat(runSample(classPath, "-Dspring.config.name=none", "example.Production"))
+                .contains("refused true\n");
     }
 
     private static String runSample(String classPath, String property, String program) throws Exception {

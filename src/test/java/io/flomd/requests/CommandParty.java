@@ -79,7 +79,7 @@ final class CommandParty implements Party {
         add(options, first.lifespanHours() > 0, "--resource-idle-lifespan=" + first.lifespanHours() + "h");
         add(options, ask.waitHours() != Ask.FOREVER, "--resource-timeout=" + ask.waitHours() + "h");
         add(options, ask.priority() > 0, "--priority=" + ask.priority());
-        add(options, ask.group() != null, "--replace=" + ask.group());
+        add(options, ask.group() != null, "--group=" + ask.group());
         add(options, ask.reason() != null, "--reason=" + ask.reason());
         add(options, ask.holdHours() > 0, "--hold=" + ask.holdHours() + "h");
         add(options, ask.keepHours() > 0, "--keep=" + ask.keepHours() + "h");
@@ -197,8 +197,10 @@ final class CommandParty implements Party {
                     locks.add(new Result.Lock(fields[0], token, fields[2].isEmpty() ? null : fields[2]));
                 }
             }
+            // The script may release the lock as soon as it is reported, and then needs the socket.
+            boolean isAbandoned = isEnding;
             board.report(request, Result.held(locks));
-            if (isEnding) {
+            if (isAbandoned) {
                 socket.close();
             }
         } catch (IOException closed) {
@@ -212,7 +214,7 @@ final class CommandParty implements Party {
         if (key != null) {
             String option = step instanceof Step.SetTtl ttl
                     ? "--extend=" + key + "=" + ttl.hours() + "h"
-                    : "--give-back=" + key;
+                    : "--release-key=" + key;
             CommandRun ended = run(Map.of(), List.of(option));
             if (ended.exitStatus() > 1) {
                 throw new AssertionError(ended);

@@ -82,9 +82,9 @@ final class LibraryParty implements Party {
                     all -> all.ask.priority() > 0,
                     (request, all) -> request.withPriority(all.ask.priority())),
             new Option<>(
-                    "replacing",
+                    "withGroup",
                     all -> all.ask.group() != null,
-                    (request, all) -> request.replacing(Objects.requireNonNull(all.ask.group()))),
+                    (request, all) -> request.withGroup(Objects.requireNonNull(all.ask.group()))),
             new Option<>(
                     "withReason",
                     all -> all.ask.reason() != null,
@@ -99,13 +99,13 @@ final class LibraryParty implements Party {
                     all -> all.ask.waitHours() > 0,
                     (request, all) -> request.waitingAtMost(Duration.ofHours(all.ask.waitHours()))),
             new Option<>(
-                    "endingAfter",
+                    "holdFor",
                     all -> all.ask.holdHours() > 0,
-                    (request, all) -> request.endingAfter(Duration.ofHours(all.ask.holdHours()))),
+                    (request, all) -> request.holdFor(Duration.ofHours(all.ask.holdHours()))),
             new Option<>(
-                    "keptFor",
+                    "keepFor",
                     all -> all.ask.keepHours() > 0,
-                    (request, all) -> request.keptFor(Duration.ofHours(all.ask.keepHours()))));
+                    (request, all) -> request.keepFor(Duration.ofHours(all.ask.keepHours()))));
 
     /** Longer than any pause of a busy machine. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);

@@ -28,11 +28,11 @@ class LossAfterGrantTest {
                         new FlomClient(ClientSettings.builder(new ServerAddress.Tcp(ScriptServer.HOST, server.port()))
                                 .lease(Duration.ofHours(Ask.LONG_TTL_HOURS))
                                 .build())) {
-            HeldLock parent = client.acquire(ALPHA.endingAfter(Duration.ofHours(2)));
-            client.acquire(ALPHA.under(parent).endingAfter(Duration.ofHours(1)));
+            HeldLock parent = client.acquire(ALPHA.holdFor(Duration.ofHours(2)));
+            client.acquire(ALPHA.under(parent).holdFor(Duration.ofHours(1)));
             try (FlomClient other = new FlomClient(client.settings())) {
                 CompletableFuture<HeldLock> second =
-                        other.acquireAsync(ALPHA.under(parent).endingAfter(Duration.ofHours(4)));
+                        other.acquireAsync(ALPHA.under(parent).holdFor(Duration.ofHours(4)));
                 board.await(() -> has(server, "awaits") ? null : "the second child does not wait");
 
                 server.advance(TableText.HOUR_MICROS);

@@ -38,7 +38,7 @@ class RequestScriptTest {
     private static final int SEEDS = 50;
     private static final int THREADS = Integer.getInteger("script.threads", 4);
 
-    /** Options of the command that choose a server, change its output, or do something else than request a lock. */
+    /** Options of the command that are deprecated, choose a server, change its output, or request no lock. */
     private static final String OTHER_COMMAND_OPTIONS = """
             help version verbose config-file busy-status status progress quiet name-hint without-server socket-name \
             daemon-lifespan unicast-address unicast-port multicast-address multicast-port mount-point-vfs \
@@ -46,10 +46,10 @@ class RequestScriptTest {
             tcp-keepalive-intvl tcp-keepalive-probes heartbeat reconnect-timeout tls-certificate tls-private-key \
             tls-ca-certificate tls-check-peer-id ignore-signal signal-list daemon-trace-file command-trace-file \
             append-trace-file quiesce-exit immediate-exit unique-id debug-feature show json mine watch console release \
-            show-url""";
+            show-url replace give-back""";
 
     /** Options of the command that other steps than {@link Ask} use. */
-    private static final List<String> COMMAND_STEPS = List.of("extend", "give-back");
+    private static final List<String> COMMAND_STEPS = List.of("extend", "release-key");
 
     /** Parameters of HTTP that name the lease and the request, or only describe them to observers. */
     private static final List<String> OTHER_PARAMETERS = List.of("Flom-Lease", "number", "name", "traceparent");

@@ -76,9 +76,12 @@ class AutoConfigurationTest {
             if (needed != null) {
                 expected.setProperty(type.getName() + ".ConditionalOnClass", names(needed.value()));
             }
-            Class<?>[] before = type.getAnnotation(AutoConfiguration.class).after();
-            if (before.length > 0) {
-                expected.setProperty(type.getName() + ".AutoConfigureAfter", names(before));
+            AutoConfiguration order = type.getAnnotation(AutoConfiguration.class);
+            if (order.after().length > 0) {
+                expected.setProperty(
+                        type.getName() + ".AutoConfigureAfter",
+                        Stream.concat(Stream.of(names(order.after())), Stream.of(order.afterName()))
+                                .collect(Collectors.joining(",")));
             }
         }
         assertThat(said).isEqualTo(expected);

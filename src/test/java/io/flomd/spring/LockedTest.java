@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
-import io.flomd.client.DeadlockException;
 import io.flomd.client.HeldLock;
 import io.flomd.client.LockLostException;
 import io.flomd.client.LockNotAcquiredException;
@@ -31,6 +30,8 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Flow;
+import java.util.concurrent.SubmissionPublisher;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -45,6 +46,7 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.expression.EvaluationContext;
 import org.springframework.expression.spel.support.StandardEvaluationContext;
+import org.springframework.http.ResponseEntity;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.web.context.request.async.DeferredResult;
 
@@ -61,7 +63,7 @@ class LockedTest {
         DefaultListableBeanFactory made = new DefaultListableBeanFactory();
         made.addEmbeddedValueResolver(text -> text.replace("${time}", "50ms"));
         made.registerSingleton("one", one.client);
-        made.registerSingleton("clients", new ObservedClients(made, new RunningJobs()));
+        made.registerSingleton("clients", new ObservedClients(made, new RunningJobs(() -> Instance.LIMIT)));
         return made;
     }
 
@@ -133,10 +135,14 @@ class LockedTest {
         }
 
         @Locked("/nested/c")
-        public void write() {}
+        public long write() {
+            return LockedScope.token().orElseThrow();
+        }
 
         @Locked(value = "/nested/c", onBusy = Locked.OnBusy.SKIP)
-        public void writeOrSkip() {}
+        public String writeOrSkip() {
+            return "written";
+        }
 
         @Locked(value = "/nested/a", onBusy = Locked.OnBusy.SKIP)
         public Optional<String> find() {
@@ -209,16 +215,36 @@ class LockedTest {
     }
 
     @Test
-    void aMethodThatWouldWaitForItsCallerIsRefused() throws Exception {
+    void aReaderMayCallAWriter() throws Exception {
         nested.read(() -> {
-            assertThatExceptionOfType(DeadlockException.class)
-                    .isThrownBy(nested::write)
-                    .withMessageContaining("this thread would wait for itself: it holds '/nested/c' in mode PR");
-            assertThatIllegalStateException()
-                    .isThrownBy(nested::writeOrSkip)
-                    .withMessageContaining("its caller holds the lock in another mode");
+            OptionalLong ofReader = LockedScope.token();
+            assertThat(nested.write()).isGreaterThan(ofReader.orElseThrow());
+            assertThat(nested.writeOrSkip()).isEqualTo("written");
+            HeldLock reader = other.client.acquire(LockRequest.of("/nested/c").withMode(LockMode.PR));
+            assertThat(nested.writeOrSkip()).isNull();
+            reader.release();
             return "";
         });
+    }
+
+    /** The group by its name and by the deprecated one. */
+    interface Groups {
+        @Locked(value = "x", and = "y", group = "main")
+        void present();
+
+        @SuppressWarnings("deprecation")
+        @Locked(value = "x", replacing = "main")
+        void earlier();
+    }
+
+    @Test
+    void bothNamesOfTheGroupWork() {
+        assertThat(Groups.class.getDeclaredMethods())
+                .extracting(method -> new LockedMethods(beans)
+                        .find(method, Groups.class)
+                        .request(null, new Object[0])
+                        .group())
+                .containsExactly("main", "main");
     }
 
     @Test
@@ -451,6 +477,12 @@ class LockedTest {
         @Locked("x")
         DeferredResult<String> deferred();
 
+        @Locked("x")
+        Flow.Publisher<String> publisher();
+
+        @Locked("x")
+        SubmissionPublisher<String> kindOfPublisher();
+
         /** As Kotlin compiles a suspend function. */
         @Locked("x")
         Object suspending(String id, Continuation<String> continuation);
@@ -472,6 +504,13 @@ class LockedTest {
                 return CompletableFuture.completedFuture("");
             }
         }
+        class Wrapped {
+            @Locked("x")
+            public ResponseEntity<Flow.Publisher<String>> later() {
+                return ResponseEntity.ok().build();
+            }
+        }
+        assertRefused(Wrapped.class, "the lock would end before the work, which a Publisher does");
         class Number {
             @Locked(value = "x", onBusy = Locked.OnBusy.SKIP)
             public int number() {
@@ -538,7 +577,7 @@ class LockedTest {
         }
         assertRefused(Urgent.class, "priority 10 is not 0 to 9");
         assertRefused(Twice.class, "the lock on resource '/a' includes '/a/b'");
-        assertRefused(NoTime.class, "holding time PT0S is less than a millisecond");
+        assertRefused(NoTime.class, "hold time PT0S is less than a millisecond");
         assertRefused(NoLevel.class, "has an empty level");
     }
 

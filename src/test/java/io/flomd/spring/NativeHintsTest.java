@@ -8,6 +8,7 @@ import org.springframework.aot.hint.annotation.ReflectiveRuntimeHintsRegistrar;
 import org.springframework.aot.hint.predicate.ReflectionHintsPredicates;
 import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
 import org.springframework.boot.autoconfigure.ssl.PemSslBundleProperties;
+import org.springframework.boot.context.properties.bind.BindConstructorProvider;
 import org.springframework.transaction.support.TransactionSynchronization;
 
 /** What a native image has to be told, as far as a JVM can show it. SampleProjectsIT processes an application. */
@@ -22,7 +23,8 @@ class NativeHintsTest {
         for (Class<?> bound : new Class<?>[] {
             FlomClientProperties.class, FlomClientProperties.Leader.class, FlomClientProperties.Shedlock.class
         }) {
-            assertThat(REFLECTION.onConstructorInvocation(bound.getDeclaredConstructors()[0]))
+            assertThat(REFLECTION.onConstructorInvocation(
+                            BindConstructorProvider.DEFAULT.getBindConstructor(bound, true)))
                     .accepts(hints);
         }
         assertThat(REFLECTION.onMethodInvocation(PemSslBundleProperties.class, "getTruststore"))

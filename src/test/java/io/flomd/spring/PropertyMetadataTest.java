@@ -16,6 +16,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.configurationprocessor.ConfigurationMetadataAnnotationProcessor;
+import org.springframework.boot.context.properties.bind.Binder;
 
 /** IDEs complete the properties of the starter by a file that Spring Boot's processor makes of their record. */
 class PropertyMetadataTest {
@@ -41,6 +42,15 @@ class PropertyMetadataTest {
         assertThat(task.call()).isTrue();
         GoldenFiles.check(
                 METADATA, Files.readString(classes.resolve("META-INF/spring-configuration-metadata.json")) + "\n");
+    }
+
+    @Test
+    @SuppressWarnings("deprecation")
+    void theConstructorWithoutTimeoutsUsesTheirDefaults() {
+        FlomClientProperties bound = new Binder().bindOrCreate("flom.client", FlomClientProperties.class);
+        assertThat(new FlomClientProperties(
+                        "localhost", bound.lease(), "", "default", false, bound.leader(), bound.shedlock()))
+                .isEqualTo(bound);
     }
 
     private static final class Source extends SimpleJavaFileObject {

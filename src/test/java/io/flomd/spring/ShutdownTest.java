@@ -1,6 +1,7 @@
 package io.flomd.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.client.ClientSettings;
@@ -12,6 +13,7 @@ import io.flomd.server.TestServer;
 import io.flomd.testing.MostlyWaits;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -19,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
@@ -73,6 +76,85 @@ class ShutdownTest {
             end.get(Instance.LIMIT.toSeconds(), TimeUnit.SECONDS);
         }
         assertThat(job.events).containsExactly("begins", "the application closes", "ends and holds the lock");
+    }
+
+    /** A bean whose jobs run on threads for which no executor waits. */
+    static class Tasks {
+        @Locked(value = "/task", waitFor = "1m")
+        public boolean run(CountDownLatch started, CountDownLatch mayEnd) throws InterruptedException {
+            started.countDown();
+            mayEnd.await();
+            return LockedScope.isHeld();
+        }
+    }
+
+    /** A job may already wait for its lock when the shutdown begins, or ask for it while Spring destroys beans. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aJobThatStartsDuringTheShutdownFinishes(boolean waitsBefore) {
+        CountDownLatch started = new CountDownLatch(1);
+        CountDownLatch mayEnd = new CountDownLatch(1);
+        CompletableFuture<Void> destroying = new CompletableFuture<>();
+        DisposableBean pool = () -> {
+            destroying.complete(null);
+            started.await();
+        };
+        try (TestServer server = new TestServer(Instance.LEASES);
+                Instance other = new Instance(server.address().getPort(), Duration.ofSeconds(30))) {
+            new ApplicationContextRunner()
+                    .withConfiguration(Starter.configurations())
+                    .withPropertyValues(
+                            "flom.client.server=127.0.0.1:" + server.address().getPort())
+                    .withBean(Tasks.class)
+                    .withBean(DisposableBean.class, () -> pool)
+                    .run(context -> {
+                        Tasks tasks = context.getBean(Tasks.class);
+                        HeldLock blocker = other.client.acquire(LockRequest.of("/task"));
+                        CompletableFuture<Boolean> job = other.begin(() -> {
+                            if (!waitsBefore) {
+                                destroying.join();
+                            }
+                            return tasks.run(started, mayEnd);
+                        });
+                        await().atMost(Instance.LIMIT).until(() -> !waitsBefore || hasWaiter(server));
+                        Thread closer = new Thread(context::close);
+                        closer.start();
+                        await().atMost(Instance.LIMIT)
+                                .until(() -> hasWaiter(server) && closer.getState() != Thread.State.RUNNABLE);
+                        blocker.release();
+                        started.await();
+                        await().atMost(Instance.LIMIT)
+                                .until(() -> job.isDone() || closer.getState() == Thread.State.TIMED_WAITING);
+                        assertThat(destroying.isDone()).isEqualTo(!waitsBefore);
+                        mayEnd.countDown();
+                        assertThat(job.join()).isTrue();
+                        closer.join();
+                    });
+        }
+    }
+
+    private static boolean hasWaiter(TestServer server) {
+        return server.view().resources().stream()
+                .anyMatch(resource -> !resource.waiters().isEmpty());
+    }
+
+    @Test
+    void noJobStartsWhenTheClientsAreAboutToClose() throws Exception {
+        RunningJobs jobs = new RunningJobs(() -> Instance.LIMIT);
+        LockRequest request = LockRequest.of("/task");
+        try (TestServer server = new TestServer(Instance.LEASES);
+                Instance one = new Instance(server.address().getPort(), Duration.ofSeconds(30))) {
+            ObservedClient client = new ObservedClient(one.client, LockObservations.NONE, jobs);
+            HeldLock blocker = one.client.acquire(request);
+            CompletableFuture<ObservedLock> waiter = one.begin(() -> client.acquire(request));
+            await().atMost(Instance.LIMIT).until(() -> hasWaiter(server));
+            jobs.awaitLateJobs();
+            blocker.release();
+            assertThatExceptionOfType(CancellationException.class).isThrownBy(waiter::join);
+            assertThatExceptionOfType(CancellationException.class).isThrownBy(() -> client.acquire(request));
+            assertThat(one.client.tryAcquire(request.waitingAtMost(Instance.LIMIT)))
+                    .isPresent();
+        }
     }
 
     @Test

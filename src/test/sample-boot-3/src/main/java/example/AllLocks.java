@@ -16,6 +16,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Takes a lock of each kind, and says so. */
 @SpringBootApplication
@@ -25,6 +28,13 @@ public class AllLocks {
     public static void main(String[] args) throws Exception {
         ApplicationContext context = SpringApplication.run(AllLocks.class, args);
         System.out.println("method " + context.getBean(Job.class).isLocked());
+        System.out.println("transaction "
+                + context.getBean(TransactionTemplate.class).execute(status -> {
+                    Job locked = context.getBean(Job.class);
+                    // Only the method in this transaction leaves its lock to it.
+                    return locked.inNewTransaction() != locked.inNewTransaction()
+                            && locked.inSameTransaction() == locked.inSameTransaction();
+                }));
         LockConfiguration job = new LockConfiguration(Instant.now(), "job", Duration.ofMinutes(1), Duration.ZERO);
         context.getBean(LockProvider.class).lock(job).orElseThrow().unlock();
         System.out.println("ShedLock true");
@@ -56,6 +66,18 @@ public class AllLocks {
         @Locked("job")
         public boolean isLocked() {
             return LockedScope.isHeld();
+        }
+
+        @Locked("new")
+        @Transactional(propagation = Propagation.REQUIRES_NEW)
+        public long inNewTransaction() {
+            return LockedScope.token().orElseThrow();
+        }
+
+        @Locked("same")
+        @Transactional
+        public long inSameTransaction() {
+            return LockedScope.token().orElseThrow();
         }
     }
 }

@@ -1,0 +1,73 @@
+package io.flomd.client;
+
+import io.flomd.client.LockLoss.Kind;
+import io.flomd.wire.FlomMessage;
+import io.flomd.wire.MalformedMessageException;
+import io.flomd.wire.MessageReader;
+import io.flomd.wire.ReturnCode;
+import java.io.IOException;
+
+/** Reads the messages of a server until its connection ends. */
+final class AnswerReader {
+    /** Longest answer that is read, as in the original client. */
+    private static final int MAX_ANSWER_BYTES = 1023;
+
+    /** Longest answer that is read after a compound request, whose answer has the elements of all its locks. */
+    private static final int MAX_COMPOUND_ANSWER_BYTES = 16_384;
+
+    private static final int READ_BUFFER_BYTES = 1024;
+    /** First byte of a TLS alert; no message of the protocol begins with it. */
+    private static final byte TLS_ALERT = 21;
+
+    private AnswerReader() {}
+
+    /** Passes all messages to the connection, and returns why it has ended. */
+    static ConnectionEnd readAll(Transport transport, Connection connection) {
+        MessageReader reader = new MessageReader(MAX_ANSWER_BYTES);
+        byte[] buffer = new byte[READ_BUFFER_BYTES];
+        String server = "server " + transport.server();
+        ReturnCode readFailure = transport.peer() == null ? ReturnCode.RECV_ERROR : ReturnCode.SSL_READ_ERROR;
+        try {
+            int length = transport.read(buffer);
+            boolean isTls = length > 0 && buffer[0] == TLS_ALERT;
+            while (length >= 0 && !isTls) {
+                reader.raiseLimit(connection.hasSentCompound() ? MAX_COMPOUND_ANSWER_BYTES : MAX_ANSWER_BYTES);
+                reader.feed(buffer, 0, length);
+                for (FlomMessage message = reader.next(); message != null; message = reader.next()) {
+                    connection.deliver(message);
+                }
+                length = transport.read(buffer);
+            }
+            return isTls
+                    // The original uses the same code as for a closed connection.
+                    ? new ConnectionEnd(
+                            Kind.PROTOCOL_ERROR,
+                            ReturnCode.RECV_ERROR,
+                            server + " speaks TLS, and this client is not set up for it")
+                    : new ConnectionEnd(Kind.CLOSED_BY_SERVER, readFailure, server + " closed the connection");
+        } catch (ConnectionEndedException e) {
+            return e.end();
+        } catch (MalformedMessageException e) {
+            return new ConnectionEnd(
+                    Kind.PROTOCOL_ERROR,
+                    codeOf(e.reason()),
+                    server + " sent something that is not the protocol: " + e.getMessage());
+        } catch (IOException e) {
+            return new ConnectionEnd(
+                    Kind.CONNECTION_BROKEN, readFailure, "connection to " + server + " broke: " + e.getMessage());
+        } catch (RuntimeException | Error e) {
+            // After any failure, the holders of locks on this connection must be notified.
+            return new ConnectionEnd(
+                    Kind.CONNECTION_BROKEN, ReturnCode.INTERNAL_ERROR, "reading from " + server + " failed: " + e);
+        }
+    }
+
+    private static ReturnCode codeOf(MalformedMessageException.Reason reason) {
+        return switch (reason) {
+            case TOO_LONG -> ReturnCode.BUFFER_OVERFLOW;
+            case WRONG_LEVEL -> ReturnCode.PROTOCOL_LEVEL_MISMATCH;
+            case UNKNOWN_MESSAGE -> ReturnCode.PROTOCOL_ERROR;
+            default -> ReturnCode.MSG_DESERIALIZE_ERROR;
+        };
+    }
+}

@@ -1,0 +1,133 @@
+package io.flomd.client;
+
+import io.flomd.client.LockAcquirer.Grant;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Acquires locks without blocking the caller, and runs work under them. */
+@SuppressWarnings("FutureReturnValueIgnored") // the dependent stages do all the work
+final class AsyncLocks {
+    /** Acquires the locks of a request that the server does not know. May block. */
+    interface Fallback {
+        HeldLock acquire(LockNotAcquiredException refusal) throws InterruptedException;
+    }
+
+    private AsyncLocks() {}
+
+    static CompletableFuture<HeldLock> of(
+            LeaseAcquisition acquisition, Function<Grant, HeldLock> hold, Fallback fallback) {
+        LockFuture lock = new LockFuture();
+        lock.withdrawBy(acquisition::cancel);
+        acquisition
+                .decision()
+                .thenAcceptAsync(
+                        decision -> {
+                            Grant grant;
+                            try {
+                                grant = decision.get();
+                            } catch (RuntimeException | Error e) {
+                                if (e instanceof LockNotAcquiredException refusal
+                                        && refusal.scope() == Refusals.Scope.UNSUPPORTED) {
+                                    completeOnThread(lock, () -> fallback.acquire(refusal));
+                                } else {
+                                    lock.refuse(e);
+                                }
+                                return;
+                            }
+                            complete(lock, () -> hold.apply(grant));
+                        },
+                        AsyncThreads::run);
+        return lock;
+    }
+
+    static CompletableFuture<HeldLock> onThread(Callable<HeldLock> acquire) {
+        LockFuture lock = new LockFuture();
+        completeOnThread(lock, acquire);
+        return lock;
+    }
+
+    /** Uses a new thread, so that a late withdrawal cannot interrupt other work. */
+    private static void completeOnThread(LockFuture lock, Callable<HeldLock> acquire) {
+        Thread thread = DaemonThread.create("flom-async", () -> complete(lock, acquire));
+        thread.start();
+        lock.withdrawBy(thread::interrupt);
+    }
+
+    private static void complete(LockFuture lock, Callable<HeldLock> acquire) {
+        HeldLock held;
+        try {
+            held = acquire.call();
+        } catch (Throwable e) {
+            lock.refuse(e);
+            return;
+        }
+        lock.grant(held);
+    }
+
+    /** Starts the work when the lock is granted, and releases the lock when the work's stage has ended. */
+    static <T> CompletableFuture<T> run(
+            CompletableFuture<HeldLock> lock, LockedWork<? extends CompletionStage<T>> work, Executor executor) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        CompletableFuture<Void> started = lock.thenAcceptAsync(held -> start(held, work, result), executor);
+        started.whenComplete((nothing, failure) -> {
+            if (failure != null) {
+                result.completeExceptionally(unwrapped(failure));
+            }
+        });
+        // Without its only stage, the future of the lock withdraws the request.
+        result.whenComplete((value, failure) -> started.cancel(false));
+        return result;
+    }
+
+    private static <T> void start(
+            HeldLock lock, LockedWork<? extends CompletionStage<T>> work, CompletableFuture<T> result) {
+        if (result.isDone()) {
+            LockFuture.releaseUnused(lock);
+            return;
+        }
+        CompletionStage<T> stage;
+        try {
+            // The lock may have been lost while the executor was busy.
+            lock.requireHeld();
+            stage = Objects.requireNonNull(work.run(lock), "the work has returned no stage");
+        } catch (Throwable e) {
+            stage = CompletableFuture.failedFuture(e);
+        }
+        stage.whenComplete((value, failure) -> {
+            Throwable outcome = release(lock, failure == null ? null : unwrapped(failure));
+            if (outcome == null) {
+                result.complete(value);
+            } else {
+                result.completeExceptionally(outcome);
+            }
+        });
+    }
+
+    /** Returns the failure of the work, or else that of the release; null if both have succeeded. */
+    private static @Nullable Throwable release(HeldLock lock, @Nullable Throwable failure) {
+        try {
+            if (failure == null) {
+                lock.release();
+            } else {
+                lock.rollback();
+            }
+        } catch (RuntimeException | Error e) {
+            if (failure == null) {
+                return e;
+            }
+            failure.addSuppressed(e);
+        }
+        return failure;
+    }
+
+    private static Throwable unwrapped(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return failure instanceof CompletionException && cause != null ? cause : failure;
+    }
+}

@@ -1,0 +1,40 @@
+package io.flomd.client;
+
+import io.flomd.resource.ResourceName;
+import io.flomd.resource.ResourceType;
+import io.flomd.wire.CompoundAnswer;
+import io.flomd.wire.FlomMessage;
+import io.flomd.wire.ReturnCode;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What a grant says about one of the locks of a request. */
+record GrantedPart(@Nullable Long token, @Nullable String element) {
+    /**
+     * Returns one for each part of the request.
+     *
+     * @throws FlomException if the answer does not have a lock for each part
+     */
+    static List<GrantedPart> allOf(LockRequest request, FlomMessage.LockAnswer grant, boolean hasTokens) {
+        if (!request.isCompound()) {
+            return List.of(new GrantedPart(grant.token(), grant.element()));
+        }
+        CompoundAnswer compound = grant.compound();
+        if (compound == null || compound.locks().size() != request.parts().size()) {
+            throw new FlomException(
+                    ReturnCode.PROTOCOL_ERROR,
+                    "resource '" + request.resource() + "': the server has granted other locks than were requested");
+        }
+        return compound.locks().stream()
+                .map(lock -> new GrantedPart(hasTokens ? (Long) lock.token() : null, lock.element()))
+                .toList();
+    }
+
+    /** Returns the members of a set, or else the element if there is one. */
+    List<String> elementsOf(ResourceName resource) {
+        if (element == null) {
+            return List.of();
+        }
+        return resource.type() == ResourceType.SET ? List.of(element.split(" ")) : List.of(element);
+    }
+}

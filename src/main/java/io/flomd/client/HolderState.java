@@ -1,0 +1,75 @@
+package io.flomd.client;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.flomd.resource.ResourceName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Whether a {@link HeldLock} was released or lost, and the listeners for its loss. Thread-safe. */
+final class HolderState {
+    @GuardedBy("this")
+    private final List<Consumer<LockLoss>> listeners = new ArrayList<>(1);
+
+    @GuardedBy("this")
+    private boolean isReleased;
+
+    @GuardedBy("this")
+    private @Nullable LockLoss loss;
+
+    /** Whether the lock is neither released nor known to be lost. */
+    synchronized boolean isHeld() {
+        return !isReleased && loss == null;
+    }
+
+    synchronized boolean isReleased() {
+        return isReleased;
+    }
+
+    synchronized @Nullable LockLoss loss() {
+        return loss;
+    }
+
+    synchronized void requireHeld(ResourceName resource) {
+        if (loss != null) {
+            throw new LockLostException(resource.text(), loss);
+        } else if (isReleased) {
+            throw new IllegalStateException("the lock on resource '" + resource + "' was released");
+        }
+    }
+
+    /** Adds a listener; calls it at once if the lock is lost. */
+    void onLost(Consumer<LockLoss> listener) {
+        LockLoss known;
+        synchronized (this) {
+            known = loss;
+            if (known == null) {
+                listeners.add(listener);
+            }
+        }
+        if (known != null) {
+            listener.accept(known);
+        }
+    }
+
+    /** Returns false if the lock was released before. */
+    synchronized boolean release() {
+        boolean isFirst = !isReleased;
+        isReleased = true;
+        return isFirst;
+    }
+
+    /** Returns the calls for the listeners; null if the lock was released or lost before. */
+    synchronized @Nullable List<Runnable> lose(LockLoss known) {
+        if (!isHeld()) {
+            return null;
+        }
+        loss = known;
+        List<Runnable> calls = new ArrayList<>();
+        for (Consumer<LockLoss> listener : listeners) {
+            calls.add(() -> listener.accept(known));
+        }
+        return calls;
+    }
+}

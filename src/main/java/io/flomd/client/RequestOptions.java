@@ -1,0 +1,39 @@
+package io.flomd.client;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * RequestOptions of a whole request, other than its times and owner.
+ *
+ * @param beside fencing tokens of held locks that do not block the request
+ */
+record RequestOptions(
+        int priority, @Nullable String group, @Nullable String reason, List<Long> beside) {
+    static final RequestOptions NONE = new RequestOptions(0, null, null, List.of());
+
+    /** @throws IllegalArgumentException if the groups differ */
+    RequestOptions and(RequestOptions other) {
+        if (group != null && other.group != null && !group.equals(other.group)) {
+            throw new IllegalArgumentException("a request has one group for all its locks, but these have '" + group
+                    + "' and '" + other.group + "'");
+        }
+        boolean hasTwoReasons = reason != null && other.reason != null && !reason.contains(other.reason);
+        Set<Long> tokens = new LinkedHashSet<>(beside);
+        tokens.addAll(other.beside);
+        return new RequestOptions(
+                Math.max(priority, other.priority),
+                group == null ? other.group : group,
+                hasTwoReasons ? cut(reason + "; " + other.reason) : reason == null ? other.reason : reason,
+                List.copyOf(tokens));
+    }
+
+    /** Shortens a reason to the length that is sent. */
+    static String cut(String reason) {
+        return reason.length() > LockRequest.MAX_REASON_LENGTH
+                ? reason.substring(0, LockRequest.MAX_REASON_LENGTH)
+                : reason;
+    }
+}

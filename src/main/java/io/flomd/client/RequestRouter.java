@@ -1,0 +1,142 @@
+package io.flomd.client;
+
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses how a request is acquired: by a connection or a lease, and at once or lock by lock. Registers the granted
+ * locks. Thread-safe.
+ */
+final class RequestRouter {
+    private final FlomClient client;
+    private final ClientObserver observer;
+    private final LockAcquirer requests;
+    private final @Nullable LeaseManager leaseManager;
+    private final HeldLocks held;
+
+    /** @param leaseManager null if the client has no lease */
+    RequestRouter(
+            FlomClient client,
+            ClientObserver observer,
+            LockAcquirer requests,
+            @Nullable LeaseManager leaseManager,
+            HeldLocks held) {
+        this.client = client;
+        this.observer = observer;
+        this.requests = requests;
+        this.leaseManager = leaseManager;
+        this.held = held;
+    }
+
+    CompletableFuture<HeldLock> acquireAsync(LockRequest request) {
+        requireLeaseIfNeeded(request);
+        if (request.isOwnedByThread()) {
+            throw new IllegalArgumentException(
+                    "resource '" + request.resource() + "': no thread owns a lock that is acquired asynchronously");
+        }
+        Call call = Call.begin(client.settings(), true);
+        if (leaseManager == null || SeveralLocks.isOversized(request)) {
+            return AsyncLocks.onThread(() -> acquire(request, call));
+        }
+        LeaseAcquisition acquisition = new LeaseAcquisition(request, call, leaseManager, null);
+        return AsyncLocks.of(
+                acquisition, grant -> hold(request, false, grant), refusal -> acquireOneByOne(request, call, refusal));
+    }
+
+    HeldLock acquire(LockRequest request, Call call) throws InterruptedException {
+        requireLeaseIfNeeded(request);
+        requireNoDeadlockInThread(request);
+        if (SeveralLocks.isOversized(request)) {
+            return acquireOneByOne(request, call, null);
+        }
+        try {
+            return acquireOne(request, call);
+        } catch (LockNotAcquiredException e) {
+            if (e.scope() != Refusals.Scope.UNSUPPORTED) {
+                throw e;
+            }
+            return acquireOneByOne(request, call, e);
+        }
+    }
+
+    private void requireNoDeadlockInThread(LockRequest request) {
+        for (LockRequest part : request.parts()) {
+            boolean mayDeadlock = part.isOwnedByThread() && part.mayWait() && !part.hasParent();
+            HeldLock blocker = mayDeadlock ? held.blockerInThread(part) : null;
+            if (blocker != null && blocker.isHeld()) {
+                throw new DeadlockException(part.resource(), blocker);
+            }
+        }
+    }
+
+    /**
+     * Acquires the locks of a compound request by plain ones, if that is safe.
+     *
+     * @param unsupported refusal of a server that does not know compound requests; null if the request is too large
+     */
+    private HeldLock acquireOneByOne(LockRequest request, Call call, @Nullable LockNotAcquiredException unsupported)
+            throws InterruptedException {
+        if (unsupported != null && request.hasOnlyOptionalParents()) {
+            // A lock that is free is outside the reservation, or does not conflict with it.
+            try {
+                return acquire(request.withoutParents().notWaiting(), call);
+            } catch (LockNotAcquiredException e) {
+                if (e.reason() != LockNotAcquiredException.Reason.BUSY) {
+                    throw e;
+                }
+            }
+        }
+        SeveralLocks.requireSafe(request.withoutBeside(), unsupported);
+        LockRequest plain = request.withoutBeside();
+        requireNoDeadlockInThread(plain);
+        if (!plain.isCompound()) {
+            return acquireOne(plain, call);
+        }
+        SeveralLocks several = SeveralLocks.acquire(plain.parts(), this, call.forSeveralLocks());
+        return hold(new HeldLock(client, several, plain), several);
+    }
+
+    HeldLock acquireOne(LockRequest request, Call call) throws InterruptedException {
+        try {
+            return hold(
+                    request,
+                    call.isForSeveralLocks(),
+                    leaseManager == null
+                            ? requests.ask(request, call)
+                            : new LeaseAcquisition(request, call, leaseManager, null).await(observer));
+        } catch (LockNotAcquiredException e) {
+            boolean isOwn = e.reason() == LockNotAcquiredException.Reason.TIMEOUT
+                    && request.parts().stream().anyMatch(part -> !part.hasParent() && held.overlap(part.resource()));
+            throw isOwn ? e.heldHere() : e;
+        }
+    }
+
+    HeldLock hold(LockRequest request, boolean isProvisional, LockAcquirer.Grant grant) {
+        HeldLock lock;
+        try {
+            lock = new HeldLock(client, grant.handle(), request, grant.answer());
+        } catch (FlomException e) {
+            grant.handle().drop();
+            throw e;
+        }
+        lock.isProvisional = isProvisional;
+        return hold(lock, grant.handle());
+    }
+
+    private HeldLock hold(HeldLock lock, LockHandle handle) {
+        if (!held.add(lock)) {
+            handle.drop();
+            throw LockAcquirer.closedException();
+        }
+        handle.watch(lock);
+        return lock;
+    }
+
+    private void requireLeaseIfNeeded(LockRequest request) {
+        if (leaseManager == null && request.needsLease()) {
+            throw new IllegalArgumentException(
+                    "resource '" + request.resource()
+                            + "': a lock that ends by itself or is kept needs a client with a lease (ClientSettings.Builder.lease)");
+        }
+    }
+}

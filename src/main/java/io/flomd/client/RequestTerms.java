@@ -1,0 +1,14 @@
+package io.flomd.client;
+
+/** Times and owner of a whole request. */
+record RequestTerms(long waitLimitMillis, long holdMillis, long keepMillis, boolean isOwnedByThread) {
+    static final long FOREVER = -1;
+    static final RequestTerms DEFAULT = new RequestTerms(FOREVER, 0, 0, false);
+
+    RequestTerms {
+        if (holdMillis > 0 && keepMillis > holdMillis) {
+            throw new IllegalArgumentException("a lock cannot end after " + holdMillis + " ms and be kept for "
+                    + keepMillis + " ms: nobody else would get it");
+        }
+    }
+}

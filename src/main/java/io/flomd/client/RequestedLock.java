@@ -1,0 +1,101 @@
+package io.flomd.client;
+
+import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceName;
+import io.flomd.resource.ResourceType;
+import io.flomd.wire.CompoundAttributes;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a request says of one lock.
+ *
+ * @param under the lock under which it runs, as {@link CompoundAttributes.Part#under}; null for none
+ */
+record RequestedLock(
+        ResourceName resource,
+        LockMode mode,
+        int quantity,
+        boolean mayCreate,
+        int lifespanMillis,
+        @Nullable String element,
+        @Nullable String under) {
+    RequestedLock {
+        if (element != null
+                && (resource.type() != ResourceType.SET
+                        || !List.of(resource.body().split("\\.")).contains(element))) {
+            throw new IllegalArgumentException("resource '" + resource + "' has no element '" + element
+                    + "': it needs a set that contains the element, such as 'red.green.blue'");
+        } else if (element != null && quantity != 1) {
+            throw new IllegalArgumentException("quantity " + quantity + " is not 1, the only one for element '"
+                    + element + "' of set '" + resource + "'");
+        }
+    }
+
+    RequestedLock withMode(LockMode other) {
+        return new RequestedLock(resource, other, quantity, mayCreate, lifespanMillis, element, under);
+    }
+
+    RequestedLock under(@Nullable String parent) {
+        return new RequestedLock(resource, mode, quantity, mayCreate, lifespanMillis, element, parent);
+    }
+
+    RequestedLock withQuantity(int other) {
+        return new RequestedLock(resource, mode, other, mayCreate, lifespanMillis, element, under);
+    }
+
+    RequestedLock withoutCreation() {
+        return new RequestedLock(resource, mode, quantity, false, lifespanMillis, element, under);
+    }
+
+    RequestedLock withLifespan(int millis) {
+        return new RequestedLock(resource, mode, quantity, mayCreate, millis, element, under);
+    }
+
+    RequestedLock withElement(String other) {
+        return new RequestedLock(resource, mode, quantity, mayCreate, lifespanMillis, other, under);
+    }
+
+    /** @throws IllegalArgumentException if one of the two locks includes the other */
+    void requireSeparate(RequestedLock second) {
+        ResourceName one = resource;
+        ResourceName other = second.resource;
+        if (one.equals(other)) {
+            throw new IllegalArgumentException("resource '" + one + "' is named twice: name it once"
+                    + (one.type() == ResourceType.NUMERIC || one.type() == ResourceType.SET
+                            ? ", with the sum as quantity"
+                            : ""));
+        }
+        boolean isFirstAbove = other.isSameOrBelow(one);
+        ResourceName above = isFirstAbove ? one : other;
+        ResourceName below = isFirstAbove ? other : one;
+        if (below.isSameOrBelow(above)) {
+            throw new IllegalArgumentException(
+                    "the lock on resource '" + above + "' includes '" + below + "': name only '" + above + "'");
+        }
+    }
+
+    CompoundAttributes.Part onWire() {
+        return new CompoundAttributes.Part(
+                resource.bytesAsText(), mode.code(), quantity, mayCreate, lifespanMillis, element, under);
+    }
+
+    /** Describes a request for this lock alone, without default values. */
+    String describe(RequestTerms terms, RequestOptions options) {
+        long waitMillis = terms.waitLimitMillis();
+        return "request for resource '" + resource + "'" + (resource.type().hasModes() ? ", mode " + mode : "")
+                + (quantity == 1 ? "" : ", quantity " + quantity)
+                + (waitMillis == RequestTerms.FOREVER
+                        ? ""
+                        : waitMillis > 0 ? ", waiting " + waitMillis + " ms" : ", not waiting")
+                + (mayCreate ? "" : ", not creating it")
+                + (terms.holdMillis() == 0 ? "" : ", hold time " + terms.holdMillis() + " ms")
+                + (terms.keepMillis() == 0 ? "" : ", keep time " + terms.keepMillis() + " ms")
+                + (options.priority() == 0 ? "" : ", priority " + options.priority())
+                + (options.group() == null ? "" : ", group '" + options.group() + "'")
+                + (element == null ? "" : ", element '" + element + "'")
+                + (options.reason() == null ? "" : ", reason '" + options.reason() + "'")
+                + (under == null ? "" : ", under a held lock")
+                + (options.beside().isEmpty() ? "" : ", beside tokens " + options.beside());
+    }
+}

@@ -1,0 +1,32 @@
+package io.flomd.embedded;
+
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Recognises a test by the stacks of threads. The class path proves nothing, because it may have test libraries by
+ * mistake.
+ */
+final class TestThreads {
+    private static final List<String> FRAMEWORKS = List.of(
+            "org.junit.",
+            "org.testng.",
+            "io.cucumber.",
+            "io.kotest.",
+            "org.scalatest.",
+            "org.spockframework.",
+            "org.springframework.boot.test.",
+            "org.springframework.test.");
+
+    private TestThreads() {}
+
+    /** Whether a thread of this JVM runs a test. A test may start its application on another thread. */
+    static boolean exist() {
+        return isTest(Thread.currentThread().getStackTrace())
+                || Thread.getAllStackTraces().values().stream().anyMatch(TestThreads::isTest);
+    }
+
+    private static boolean isTest(StackTraceElement[] stack) {
+        return Arrays.stream(stack).anyMatch(frame -> FRAMEWORKS.stream().anyMatch(frame.getClassName()::startsWith));
+    }
+}

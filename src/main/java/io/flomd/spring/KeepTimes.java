@@ -1,0 +1,42 @@
+package io.flomd.spring;
+
+import io.flomd.client.FlomClient;
+import io.flomd.client.LockRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Keep times of a thread's calls that have ended. The server cannot apply them to the thread while one of its
+ * transactions holds the lock, or a path above it. Not thread-safe.
+ */
+final class KeepTimes {
+    private record Kept(FlomClient client, LockRequest request, long endNanos) {}
+
+    private final List<Kept> kept = new ArrayList<>(0);
+
+    /** Adds the keep time of the request, if it has one. */
+    void add(FlomClient client, LockRequest request, long beginNanos) {
+        if (request.keepMillis() > 0) {
+            long nanos = Duration.ofMillis(request.keepMillis()).toNanos();
+            kept.add(new Kept(client, request, beginNanos + nanos));
+        }
+    }
+
+    /** Returns the time until no keep time blocks any of these requests for one lock; zero if none does. */
+    Duration remaining(FlomClient client, List<LockRequest> parts) {
+        long now = System.nanoTime();
+        kept.removeIf(one -> one.endNanos - now <= 0);
+        long nanos = 0;
+        for (Kept one : kept) {
+            for (LockRequest part : one.request.parts()) {
+                if (one.client == client
+                        && parts.stream()
+                                .anyMatch(asked -> LockSelection.blocks(part.resource(), part.mode(), asked))) {
+                    nanos = Math.max(nanos, one.endNanos - now);
+                }
+            }
+        }
+        return Duration.ofNanos(nanos);
+    }
+}

@@ -1,0 +1,41 @@
+package io.flomd.spring;
+
+import java.lang.reflect.Method;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.StaticMethodMatcherPointcutAdvisor;
+
+/**
+ * Notes in which transactions a {@link Locked} method starts. This advice runs within that of {@code @Transactional},
+ * because both have the lowest precedence and this one is registered later. In the other order it would see the
+ * caller's transaction, which then holds the lock longer than necessary.
+ */
+final class LockedStartAdvisor extends StaticMethodMatcherPointcutAdvisor {
+    private static final long serialVersionUID = 1L;
+
+    private final transient LockedMethods methods;
+
+    LockedStartAdvisor(LockedMethods methods) {
+        super(new Start());
+        this.methods = methods;
+        setClassFilter(methods);
+        setOrder(LOWEST_PRECEDENCE);
+    }
+
+    @Override
+    public boolean matches(Method method, Class<?> target) {
+        return methods.find(method, target) != null;
+    }
+
+    private static final class Start implements MethodInterceptor {
+        @Override
+        public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
+            ThreadLocks.Call call = ThreadLocks.innermostCall();
+            if (call != null) {
+                call.onMethodStart(TransactionWatch.active());
+            }
+            return invocation.proceed();
+        }
+    }
+}

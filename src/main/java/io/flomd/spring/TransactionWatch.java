@@ -1,0 +1,110 @@
+package io.flomd.spring;
+
+import io.flomd.spring.ThreadLocks.Transaction;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** Reports the commit and the end of one Spring transaction to {@link ThreadLocks}. */
+final class TransactionWatch implements TransactionSynchronization {
+    /** Transactions that are watched since their beginning, outermost first. */
+    private static final ThreadLocal<@Nullable List<TransactionWatch>> OPEN = new ThreadLocal<>();
+
+    private final Transaction transaction = new Transaction();
+    /** Connections and other resources that the transaction has bound to the thread; empty if they are unknown. */
+    private List<Object> resources = List.of();
+
+    private TransactionWatch() {}
+
+    /**
+     * Watches the transaction that has just begun. A transaction of another manager will suspend its synchronizations,
+     * but not its resources, so these tell whether a method can still write in it.
+     */
+    static void onBegin() {
+        TransactionWatch begun = current(true);
+        if (begun == null) {
+            return;
+        }
+        List<TransactionWatch> open = OPEN.get();
+        if (open == null) {
+            open = new ArrayList<>(2);
+            OPEN.set(open);
+        }
+        List<Object> own = new ArrayList<>(boundResources());
+        open.forEach(outer -> own.removeAll(outer.resources));
+        if (!open.contains(begun)) {
+            begun.resources = own;
+            open.add(begun);
+        }
+    }
+
+    /** Returns the transactions in which the current thread can write. */
+    static List<Transaction> active() {
+        List<Transaction> active = new ArrayList<>(1);
+        TransactionWatch current = current(true);
+        if (current != null) {
+            active.add(current.transaction);
+        }
+        List<TransactionWatch> open = OPEN.get();
+        if (open != null) {
+            for (TransactionWatch other : open) {
+                if (other != current && other.resources.stream().anyMatch(boundResources()::contains)) {
+                    active.add(other.transaction);
+                }
+            }
+        }
+        return active;
+    }
+
+    /** @throws io.flomd.client.LockLostException if the current transaction must not commit */
+    static void requireHeld() {
+        TransactionWatch current = current(false);
+        if (current == null) {
+            ThreadLocks.requireHeldByCalls();
+        } else {
+            current.transaction.requireHeld();
+        }
+    }
+
+    private static Collection<Object> boundResources() {
+        return TransactionSynchronizationManager.getResourceMap().values();
+    }
+
+    private static @Nullable TransactionWatch current(boolean mayRegister) {
+        if (!TransactionSynchronizationManager.isActualTransactionActive()
+                || !TransactionSynchronizationManager.isSynchronizationActive()) {
+            return null;
+        }
+        for (TransactionSynchronization registered : TransactionSynchronizationManager.getSynchronizations()) {
+            if (registered instanceof TransactionWatch watch) {
+                return watch;
+            }
+        }
+        if (!mayRegister) {
+            return null;
+        }
+        TransactionWatch watch = new TransactionWatch();
+        TransactionSynchronizationManager.registerSynchronization(watch);
+        return watch;
+    }
+
+    /**
+     * Checks the locks also for a transaction manager that is no bean, which {@link LockedTransactions} cannot know.
+     */
+    @Override
+    public void beforeCommit(boolean readOnly) {
+        transaction.requireHeld();
+    }
+
+    @Override
+    public void afterCompletion(int status) {
+        List<TransactionWatch> open = OPEN.get();
+        if (open != null && open.remove(this) && open.isEmpty()) {
+            OPEN.remove();
+        }
+        transaction.end();
+    }
+}

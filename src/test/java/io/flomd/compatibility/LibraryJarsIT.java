@@ -1,0 +1,43 @@
+package io.flomd.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Test;
+
+/** {@link KeptProgramInterfacesTest} reads the classes of the build; this test ties its result to the jars. */
+class LibraryJarsIT {
+    /** Packages of the lock service, which the jar for tests runs. They are no library. */
+    private static final List<String> SERVICE = List.of("access", "engine", "lock", "observability", "server");
+
+    private static Set<String> typesOf(String... jars) throws IOException {
+        Set<String> types = new TreeSet<>();
+        for (String jar : jars) {
+            try (ZipFile file = new ZipFile("target/" + jar + ".jar")) {
+                file.stream()
+                        .map(ZipEntry::getName)
+                        .filter(name -> name.startsWith("io/flomd/") && name.endsWith(".class"))
+                        .forEach(name -> types.add(name.replace(".class", "").replace('/', '.')));
+            }
+        }
+        return types;
+    }
+
+    @Test
+    void theJarsHaveAllCheckedTypesAndNoUncheckedPackage() throws Exception {
+        Set<String> types = typesOf("flomd-client", "flomd-spring-boot-starter", "flomd-spring-boot-test");
+        assertThat(types)
+                .containsAll(Today.libraries().stream()
+                        .filter(line -> !line.matches(".*[ (].*"))
+                        .toList())
+                // Only the jar has this class, because it needs Spring Boot 3. Applications can exclude it by name.
+                .contains("io.flomd.spring.FlomHealthBoot3AutoConfiguration")
+                .extracting(type -> type.split("\\.", -1)[2])
+                .allMatch(name -> PublicApi.PACKAGES.contains(name) || SERVICE.contains(name));
+    }
+}
