@@ -249,7 +249,7 @@ class FlomCommandTest {
         assertThat(quiesce).isEqualTo(new CommandRun(0, "Starting FLoM daemon quiesce shutdown...\n", ""));
         await().untilAsserted(() -> assertThat(server.seen).contains("shut down in order"));
         try (TestServer other = new TestServer()) {
-            CommandRun immediate = CommandRun.at(other.address().getPort(), "-X", "-x", "--", "ignored");
+            CommandRun immediate = CommandRun.at(other.address().getPort(), "-X");
             assertThat(immediate).isEqualTo(new CommandRun(0, "Starting FLoM daemon immediate shutdown...\n", ""));
             await().untilAsserted(() -> assertThat(other.seen).contains("shut down at once"));
         }
