@@ -17,9 +17,7 @@
     <include name="io/flomd/http/**"/>
     <include name="io/flomd/json/**"/>
     <!-- What the library had there in its first release, for programs that were written for it. -->
-    <include name="io/flomd/lock/LockMode.*"/>
-    <include name="io/flomd/lock/ResourceName.*"/>
-    <include name="io/flomd/lock/ResourceType.*"/>
+    <include name="io/flomd/lock/**"/>
   </patternset>
 
   <!-- git.properties where git-commit-id-maven-plugin had no .git to read. -->
@@ -171,14 +169,11 @@
         <!-- The lock service, without what is in the library already. -->
         <include name="io/flomd/access/**"/>
         <include name="io/flomd/engine/**"/>
-        <include name="io/flomd/lock/**"/>
+        <include name="io/flomd/table/**"/>
         <include name="io/flomd/observability/ClientLog.*"/>
         <include name="io/flomd/observability/MeterNames.*"/>
         <include name="io/flomd/observability/RequestTraces*"/>
         <include name="io/flomd/server/**"/>
-        <exclude name="io/flomd/lock/LockMode.*"/>
-        <exclude name="io/flomd/lock/ResourceName.*"/>
-        <exclude name="io/flomd/lock/ResourceType.*"/>
       </fileset>
       <fileset dir="${basedir}/src/build/test"/>
     </make.jar>

@@ -28,7 +28,7 @@ class ArchitectureTest {
 
     /** Each rule, and what in the tangled packages breaks it. */
     private static final Map<String, List<String>> VIOLATIONS = Map.ofEntries(
-            Map.entry("lock uses only its siblings of the table", List.of("LockTable.message")),
+            Map.entry("table uses only its siblings of the table", List.of("LockTable.message")),
             Map.entry("wire uses only its siblings of the table", List.of("Message.application", "Message.table")),
             Map.entry("engine uses only its siblings of the table", List.of("Engine.message")),
             Map.entry("client uses only its siblings of the table", List.of("Client.engine", "Client.table")),
@@ -42,10 +42,10 @@ class ArchitectureTest {
             Map.entry(
                     "the client does not wait inside a monitor",
                     List.of("Waits.await()", "Waits.tell()", "Waits.lockInside()", "Waits.lockDeepInside()")),
-            Map.entry("packages are free of cycles", List.of("lock -> ", "wire -> ")),
-            Map.entry("lock uses nothing but the plain JDK", List.of("LockTable.file", "LockTable.atomic")),
+            Map.entry("packages are free of cycles", List.of("table -> ", "wire -> ")),
+            Map.entry("table uses nothing but the plain JDK", List.of("LockTable.file", "LockTable.atomic")),
             Map.entry(
-                    "lock has no clock, time zone, chance, threads or unordered sets",
+                    "table has no clock, time zone, chance, threads or unordered sets",
                     List.of(
                             "Restless.clock",
                             "Restless.zone",
@@ -54,7 +54,7 @@ class ArchitectureTest {
                             "Restless.thread",
                             "Restless.set")),
             Map.entry(
-                    "lock asks nobody outside",
+                    "table asks nobody outside",
                     List.of(
                             "Restless.instant",
                             "Restless.localTime",
@@ -66,15 +66,15 @@ class ArchitectureTest {
                             "Restless.locale",
                             "Restless.immutableSet",
                             "Restless.immutableMap")),
-            Map.entry("lock does not iterate over hash maps", List.of("Iterates.sum", "Iterates.visit")),
-            Map.entry("lock does not recurse", List.of("Recurses.depth", "Recurses.visit")));
+            Map.entry("table does not iterate over hash maps", List.of("Iterates.sum", "Iterates.visit")),
+            Map.entry("table does not recurse", List.of("Recurses.depth", "Recurses.visit")));
 
     @TestFactory
     Stream<DynamicTest> theCodeKeepsTheRules() {
         JavaClasses main = new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())
                 .importPackages(BASE);
-        assertThat(main.contain("io.flomd.lock.LockTable")).isTrue();
+        assertThat(main.contain("io.flomd.table.LockTable")).isTrue();
         return new ArchitectureRules(BASE)
                 .all().entrySet().stream()
                         .map(rule ->

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Holds the source to the {@link TidyRules}, and the rules to source that breaks them. */
 class TidyTest {
-    private static final String INFO = "@NullMarked\npackage io.flomd.lock;\n";
+    private static final String INFO = "@NullMarked\npackage io.flomd.table;\n";
 
     @TempDir
     private Path project;
@@ -21,19 +21,19 @@ class TidyTest {
     @Test
     void theSourceIsTidy() {
         Path root = Path.of("").toAbsolutePath();
-        assertThat(root.resolve("src/main/java/io/flomd/lock/LockTable.java")).exists();
+        assertThat(root.resolve("src/main/java/io/flomd/table/LockTable.java")).exists();
         assertThat(TidyRules.findings(root)).isEmpty();
     }
 
     @Test
     void tidySourceHasNoFindings() throws IOException {
-        write("src/main/java/io/flomd/lock/package-info.java", INFO);
+        write("src/main/java/io/flomd/table/package-info.java", INFO);
         write(
-                "src/main/java/io/flomd/lock/A.java",
+                "src/main/java/io/flomd/table/A.java",
                 "class A { String s = \"A\".toLowerCase(Locale.ROOT); } // todos los dias\n");
         write("src/main/java/io/flomd/cli/package-info.java", INFO);
         write("src/main/java/io/flomd/cli/Poll.java", "class Poll { { Thread." + "sleep(1); } }\n");
-        write("src/test/java/io/flomd/lock/ATest.java", "class ATest {}\n");
+        write("src/test/java/io/flomd/table/ATest.java", "class ATest {}\n");
         assertThat(TidyRules.findings(project)).isEmpty();
     }
 
@@ -51,33 +51,33 @@ class TidyTest {
                 "map(String::toUpper" + "Case)"
             })
     void whatIsForbiddenIsFoundInMainAndTestSource(String line) throws IOException {
-        write("src/main/java/io/flomd/lock/package-info.java", INFO);
-        write("src/main/java/io/flomd/lock/A.java", "class A {\n" + line + "\n}\n");
-        write("src/test/java/io/flomd/lock/ATest.java", line);
+        write("src/main/java/io/flomd/table/package-info.java", INFO);
+        write("src/main/java/io/flomd/table/A.java", "class A {\n" + line + "\n}\n");
+        write("src/test/java/io/flomd/table/ATest.java", line);
         assertThat(TidyRules.findings(project))
                 .hasSize(2)
-                .anyMatch(finding -> finding.startsWith("src/main/java/io/flomd/lock/A.java: "))
-                .anyMatch(finding -> finding.startsWith("src/test/java/io/flomd/lock/ATest.java: "));
+                .anyMatch(finding -> finding.startsWith("src/main/java/io/flomd/table/A.java: "))
+                .anyMatch(finding -> finding.startsWith("src/test/java/io/flomd/table/ATest.java: "));
     }
 
     @Test
     void aSystemTestThatIsNeverRunIsFound() throws IOException {
         String tag = "@Tag" + "(\"system\")\n";
-        write("src/test/java/io/flomd/lock/AIT.java", tag);
-        write("src/test/java/io/flomd/lock/ATest.java", tag);
+        write("src/test/java/io/flomd/table/AIT.java", tag);
+        write("src/test/java/io/flomd/table/ATest.java", tag);
         assertThat(TidyRules.findings(project))
                 .singleElement()
                 .asString()
-                .startsWith("src/test/java/io/flomd/lock/ATest.java: ");
+                .startsWith("src/test/java/io/flomd/table/ATest.java: ");
     }
 
     @Test
     void aPackageWithoutNullMarkedIsFound() throws IOException {
-        write("src/main/java/io/flomd/lock/A.java", "class A {}\n");
+        write("src/main/java/io/flomd/table/A.java", "class A {}\n");
         write("src/main/java/io/flomd/wire/package-info.java", "package io.flomd.wire;\n");
         assertThat(TidyRules.findings(project))
                 .containsExactly(
-                        "src/main/java/io/flomd/lock: no package-info.java",
+                        "src/main/java/io/flomd/table: no package-info.java",
                         "src/main/java/io/flomd/wire/package-info.java: not @NullMarked");
     }
 

@@ -1,10 +1,10 @@
 package io.flomd.access;
 
 import io.flomd.access.AccessRules.AccessDecision;
-import io.flomd.lock.AcquireOptions;
-import io.flomd.lock.AcquireRequest;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireOptions;
+import io.flomd.table.AcquireRequest;
 import java.util.List;
 
 /**

@@ -1,10 +1,10 @@
 package io.flomd.admin;
 
-import io.flomd.lock.LockPage;
-import io.flomd.lock.LockView;
-import io.flomd.lock.RequestView;
-import io.flomd.lock.SessionId;
-import io.flomd.lock.SessionInfo;
+import io.flomd.table.LockPage;
+import io.flomd.table.LockView;
+import io.flomd.table.RequestView;
+import io.flomd.table.SessionId;
+import io.flomd.table.SessionInfo;
 import org.jspecify.annotations.Nullable;
 
 /**

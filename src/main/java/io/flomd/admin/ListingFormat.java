@@ -1,11 +1,11 @@
 package io.flomd.admin;
 
 import io.flomd.admin.Claim.SessionClient;
-import io.flomd.lock.AcquireOptions;
-import io.flomd.lock.LockView;
-import io.flomd.lock.SessionInfo;
 import io.flomd.resource.EscapedText;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireOptions;
+import io.flomd.table.LockView;
+import io.flomd.table.SessionInfo;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

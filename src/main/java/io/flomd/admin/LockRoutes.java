@@ -4,8 +4,8 @@ import static org.springframework.web.reactive.function.server.RequestPredicates
 
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LockEngine;
-import io.flomd.lock.ViewQuery;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.ViewQuery;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;

@@ -1,9 +1,9 @@
 package io.flomd.cluster;
 
 import io.flomd.cluster.EntryCodec.TermStart;
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.TableZone;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockLimits;
+import io.flomd.table.TableZone;
 import java.time.Duration;
 
 /**

@@ -3,7 +3,7 @@ package io.flomd.cluster;
 import io.flomd.cluster.EntryCodec.TermStart;
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.FatalErrorHandler;
-import io.flomd.lock.SnapshotWriter;
+import io.flomd.table.SnapshotWriter;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.slf4j.Logger;

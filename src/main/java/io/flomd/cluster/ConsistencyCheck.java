@@ -1,6 +1,6 @@
 package io.flomd.cluster;
 
-import io.flomd.lock.LockTable;
+import io.flomd.table.LockTable;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;

@@ -2,7 +2,7 @@ package io.flomd.cluster;
 
 import io.flomd.cluster.EntryCodec.Head;
 import io.flomd.cluster.EntryCodec.TermStart;
-import io.flomd.lock.SnapshotWriter;
+import io.flomd.table.SnapshotWriter;
 import java.util.ArrayDeque;
 import java.util.Deque;
 

@@ -1,9 +1,9 @@
 package io.flomd.cluster;
 
-import io.flomd.lock.CommandCodec;
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.SnapshotReader;
-import io.flomd.lock.SnapshotWriter;
+import io.flomd.table.CommandCodec;
+import io.flomd.table.LockCommand;
+import io.flomd.table.SnapshotReader;
+import io.flomd.table.SnapshotWriter;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,8 @@
 package io.flomd.cluster;
 
-import io.flomd.lock.CommandCodec;
-import io.flomd.lock.SnapshotReader;
-import io.flomd.lock.SnapshotWriter;
+import io.flomd.table.CommandCodec;
+import io.flomd.table.SnapshotReader;
+import io.flomd.table.SnapshotWriter;
 
 /**
  * Binary form of the operations in a log entry. The leader copies most of them from messages of nodes, and makes some

@@ -1,7 +1,7 @@
 package io.flomd.cluster;
 
-import io.flomd.lock.SnapshotReader;
-import io.flomd.lock.SnapshotWriter;
+import io.flomd.table.SnapshotReader;
+import io.flomd.table.SnapshotWriter;
 
 /** Record of a member that has or had clients. A node that was replaced has one for each of its disks. */
 final class KnownNode {

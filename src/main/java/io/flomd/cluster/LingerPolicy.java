@@ -2,10 +2,10 @@ package io.flomd.cluster;
 
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.EngineTimer;
-import io.flomd.lock.LockCommand;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
+import io.flomd.table.LockCommand;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 

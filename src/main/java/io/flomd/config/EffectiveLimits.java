@@ -1,10 +1,10 @@
 package io.flomd.config;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.MemoryEstimate;
-import io.flomd.lock.TableLimit;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.LockLimits;
+import io.flomd.table.MemoryEstimate;
+import io.flomd.table.TableLimit;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.flomd.config;
 
 import io.flomd.engine.DeadlockDetector;
-import io.flomd.lock.TableLimit;
+import io.flomd.table.TableLimit;
 import java.time.ZoneId;
 import java.util.Locale;
 import org.hibernate.validator.constraints.Range;

@@ -2,11 +2,11 @@ package io.flomd.engine;
 
 import io.flomd.engine.DeadlockDetector.Action;
 import io.flomd.engine.DeadlockDetector.Note;
-import io.flomd.lock.Deadlock;
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.ViewQuery;
-import io.flomd.lock.WaitStatus;
-import io.flomd.lock.WaitStatus.Risk;
+import io.flomd.table.Deadlock;
+import io.flomd.table.LockCommand;
+import io.flomd.table.ViewQuery;
+import io.flomd.table.WaitStatus;
+import io.flomd.table.WaitStatus.Risk;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

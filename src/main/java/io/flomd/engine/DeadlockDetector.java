@@ -1,11 +1,11 @@
 package io.flomd.engine;
 
-import io.flomd.lock.Deadlock;
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.Refusal;
-import io.flomd.lock.SessionId;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.Deadlock;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockEffect;
+import io.flomd.table.Refusal;
+import io.flomd.table.SessionId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

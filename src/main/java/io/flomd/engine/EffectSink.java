@@ -1,6 +1,6 @@
 package io.flomd.engine;
 
-import io.flomd.lock.LockEffect.SessionEffect;
+import io.flomd.table.LockEffect.SessionEffect;
 
 /** Receives the effects of one session. Must not block, because other sessions wait for the caller. */
 @FunctionalInterface

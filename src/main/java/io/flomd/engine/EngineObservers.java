@@ -1,7 +1,7 @@
 package io.flomd.engine;
 
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockEffect;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockEffect;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,19 +1,19 @@
 package io.flomd.engine;
 
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.LockTimes;
-import io.flomd.lock.SessionInfo;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LockTimes;
+import io.flomd.table.SessionInfo;
 import java.time.Duration;
 
 /**
  * One client's access to a lease, which may have several handles, on any node.
  *
- * <p>Calls do not block. Each call except {@link #close} is answered by one {@link io.flomd.lock.LockEffect.LeaseReply}
- * to this handle, on any thread and perhaps before the call returns. Other effects go to every handle of the lease.
- * Thread-safe.
+ * <p>Calls do not block. Each call except {@link #close} is answered by one
+ * {@link io.flomd.table.LockEffect.LeaseReply} to this handle, on any thread and perhaps before the call returns. Other
+ * effects go to every handle of the lease. Thread-safe.
  */
 public interface LeaseHandle extends AutoCloseable {
-    /** Opens the lease unless it exists; see {@link io.flomd.lock.LeaseCommand.Open}. */
+    /** Opens the lease unless it exists; see {@link io.flomd.table.LeaseCommand.Open}. */
     void open(SessionInfo info, Duration ttl);
 
     /** Like {@link #open}, but also shortens the time to live. Only if {@link LockEngine#knowsCompounds}. */
@@ -21,10 +21,10 @@ public interface LeaseHandle extends AutoCloseable {
 
     void renew();
 
-    /** Requests a lock, or the status of an earlier request; see {@link io.flomd.lock.LeaseCommand.Acquire}. */
+    /** Requests a lock, or the status of an earlier request; see {@link io.flomd.table.LeaseCommand.Acquire}. */
     void acquire(long number, AcquireRequest request, LockTimes times);
 
-    /** Releases a lock or withdraws its request; see {@link io.flomd.lock.LeaseCommand.Release}. */
+    /** Releases a lock or withdraws its request; see {@link io.flomd.table.LeaseCommand.Release}. */
     void release(long number, boolean rollback);
 
     void end();

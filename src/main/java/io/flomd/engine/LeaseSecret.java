@@ -1,7 +1,7 @@
 package io.flomd.engine;
 
-import io.flomd.lock.LeaseKey;
-import io.flomd.lock.Parent;
+import io.flomd.table.LeaseKey;
+import io.flomd.table.Parent;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

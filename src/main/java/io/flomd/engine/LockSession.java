@@ -1,8 +1,8 @@
 package io.flomd.engine;
 
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.SessionId;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.SessionId;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +47,7 @@ public interface LockSession {
     void drain();
 
     /**
-     * Ends the session and releases all its locks. {@link io.flomd.lock.LockEffect.SessionEnded} follows as its last
+     * Ends the session and releases all its locks. {@link io.flomd.table.LockEffect.SessionEnded} follows as its last
      * effect.
      */
     void close();

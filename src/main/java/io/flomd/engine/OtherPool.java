@@ -1,12 +1,12 @@
 package io.flomd.engine;
 
-import io.flomd.lock.BoundedText;
-import io.flomd.lock.LockPage;
-import io.flomd.lock.LockView;
-import io.flomd.lock.ViewCursor;
-import io.flomd.lock.ViewQuery;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
+import io.flomd.table.BoundedText;
+import io.flomd.table.LockPage;
+import io.flomd.table.LockView;
+import io.flomd.table.ViewCursor;
+import io.flomd.table.ViewQuery;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 

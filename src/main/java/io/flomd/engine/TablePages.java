@@ -1,7 +1,7 @@
 package io.flomd.engine;
 
-import io.flomd.lock.LockPage;
-import io.flomd.lock.ViewQuery;
+import io.flomd.table.LockPage;
+import io.flomd.table.ViewQuery;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.flomd.journal;
 
-import io.flomd.lock.AcquireOptions;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.SessionId;
-import io.flomd.lock.SessionInfo;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireOptions;
+import io.flomd.table.LockEffect;
+import io.flomd.table.SessionId;
+import io.flomd.table.SessionInfo;
 import org.jspecify.annotations.Nullable;
 
 /** Event in the {@link Journal}. */

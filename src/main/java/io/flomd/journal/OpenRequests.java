@@ -1,10 +1,10 @@
 package io.flomd.journal;
 
-import io.flomd.lock.AcquireOptions;
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.RequestPart;
-import io.flomd.lock.SessionId;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireOptions;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.RequestPart;
+import io.flomd.table.SessionId;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

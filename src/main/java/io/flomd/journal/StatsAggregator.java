@@ -1,8 +1,8 @@
 package io.flomd.journal;
 
-import io.flomd.lock.TableCounts;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceType;
+import io.flomd.table.TableCounts;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,9 +1,6 @@
 /**
- * The lock table, with the six types of resources, limits and snapshots: a pure, deterministic, single-threaded state
- * machine. Commands go in, effects come out.
- *
- * <p>Nothing here reads a clock or a random number, starts a thread, does IO or knows a framework, because every
- * replica must compute the same result from the same commands.
+ * Deprecated types that the first release of the client library exposed. They remain so that programs written against
+ * that release still run. Their successors are in {@code io.flomd.resource}.
  */
 @NullMarked
 package io.flomd.lock;

@@ -1,7 +1,7 @@
 package io.flomd.observability;
 
-import io.flomd.lock.SessionId;
-import io.flomd.lock.SessionInfo;
+import io.flomd.table.SessionId;
+import io.flomd.table.SessionInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.spi.LoggingEventBuilder;
 

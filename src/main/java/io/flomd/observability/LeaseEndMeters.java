@@ -1,14 +1,14 @@
 package io.flomd.observability;
 
 import io.flomd.engine.EngineObserver;
-import io.flomd.lock.LeaseCommand;
-import io.flomd.lock.LeaseStatus;
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.SessionEnd;
-import io.flomd.lock.SessionId;
-import io.flomd.lock.SessionInfo;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.LeaseCommand;
+import io.flomd.table.LeaseStatus;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockEffect;
+import io.flomd.table.SessionEnd;
+import io.flomd.table.SessionId;
+import io.flomd.table.SessionInfo;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;

@@ -1,15 +1,15 @@
 package io.flomd.observability;
 
 import io.flomd.engine.EngineObserver;
-import io.flomd.lock.LeaseCommand;
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.Refusal;
-import io.flomd.lock.SessionId;
-import io.flomd.lock.TableLimit;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
+import io.flomd.table.LeaseCommand;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockEffect;
+import io.flomd.table.Refusal;
+import io.flomd.table.SessionId;
+import io.flomd.table.TableLimit;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package io.flomd.observability;
 
 import io.flomd.engine.LockSession;
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.SessionId;
-import io.flomd.lock.SessionInfo;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.SessionId;
+import io.flomd.table.SessionInfo;
 import org.jspecify.annotations.Nullable;
 
 /** Receives the requests of this node's clients for tracing. Called on event loops; must not block. */

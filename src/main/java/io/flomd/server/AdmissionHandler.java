@@ -1,9 +1,9 @@
 package io.flomd.server;
 
 import io.flomd.engine.LockSession;
-import io.flomd.lock.SessionInfo;
 import io.flomd.observability.ClientLog;
 import io.flomd.server.ServerListener.Rejection;
+import io.flomd.table.SessionInfo;
 import io.flomd.tls.PeerNames;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.MalformedMessageException;

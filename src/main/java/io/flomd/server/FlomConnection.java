@@ -1,9 +1,9 @@
 package io.flomd.server;
 
-import io.flomd.lock.SessionInfo;
 import io.flomd.observability.ClientLog;
 import io.flomd.server.ServerListener.Loss;
 import io.flomd.server.ServerListener.Violation;
+import io.flomd.table.SessionInfo;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

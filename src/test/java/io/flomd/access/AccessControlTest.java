@@ -2,10 +2,10 @@ package io.flomd.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flomd.lock.AcquireOptions;
-import io.flomd.lock.AcquireRequest;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireOptions;
+import io.flomd.table.AcquireRequest;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,18 +2,18 @@ package io.flomd.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.LeaseCommand;
-import io.flomd.lock.LeaseKey;
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.LockTable;
-import io.flomd.lock.LockTimes;
-import io.flomd.lock.SessionInfo;
-import io.flomd.lock.TableLimit;
-import io.flomd.lock.TableZone;
-import io.flomd.lock.ViewQuery;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LeaseCommand;
+import io.flomd.table.LeaseKey;
+import io.flomd.table.LockLimits;
+import io.flomd.table.LockTable;
+import io.flomd.table.LockTimes;
+import io.flomd.table.SessionInfo;
+import io.flomd.table.TableLimit;
+import io.flomd.table.TableZone;
+import io.flomd.table.ViewQuery;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

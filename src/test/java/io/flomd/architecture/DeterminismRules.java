@@ -67,7 +67,7 @@ final class DeterminismRules {
 
     /** @param base the package of the product; the lock table and the values it is about are below it */
     DeterminismRules(String base) {
-        this.pure = new String[] {base + ".lock..", base + ".resource.."};
+        this.pure = new String[] {base + ".table..", base + ".resource.."};
         this.replicated = JavaClass.Predicates.resideInAnyPackage(pure)
                 .or(DescribedPredicate.describe(
                         "belong to the table of a cluster",
@@ -81,11 +81,11 @@ final class DeterminismRules {
 
     Map<String, ArchRule> all() {
         Map<String, ArchRule> rules = new LinkedHashMap<>();
-        rules.put("lock uses nothing but the plain JDK", nothingButThePlainJdk());
-        rules.put("lock has no clock, time zone, chance, threads or unordered sets", noForbiddenTypes());
-        rules.put("lock asks nobody outside", noForbiddenCalls());
-        rules.put("lock does not iterate over hash maps", noIterationOverHashMaps());
-        rules.put("lock does not recurse", noRecursion());
+        rules.put("table uses nothing but the plain JDK", nothingButThePlainJdk());
+        rules.put("table has no clock, time zone, chance, threads or unordered sets", noForbiddenTypes());
+        rules.put("table asks nobody outside", noForbiddenCalls());
+        rules.put("table does not iterate over hash maps", noIterationOverHashMaps());
+        rules.put("table does not recurse", noRecursion());
         return rules;
     }
 

@@ -1,14 +1,14 @@
 package io.flomd.benchmark;
 
-import io.flomd.lock.LeaseCommand;
-import io.flomd.lock.LeaseKey;
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockTable;
-import io.flomd.lock.LockTimes;
-import io.flomd.lock.SessionInfo;
-import io.flomd.lock.TableLimit;
-import io.flomd.lock.TableZone;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.LeaseCommand;
+import io.flomd.table.LeaseKey;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockTable;
+import io.flomd.table.LockTimes;
+import io.flomd.table.SessionInfo;
+import io.flomd.table.TableLimit;
+import io.flomd.table.TableZone;
 import io.flomd.testing.TestLimits;
 import io.flomd.testing.Wish;
 import java.lang.management.ManagementFactory;

@@ -1,14 +1,14 @@
 package io.flomd.benchmark;
 
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.LockTable;
-import io.flomd.lock.SessionId;
-import io.flomd.lock.TableLimit;
-import io.flomd.lock.TableZone;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LockEffect;
+import io.flomd.table.LockLimits;
+import io.flomd.table.LockTable;
+import io.flomd.table.SessionId;
+import io.flomd.table.TableLimit;
+import io.flomd.table.TableZone;
 import io.flomd.testing.SessionCommands;
 import io.flomd.testing.TestLimits;
 import java.util.List;

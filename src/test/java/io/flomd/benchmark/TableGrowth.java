@@ -1,15 +1,15 @@
 package io.flomd.benchmark;
 
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.LockTable;
-import io.flomd.lock.SessionId;
-import io.flomd.lock.SessionInfo;
-import io.flomd.lock.TableLimit;
-import io.flomd.lock.TableZone;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockLimits;
+import io.flomd.table.LockTable;
+import io.flomd.table.SessionId;
+import io.flomd.table.SessionInfo;
+import io.flomd.table.TableLimit;
+import io.flomd.table.TableZone;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Random;

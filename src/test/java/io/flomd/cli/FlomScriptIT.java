@@ -3,9 +3,9 @@ package io.flomd.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.TableLimit;
 import io.flomd.server.TestServer;
+import io.flomd.table.LockLimits;
+import io.flomd.table.TableLimit;
 import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.nio.file.Files;

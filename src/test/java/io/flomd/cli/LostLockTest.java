@@ -4,9 +4,9 @@ import static io.flomd.testing.ScriptedServer.first;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.TableLimit;
 import io.flomd.server.TestServer;
+import io.flomd.table.LockLimits;
+import io.flomd.table.TableLimit;
 import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.ScriptedServer;
 import io.flomd.testing.ScriptedServer.Close;

@@ -3,12 +3,12 @@ package io.flomd.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.TableLimit;
 import io.flomd.observability.Meters;
 import io.flomd.server.Drain;
 import io.flomd.server.TestClient;
 import io.flomd.server.TestServer;
+import io.flomd.table.LockLimits;
+import io.flomd.table.TableLimit;
 import io.flomd.testing.FreePorts;
 import io.flomd.testing.MostlyWaits;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.access.AccessRules;
-import io.flomd.lock.LockTable;
 import io.flomd.resource.LockMode;
 import io.flomd.server.TestServer;
+import io.flomd.table.LockTable;
 import io.flomd.testing.MostlyWaits;
 import java.time.Duration;
 import java.util.List;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.flomd.lock.LockCommand;
 import io.flomd.server.TestServer;
+import io.flomd.table.LockCommand;
 import io.flomd.testing.FullListener;
 import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.ScriptedResponder;

@@ -3,9 +3,9 @@ package io.flomd.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.TableLimit;
 import io.flomd.server.TestServer;
+import io.flomd.table.LockLimits;
+import io.flomd.table.TableLimit;
 import io.flomd.testing.MostlyWaits;
 import java.time.Duration;
 import java.util.List;

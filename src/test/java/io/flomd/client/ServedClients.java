@@ -1,9 +1,9 @@
 package io.flomd.client;
 
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.LockView;
-import io.flomd.lock.TableLimit;
 import io.flomd.server.TestServer;
+import io.flomd.table.LockLimits;
+import io.flomd.table.LockView;
+import io.flomd.table.TableLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

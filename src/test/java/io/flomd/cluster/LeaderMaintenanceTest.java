@@ -3,11 +3,11 @@ package io.flomd.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.LockTable;
-import io.flomd.lock.TableZone;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockEffect;
+import io.flomd.table.LockLimits;
+import io.flomd.table.LockTable;
+import io.flomd.table.TableZone;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.flomd.engine.SlewingClock;
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.TableZone;
+import io.flomd.table.LockLimits;
+import io.flomd.table.TableZone;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -2,12 +2,12 @@ package io.flomd.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flomd.lock.CommandCodec;
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.SessionId;
-import io.flomd.lock.SnapshotReader;
-import io.flomd.lock.SnapshotWriter;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.CommandCodec;
+import io.flomd.table.LockCommand;
+import io.flomd.table.SessionId;
+import io.flomd.table.SnapshotReader;
+import io.flomd.table.SnapshotWriter;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

@@ -3,9 +3,9 @@ package io.flomd.cluster;
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LockEngine;
 import io.flomd.engine.LockEngineContract;
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.TableLimit;
-import io.flomd.lock.TableZone;
+import io.flomd.table.LockLimits;
+import io.flomd.table.TableLimit;
+import io.flomd.table.TableZone;
 
 /** The engine of a cluster keeps what every engine promises. */
 class ReplicatedEngineContractTest extends LockEngineContract {

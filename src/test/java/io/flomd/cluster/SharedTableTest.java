@@ -12,10 +12,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.LockTable;
-import io.flomd.lock.SnapshotWriter;
-import io.flomd.lock.WholeTable;
+import io.flomd.table.LockEffect;
+import io.flomd.table.LockTable;
+import io.flomd.table.SnapshotWriter;
+import io.flomd.table.WholeTable;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

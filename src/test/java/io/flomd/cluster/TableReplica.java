@@ -1,9 +1,9 @@
 package io.flomd.cluster;
 
 import io.flomd.engine.EngineObserver;
-import io.flomd.lock.LockTable;
-import io.flomd.lock.LockView;
-import io.flomd.lock.WholeTable;
+import io.flomd.table.LockTable;
+import io.flomd.table.LockView;
+import io.flomd.table.WholeTable;
 import java.util.Iterator;
 import java.util.zip.CRC32;
 

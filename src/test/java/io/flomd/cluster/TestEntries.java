@@ -2,17 +2,17 @@ package io.flomd.cluster;
 
 import io.flomd.cluster.EntryCodec.Head;
 import io.flomd.cluster.EntryCodec.TermStart;
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.CommandCodec;
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.LockTable;
-import io.flomd.lock.SessionId;
-import io.flomd.lock.SessionInfo;
-import io.flomd.lock.SnapshotWriter;
-import io.flomd.lock.TableZone;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.CommandCodec;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockLimits;
+import io.flomd.table.LockTable;
+import io.flomd.table.SessionId;
+import io.flomd.table.SessionInfo;
+import io.flomd.table.SnapshotWriter;
+import io.flomd.table.TableZone;
 import java.util.List;
 import java.util.function.Consumer;
 

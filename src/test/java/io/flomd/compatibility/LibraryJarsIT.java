@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** {@link KeptProgramInterfacesTest} reads the classes of the build; this test ties its result to the jars. */
 class LibraryJarsIT {
     /** Packages of the lock service, which the jar for tests runs. They are no library. */
-    private static final List<String> SERVICE = List.of("access", "engine", "lock", "observability", "server");
+    private static final List<String> SERVICE = List.of("access", "engine", "table", "observability", "server");
 
     /** Packages of the client library that its module does not export. */
     private static final Set<String> UNEXPORTED = Set.of("http", "json");

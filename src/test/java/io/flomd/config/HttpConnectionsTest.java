@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.engine.LockEngine;
 import io.flomd.engine.LockSession;
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.SessionInfo;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.SessionInfo;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;

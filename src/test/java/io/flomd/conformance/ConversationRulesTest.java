@@ -3,8 +3,8 @@ package io.flomd.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.flomd.lock.LockLimits;
 import io.flomd.server.TestServer;
+import io.flomd.table.LockLimits;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;

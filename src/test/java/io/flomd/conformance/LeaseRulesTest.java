@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LeaseSecret;
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.TableLimit;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.LockLimits;
+import io.flomd.table.TableLimit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 

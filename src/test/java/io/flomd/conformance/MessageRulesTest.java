@@ -2,9 +2,9 @@ package io.flomd.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flomd.lock.ViewQuery;
 import io.flomd.server.TestClient;
 import io.flomd.server.TestServer;
+import io.flomd.table.ViewQuery;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.MessageWriter;
 import java.nio.charset.StandardCharsets;

@@ -2,9 +2,9 @@ package io.flomd.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.TableLimit;
 import io.flomd.server.TestServer;
+import io.flomd.table.LockLimits;
+import io.flomd.table.TableLimit;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,9 +1,9 @@
 package io.flomd.conformance;
 
 import io.flomd.engine.EngineClock;
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.TableLimit;
 import io.flomd.server.TestServer;
+import io.flomd.table.LockLimits;
+import io.flomd.table.TableLimit;
 import io.flomd.testing.TestLimits;
 import java.time.ZoneId;
 import java.time.ZoneOffset;

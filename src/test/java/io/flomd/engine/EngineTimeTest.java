@@ -2,15 +2,15 @@ package io.flomd.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.LockTable;
-import io.flomd.lock.SessionInfo;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockEffect;
+import io.flomd.table.LockLimits;
+import io.flomd.table.LockTable;
+import io.flomd.table.SessionInfo;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;

@@ -1,16 +1,16 @@
 package io.flomd.engine;
 
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.Deadlock;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.LockEffect.SessionEffect;
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.LockTable;
-import io.flomd.lock.Refusal;
-import io.flomd.lock.SessionInfo;
-import io.flomd.lock.TableZone;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.Deadlock;
+import io.flomd.table.LockEffect;
+import io.flomd.table.LockEffect.SessionEffect;
+import io.flomd.table.LockLimits;
+import io.flomd.table.LockTable;
+import io.flomd.table.Refusal;
+import io.flomd.table.SessionInfo;
+import io.flomd.table.TableZone;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.flomd.engine;
 
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.LockTable;
-import io.flomd.lock.TableLimit;
-import io.flomd.lock.TableZone;
+import io.flomd.table.LockLimits;
+import io.flomd.table.LockTable;
+import io.flomd.table.TableLimit;
+import io.flomd.table.TableZone;
 
 /** The engine of a server that stands alone keeps what every engine promises. */
 class StandaloneEngineContractTest extends LockEngineContract {

@@ -1,13 +1,13 @@
 package io.flomd.engine;
 
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.LeaseCommand;
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.SessionId;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.TaskName;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LeaseCommand;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockEffect;
+import io.flomd.table.SessionId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.engine.EngineClock;
 import io.flomd.journal.StatsAggregator.WaitTimeHistogram;
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.LockTable;
-import io.flomd.lock.SessionId;
-import io.flomd.lock.SessionInfo;
-import io.flomd.lock.TableZone;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockEffect;
+import io.flomd.table.LockLimits;
+import io.flomd.table.LockTable;
+import io.flomd.table.SessionId;
+import io.flomd.table.SessionInfo;
+import io.flomd.table.TableZone;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

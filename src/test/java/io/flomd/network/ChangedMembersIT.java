@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.flomd.lock.LockTable;
+import io.flomd.table.LockTable;
 import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.Seeds;
 import java.nio.file.Path;

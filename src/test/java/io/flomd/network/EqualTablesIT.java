@@ -54,7 +54,7 @@ class EqualTablesIT {
     private static final String FAULT = "planted.fault";
 
     private static final List<Change> PLANTED = List.of(
-            new Change("src/main/java/io/flomd/lock/CreationWaits.java", "cancel", "forget", """
+            new Change("src/main/java/io/flomd/table/CreationWaits.java", "cancel", "forget", """
                     $;
                     io.flomd.resource.ResourceName key = wait.request.resource().resource();
                     if (table.resources.containsKey(key) && !awaited.containsKey(key)) {
@@ -62,7 +62,7 @@ class EqualTablesIT {
                         System.setProperty("is.hit", "true");
                     }
                     """.formatted(HIT)),
-            new Change("src/main/java/io/flomd/lock/LockTable.java", "apply", "accept", """
+            new Change("src/main/java/io/flomd/table/LockTable.java", "apply", "accept", """
                     if (new java.io.File(System.getProperty("%s")).delete()) {
                         System.out.println("%s");
                         state.nextToken ^= 1;

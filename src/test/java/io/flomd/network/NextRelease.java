@@ -1,6 +1,6 @@
 package io.flomd.network;
 
-import io.flomd.lock.LockTable;
+import io.flomd.table.LockTable;
 import io.flomd.testing.ChangedSource.Change;
 import java.util.List;
 
@@ -14,24 +14,24 @@ final class NextRelease {
     /** What a process has logged that has given a new command. */
     static final String NEW_COMMAND = "a command of the new kind";
 
-    private static final String CODEC = "src/main/java/io/flomd/lock/CommandCodec.java";
+    private static final String CODEC = "src/main/java/io/flomd/table/CommandCodec.java";
 
     /** A property that is there when the table has had this level. */
     private static final String REACHED = "reached.";
 
     static final List<Change> CHANGES = List.of(
-            Change.value("src/main/java/io/flomd/lock/LockTable.java", "NEWEST_LEVEL", LEVEL),
+            Change.value("src/main/java/io/flomd/table/LockTable.java", "NEWEST_LEVEL", LEVEL),
             // Classes that have copies of the constant.
-            Change.none("src/main/java/io/flomd/lock/SnapshotReader.java"),
+            Change.none("src/main/java/io/flomd/table/SnapshotReader.java"),
             Change.none("src/main/java/io/flomd/cluster/ClusterState.java"),
             Change.none("src/main/java/io/flomd/config/ClusterNode.java"),
             new Change(
-                    "src/main/java/io/flomd/lock/TableState.java",
+                    "src/main/java/io/flomd/table/TableState.java",
                     "<init>",
                     "level",
                     "System.setProperty(\"" + REACHED + "\" + level, \"\"); $"),
             new Change(
-                    "src/main/java/io/flomd/lock/CommandApplier.java",
+                    "src/main/java/io/flomd/table/CommandApplier.java",
                     "onRaiseLevel",
                     "nowMicros",
                     "(System.setProperty(\"" + REACHED + "\" + command.level(), \"\") == null ? $ : $)"),

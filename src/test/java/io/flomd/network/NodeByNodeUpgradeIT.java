@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.cli.FlomCommand;
-import io.flomd.lock.LockTable;
+import io.flomd.table.LockTable;
 import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.flomd.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.flomd.lock.LockTable;
+import io.flomd.table.LockTable;
 import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,15 +2,15 @@ package io.flomd.observability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockTable;
-import io.flomd.lock.SessionId;
-import io.flomd.lock.TableLimit;
-import io.flomd.lock.TableZone;
-import io.flomd.lock.WholeTable;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockTable;
+import io.flomd.table.SessionId;
+import io.flomd.table.TableLimit;
+import io.flomd.table.TableZone;
+import io.flomd.table.WholeTable;
 import io.flomd.testing.SessionCommands;
 import io.flomd.testing.TestLimits;
 import io.micrometer.core.instrument.Gauge;

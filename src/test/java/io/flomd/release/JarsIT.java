@@ -160,7 +160,7 @@ class JarsIT {
         try (JarContents jar = new JarContents(Path.of("target", "flomd-client.jar"))) {
             JavaClasses classes = new ClassFileImporter().importJar(jar.jar());
             Set<String> inside = classes.stream().map(JavaClass::getName).collect(Collectors.toSet());
-            assertThat(inside).contains("io.flomd.client.FlomClient").doesNotContain("io.flomd.lock.LockTable");
+            assertThat(inside).contains("io.flomd.client.FlomClient").doesNotContain("io.flomd.table.LockTable");
             assertThat(classes.stream()
                             .flatMap(one -> one.getDirectDependenciesFromSelf().stream())
                             .map(Dependency::getTargetClass)
@@ -236,7 +236,7 @@ class JarsIT {
     void whatIsNeitherInsideNorInTheJdkWouldBeFound() {
         assertThat(isInJdk("java.lang.String")).isTrue();
         assertThat(isInJdk("jdk.net.ExtendedSocketOptions")).isTrue();
-        assertThat(isInJdk("io.flomd.lock.LockTable")).isFalse();
+        assertThat(isInJdk("io.flomd.table.LockTable")).isFalse();
         assertThat(isInJdk("org.springframework.boot.SpringApplication")).isFalse();
     }
 

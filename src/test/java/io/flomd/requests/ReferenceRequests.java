@@ -1,13 +1,13 @@
 package io.flomd.requests;
 
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.LeaseCommand;
-import io.flomd.lock.LeaseKey;
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.LockView;
-import io.flomd.lock.SessionId;
 import io.flomd.requests.Ask.Flag;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LeaseCommand;
+import io.flomd.table.LeaseKey;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockEffect;
+import io.flomd.table.LockView;
+import io.flomd.table.SessionId;
 import io.flomd.testing.ReferenceLockTable;
 import java.time.ZoneOffset;
 import java.util.ArrayDeque;

@@ -1,14 +1,14 @@
 package io.flomd.requests;
 
-import io.flomd.lock.AcquireOptions;
-import io.flomd.lock.LeaseCommand;
-import io.flomd.lock.LeaseKey;
-import io.flomd.lock.LeaseStatus;
-import io.flomd.lock.LeaseView;
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.LockView;
-import io.flomd.lock.SessionId;
+import io.flomd.table.AcquireOptions;
+import io.flomd.table.LeaseCommand;
+import io.flomd.table.LeaseKey;
+import io.flomd.table.LeaseStatus;
+import io.flomd.table.LeaseView;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockEffect;
+import io.flomd.table.LockView;
+import io.flomd.table.SessionId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -4,11 +4,11 @@ import static io.flomd.server.TestClient.base64;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.conformance.Rule;
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.LockView;
-import io.flomd.lock.TableLimit;
-import io.flomd.lock.ViewQuery;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.LockLimits;
+import io.flomd.table.LockView;
+import io.flomd.table.TableLimit;
+import io.flomd.table.ViewQuery;
 import io.flomd.testing.MostlyWaits;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -3,10 +3,10 @@ package io.flomd.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.flomd.lock.LockEffect.SessionEffect;
-import io.flomd.lock.LockEffect.SessionEnded;
-import io.flomd.lock.SessionEnd;
-import io.flomd.lock.SessionId;
+import io.flomd.table.LockEffect.SessionEffect;
+import io.flomd.table.LockEffect.SessionEnded;
+import io.flomd.table.SessionEnd;
+import io.flomd.table.SessionId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.access.AccessRules;
-import io.flomd.lock.SessionInfo;
 import io.flomd.server.ServerListener.Rejection;
+import io.flomd.table.SessionInfo;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,10 +1,10 @@
 package io.flomd.simulation;
 
 import io.flomd.cluster.TableReplica;
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.LockTable;
-import io.flomd.lock.TableLimit;
 import io.flomd.raft.PlayedClocks;
+import io.flomd.table.LockLimits;
+import io.flomd.table.LockTable;
+import io.flomd.table.TableLimit;
 import io.flomd.testing.TestLimits;
 import java.util.ArrayList;
 import java.util.Arrays;

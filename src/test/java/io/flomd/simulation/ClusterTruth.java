@@ -1,13 +1,13 @@
 package io.flomd.simulation;
 
 import io.flomd.cluster.TableReplica;
-import io.flomd.lock.LeaseCommand;
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.SessionEnd;
-import io.flomd.lock.SessionId;
 import io.flomd.simulation.RaftDisk.Entry;
+import io.flomd.table.LeaseCommand;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockEffect;
+import io.flomd.table.LockLimits;
+import io.flomd.table.SessionEnd;
+import io.flomd.table.SessionId;
 import io.flomd.testing.LockInvariants;
 import java.time.ZoneOffset;
 import java.util.ArrayList;

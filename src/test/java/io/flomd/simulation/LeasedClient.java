@@ -1,15 +1,15 @@
 package io.flomd.simulation;
 
 import io.flomd.engine.LeaseHandle;
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.LeaseKey;
-import io.flomd.lock.LeaseStatus;
-import io.flomd.lock.LockEffect.LeaseReply;
-import io.flomd.lock.LockTimes;
-import io.flomd.lock.Refusal;
-import io.flomd.lock.SessionInfo;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LeaseKey;
+import io.flomd.table.LeaseStatus;
+import io.flomd.table.LockEffect.LeaseReply;
+import io.flomd.table.LockTimes;
+import io.flomd.table.Refusal;
+import io.flomd.table.SessionInfo;
 import io.flomd.testing.Wish;
 import java.time.Duration;
 import java.util.Random;

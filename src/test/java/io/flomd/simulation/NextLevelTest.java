@@ -2,7 +2,7 @@ package io.flomd.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flomd.lock.LockTable;
+import io.flomd.table.LockTable;
 import io.flomd.testing.ChangedSource;
 import io.flomd.testing.ChangedSource.Change;
 import io.flomd.testing.Seeds;
@@ -20,7 +20,7 @@ class NextLevelTest {
     private static final int NEXT = LockTable.NEWEST_LEVEL + 1;
     /** Classes that have copies of the constant. */
     private static final List<String> USERS = List.of(
-            "src/main/java/io/flomd/lock/SnapshotReader.java",
+            "src/main/java/io/flomd/table/SnapshotReader.java",
             "src/main/java/io/flomd/cluster/ClusterState.java",
             "src/test/java/io/flomd/simulation/ClusterNode.java",
             "src/test/java/io/flomd/simulation/ClusterSimulation.java");
@@ -28,7 +28,7 @@ class NextLevelTest {
     @Test
     void theLevelRisesWhenEveryNodeKnowsTheNext() throws ReflectiveOperationException {
         List<Change> changes = new ArrayList<>();
-        changes.add(Change.value("src/main/java/io/flomd/lock/LockTable.java", "NEWEST_LEVEL", NEXT));
+        changes.add(Change.value("src/main/java/io/flomd/table/LockTable.java", "NEWEST_LEVEL", NEXT));
         USERS.forEach(path -> changes.add(Change.none(path)));
         LongFunction<String> simulation = SeededCluster.UPGRADED.of(new ChangedSource(changes));
         for (long seed = 0; seed < Seeds.runs(SIMULATIONS); seed++) {

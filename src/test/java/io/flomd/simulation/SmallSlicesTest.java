@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * hundreds, so that nearly every command leaves something.
  */
 class SmallSlicesTest {
-    private static final String LOCK = "src/main/java/io/flomd/lock/";
+    private static final String LOCK = "src/main/java/io/flomd/table/";
     private static final String TABLE = LOCK + "LockTable.java";
     private static final int CLUSTERS = 15;
 
@@ -36,7 +36,7 @@ class SmallSlicesTest {
 
     @Test
     void whoeverFitsIsServedOrADeadlineIsDue() throws ReflectiveOperationException {
-        ((Runnable) small.loadClass("io.flomd.lock.SlicedTraces")
+        ((Runnable) small.loadClass("io.flomd.table.SlicedTraces")
                         .getConstructor()
                         .newInstance())
                 .run();

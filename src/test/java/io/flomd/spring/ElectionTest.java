@@ -3,8 +3,8 @@ package io.flomd.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.flomd.lock.LeaseCommand;
 import io.flomd.server.TestServer;
+import io.flomd.table.LeaseCommand;
 import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.ServerPlace;
 import java.time.Duration;

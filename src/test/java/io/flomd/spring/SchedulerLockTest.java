@@ -3,9 +3,9 @@ package io.flomd.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.flomd.lock.LeaseCommand;
-import io.flomd.lock.LeaseKey;
 import io.flomd.server.TestServer;
+import io.flomd.table.LeaseCommand;
+import io.flomd.table.LeaseKey;
 import io.flomd.testing.MostlyWaits;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;

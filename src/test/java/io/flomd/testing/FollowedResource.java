@@ -2,11 +2,11 @@ package io.flomd.testing;
 
 import static io.flomd.testing.LockInvariants.require;
 
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.LockView;
-import io.flomd.lock.SessionId;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
+import io.flomd.table.LockEffect;
+import io.flomd.table.LockView;
+import io.flomd.table.SessionId;
 import io.flomd.testing.TimestampRules.Moment;
 import java.time.ZoneId;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.flomd.testing;
 
 import static io.flomd.testing.LockInvariants.require;
 
-import io.flomd.lock.LockView;
 import io.flomd.resource.ResourceType;
+import io.flomd.table.LockView;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

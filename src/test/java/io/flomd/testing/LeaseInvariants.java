@@ -2,11 +2,11 @@ package io.flomd.testing;
 
 import static io.flomd.testing.LockInvariants.require;
 
-import io.flomd.lock.LeaseCommand;
-import io.flomd.lock.LeaseStatus;
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.SessionId;
+import io.flomd.table.LeaseCommand;
+import io.flomd.table.LeaseStatus;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockEffect;
+import io.flomd.table.SessionId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

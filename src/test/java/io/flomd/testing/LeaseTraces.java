@@ -1,17 +1,17 @@
 package io.flomd.testing;
 
-import io.flomd.lock.AcquireOptions;
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.LeaseCommand;
-import io.flomd.lock.LeaseKey;
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.LockTimes;
-import io.flomd.lock.SessionId;
-import io.flomd.lock.SessionInfo;
-import io.flomd.lock.TableLimit;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireOptions;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LeaseCommand;
+import io.flomd.table.LeaseKey;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockLimits;
+import io.flomd.table.LockTimes;
+import io.flomd.table.SessionId;
+import io.flomd.table.SessionInfo;
+import io.flomd.table.TableLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -2,13 +2,13 @@ package io.flomd.testing;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flomd.lock.AcquireOptions;
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.LockView;
-import io.flomd.lock.SessionId;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireOptions;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockEffect;
+import io.flomd.table.LockView;
+import io.flomd.table.SessionId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.flomd.testing;
 
-import io.flomd.lock.AcquireOptions;
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.Compound;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.Refusal;
-import io.flomd.lock.SessionInfo;
-import io.flomd.lock.TableLimit;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
+import io.flomd.table.AcquireOptions;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.Compound;
+import io.flomd.table.LockEffect;
+import io.flomd.table.Refusal;
+import io.flomd.table.SessionInfo;
+import io.flomd.table.TableLimit;
 import io.flomd.testing.ReferenceRequest.Holder;
 import io.flomd.testing.ReferenceState.Session;
 import java.util.ArrayList;

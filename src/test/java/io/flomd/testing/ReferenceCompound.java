@@ -1,13 +1,13 @@
 package io.flomd.testing;
 
-import io.flomd.lock.AcquireOptions;
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.LeaseStatus;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.Refusal;
-import io.flomd.lock.RequestPart;
-import io.flomd.lock.SessionInfo;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireOptions;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LeaseStatus;
+import io.flomd.table.LockEffect;
+import io.flomd.table.Refusal;
+import io.flomd.table.RequestPart;
+import io.flomd.table.SessionInfo;
 import io.flomd.testing.ReferenceState.Session;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,15 +1,15 @@
 package io.flomd.testing;
 
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.LeaseStatus;
-import io.flomd.lock.LeasedLock;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.Refusal;
-import io.flomd.lock.RequestPart;
-import io.flomd.lock.SessionId;
-import io.flomd.lock.SessionInfo;
-import io.flomd.lock.TableLimit;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LeaseStatus;
+import io.flomd.table.LeasedLock;
+import io.flomd.table.LockEffect;
+import io.flomd.table.Refusal;
+import io.flomd.table.RequestPart;
+import io.flomd.table.SessionId;
+import io.flomd.table.SessionInfo;
+import io.flomd.table.TableLimit;
 import io.flomd.testing.ReferenceCompound.Part;
 import io.flomd.testing.ReferenceCompound.Phase;
 import io.flomd.testing.ReferenceRequest.Holder;

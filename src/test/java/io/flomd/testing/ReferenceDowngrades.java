@@ -1,12 +1,12 @@
 package io.flomd.testing;
 
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.LeasedLock;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.Refusal;
-import io.flomd.lock.RequestPart;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LeasedLock;
+import io.flomd.table.LockEffect;
+import io.flomd.table.Refusal;
+import io.flomd.table.RequestPart;
 import io.flomd.testing.ReferenceRequest.Holder;
 import io.flomd.testing.ReferenceState.Session;
 import java.util.ArrayList;

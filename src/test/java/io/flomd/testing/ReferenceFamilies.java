@@ -1,17 +1,17 @@
 package io.flomd.testing;
 
-import io.flomd.lock.AcquireOptions;
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.LeaseKey;
-import io.flomd.lock.LeaseStatus;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.Parent;
-import io.flomd.lock.Refusal;
-import io.flomd.lock.RequestPart;
-import io.flomd.lock.SessionEnd;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
+import io.flomd.table.AcquireOptions;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LeaseKey;
+import io.flomd.table.LeaseStatus;
+import io.flomd.table.LockEffect;
+import io.flomd.table.Parent;
+import io.flomd.table.Refusal;
+import io.flomd.table.RequestPart;
+import io.flomd.table.SessionEnd;
 import io.flomd.testing.ReferenceCompound.Part;
 import io.flomd.testing.ReferenceCompound.Phase;
 import io.flomd.testing.ReferenceRequest.Holder;

@@ -1,12 +1,12 @@
 package io.flomd.testing;
 
-import io.flomd.lock.AcquireOptions;
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.Refusal;
-import io.flomd.lock.RequestPart;
-import io.flomd.lock.SessionId;
-import io.flomd.lock.SessionInfo;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireOptions;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.Refusal;
+import io.flomd.table.RequestPart;
+import io.flomd.table.SessionId;
+import io.flomd.table.SessionInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

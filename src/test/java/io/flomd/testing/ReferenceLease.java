@@ -1,12 +1,12 @@
 package io.flomd.testing;
 
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.LeaseKey;
-import io.flomd.lock.LeaseStatus;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.LockTimes;
-import io.flomd.lock.Refusal;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LeaseKey;
+import io.flomd.table.LeaseStatus;
+import io.flomd.table.LockEffect;
+import io.flomd.table.LockTimes;
+import io.flomd.table.Refusal;
 import io.flomd.testing.ReferenceState.Session;
 import java.util.ArrayList;
 import java.util.Arrays;

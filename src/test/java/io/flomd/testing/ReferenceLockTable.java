@@ -1,17 +1,17 @@
 package io.flomd.testing;
 
-import io.flomd.lock.LeaseCommand;
-import io.flomd.lock.LeaseKey;
-import io.flomd.lock.LeaseView;
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.LockView;
-import io.flomd.lock.Refusal;
-import io.flomd.lock.SessionEnd;
-import io.flomd.lock.SessionInfo;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
+import io.flomd.table.LeaseCommand;
+import io.flomd.table.LeaseKey;
+import io.flomd.table.LeaseView;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockEffect;
+import io.flomd.table.LockLimits;
+import io.flomd.table.LockView;
+import io.flomd.table.Refusal;
+import io.flomd.table.SessionEnd;
+import io.flomd.table.SessionInfo;
 import io.flomd.testing.ReferenceState.Session;
 import java.net.InetAddress;
 import java.net.URI;

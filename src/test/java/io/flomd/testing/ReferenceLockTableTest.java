@@ -2,13 +2,13 @@ package io.flomd.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.SessionId;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockEffect;
+import io.flomd.table.LockLimits;
+import io.flomd.table.SessionId;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;

@@ -1,15 +1,15 @@
 package io.flomd.testing;
 
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.LeasedLock;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.LockView;
-import io.flomd.lock.Refusal;
-import io.flomd.lock.SessionId;
-import io.flomd.lock.SessionInfo;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LeasedLock;
+import io.flomd.table.LockEffect;
+import io.flomd.table.LockView;
+import io.flomd.table.Refusal;
+import io.flomd.table.SessionId;
+import io.flomd.table.SessionInfo;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.flomd.testing;
 
-import io.flomd.lock.AcquireOptions;
-import io.flomd.lock.LeasedLock;
-import io.flomd.lock.LockView;
-import io.flomd.lock.SessionId;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
+import io.flomd.table.AcquireOptions;
+import io.flomd.table.LeasedLock;
+import io.flomd.table.LockView;
+import io.flomd.table.SessionId;
 import io.flomd.testing.TimestampRules.Moment;
 import java.time.ZoneId;
 import java.util.ArrayList;

@@ -1,15 +1,15 @@
 package io.flomd.testing;
 
-import io.flomd.lock.LeaseStatus;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.LockView;
-import io.flomd.lock.Refusal;
-import io.flomd.lock.SessionEnd;
-import io.flomd.lock.SessionId;
-import io.flomd.lock.SessionInfo;
-import io.flomd.lock.TableLimit;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.LeaseStatus;
+import io.flomd.table.LockEffect;
+import io.flomd.table.LockLimits;
+import io.flomd.table.LockView;
+import io.flomd.table.Refusal;
+import io.flomd.table.SessionEnd;
+import io.flomd.table.SessionId;
+import io.flomd.table.SessionInfo;
+import io.flomd.table.TableLimit;
 import java.time.ZoneId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.flomd.testing;
 
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.SessionId;
-import io.flomd.lock.SessionInfo;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LockCommand;
+import io.flomd.table.SessionId;
+import io.flomd.table.SessionInfo;
 import java.util.HashMap;
 import java.util.Map;
 

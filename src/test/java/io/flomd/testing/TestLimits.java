@@ -1,7 +1,7 @@
 package io.flomd.testing;
 
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.TableLimit;
+import io.flomd.table.LockLimits;
+import io.flomd.table.TableLimit;
 
 /** Limits as a test wants them: those that it names, in the order of {@link TableLimit}. */
 public final class TestLimits {

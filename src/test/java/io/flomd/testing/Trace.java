@@ -1,9 +1,9 @@
 package io.flomd.testing;
 
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.LockTable;
-import io.flomd.lock.SessionInfo;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockLimits;
+import io.flomd.table.LockTable;
+import io.flomd.table.SessionInfo;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;

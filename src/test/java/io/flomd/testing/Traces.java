@@ -1,14 +1,14 @@
 package io.flomd.testing;
 
-import io.flomd.lock.AcquireOptions;
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockLimits;
-import io.flomd.lock.SessionId;
-import io.flomd.lock.TableLimit;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
+import io.flomd.table.AcquireOptions;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockLimits;
+import io.flomd.table.SessionId;
+import io.flomd.table.TableLimit;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;

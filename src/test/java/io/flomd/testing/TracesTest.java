@@ -2,12 +2,12 @@ package io.flomd.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.LockTable;
-import io.flomd.lock.Refusal;
-import io.flomd.lock.SessionEnd;
 import io.flomd.resource.ResourceType;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockEffect;
+import io.flomd.table.LockTable;
+import io.flomd.table.Refusal;
+import io.flomd.table.SessionEnd;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;

@@ -1,12 +1,12 @@
 package io.flomd.testing;
 
-import io.flomd.lock.AcquireOptions;
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.Compound;
-import io.flomd.lock.Parent;
-import io.flomd.lock.RequestPart;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireOptions;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.Compound;
+import io.flomd.table.Parent;
+import io.flomd.table.RequestPart;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

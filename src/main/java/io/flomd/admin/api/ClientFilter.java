@@ -1,6 +1,6 @@
 package io.flomd.admin.api;
 
-import io.flomd.lock.SessionInfo;
+import io.flomd.table.SessionInfo;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Function;

@@ -3,12 +3,12 @@ package io.flomd.admin.api;
 import io.flomd.admin.ApiProblem;
 import io.flomd.engine.LeaseBounds;
 import io.flomd.engine.LeaseSecret;
-import io.flomd.lock.AcquireOptions;
-import io.flomd.lock.Compound;
-import io.flomd.lock.Parent;
-import io.flomd.lock.SessionInfo;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceKind;
+import io.flomd.table.AcquireOptions;
+import io.flomd.table.Compound;
+import io.flomd.table.Parent;
+import io.flomd.table.SessionInfo;
 import java.time.Duration;
 import java.util.List;
 

@@ -133,7 +133,7 @@ final class OverviewCache<T> {
      * its steps. Not thread-safe.
      */
     interface Overview<T> {
-        /** {@link io.flomd.lock.ViewQuery#limit() Limit} of a page; lock requests may wait while a page is read. */
+        /** {@link io.flomd.table.ViewQuery#limit() Limit} of a page; lock requests may wait while a page is read. */
         int PAGE = 25;
 
         /** Returns the start of the scan, in microseconds since the epoch. */

@@ -1,7 +1,7 @@
 package io.flomd.admin.api;
 
 import io.flomd.admin.ApiProblem;
-import io.flomd.lock.ViewCursor;
+import io.flomd.table.ViewCursor;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;

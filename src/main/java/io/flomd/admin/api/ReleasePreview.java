@@ -1,16 +1,16 @@
 package io.flomd.admin.api;
 
 import io.flomd.admin.Claim;
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.LockPage;
-import io.flomd.lock.LockTable;
-import io.flomd.lock.LockView;
-import io.flomd.lock.RequestView;
-import io.flomd.lock.SessionId;
-import io.flomd.lock.TableExcerpt;
-import io.flomd.lock.ViewQuery;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockEffect;
+import io.flomd.table.LockPage;
+import io.flomd.table.LockTable;
+import io.flomd.table.LockView;
+import io.flomd.table.RequestView;
+import io.flomd.table.SessionId;
+import io.flomd.table.TableExcerpt;
+import io.flomd.table.ViewQuery;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

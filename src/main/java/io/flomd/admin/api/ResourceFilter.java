@@ -1,8 +1,8 @@
 package io.flomd.admin.api;
 
-import io.flomd.lock.SessionInfo;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
+import io.flomd.table.SessionInfo;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -3,7 +3,7 @@ package io.flomd.admin.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.admin.api.ClientFilter.ClientProgram;
-import io.flomd.lock.SessionInfo;
+import io.flomd.table.SessionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.flomd.admin.ApiProblem;
-import io.flomd.lock.AcquireRequest;
-import io.flomd.lock.LeaseKey;
-import io.flomd.lock.LeaseStatus;
-import io.flomd.lock.LockEffect.LeaseReply;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LeaseKey;
+import io.flomd.table.LeaseStatus;
+import io.flomd.table.LockEffect.LeaseReply;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;

@@ -2,11 +2,11 @@ package io.flomd.admin.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flomd.lock.LockCommand;
-import io.flomd.lock.LockEffect;
-import io.flomd.lock.SessionEnd;
-import io.flomd.lock.SessionId;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.LockCommand;
+import io.flomd.table.LockEffect;
+import io.flomd.table.SessionEnd;
+import io.flomd.table.SessionId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

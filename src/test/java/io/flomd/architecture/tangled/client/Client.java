@@ -1,7 +1,7 @@
 package io.flomd.architecture.tangled.client;
 
 import io.flomd.architecture.tangled.engine.Engine;
-import io.flomd.architecture.tangled.lock.LockTable;
+import io.flomd.architecture.tangled.table.LockTable;
 import io.netty.channel.Channel;
 import org.jspecify.annotations.Nullable;
 

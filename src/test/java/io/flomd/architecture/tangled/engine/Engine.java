@@ -1,6 +1,6 @@
 package io.flomd.architecture.tangled.engine;
 
-import io.flomd.architecture.tangled.lock.LockTable;
+import io.flomd.architecture.tangled.table.LockTable;
 import io.flomd.architecture.tangled.wire.Message;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;

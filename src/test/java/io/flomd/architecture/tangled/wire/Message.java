@@ -1,8 +1,8 @@
 package io.flomd.architecture.tangled.wire;
 
 import io.flomd.architecture.tangled.Application;
-import io.flomd.architecture.tangled.lock.LockTable;
 import io.flomd.architecture.tangled.resource.ResourceName;
+import io.flomd.architecture.tangled.table.LockTable;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 

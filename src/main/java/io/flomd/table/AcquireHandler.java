@@ -1,0 +1,303 @@
+package io.flomd.table;
+
+import io.flomd.resource.ResourceName;
+import io.flomd.table.Session.CreationWait;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Grants, queues or refuses requests for locks. */
+final class AcquireHandler {
+    private final LockTable table;
+
+    AcquireHandler(LockTable table) {
+        this.table = table;
+    }
+
+    /** Returns the reason for the refusal, or null if the request was not refused. */
+    @Nullable
+    Refusal acquire(Session session, long number, AcquireRequest original) {
+        AcquireRequest request = original.atLevel(table.state.level);
+        if (table.state.level >= LockTable.LEVEL_3) {
+            table.liveCounts.waitingTasks.onNewRequest(request.task(), table);
+        }
+        Compound compound = request.compound();
+        if (compound == null) {
+            return acquire(session, number, request, true);
+        }
+        return compound.downgrades()
+                ? table.downgrades.ofConnection(session, number, request)
+                : table.compounds.begin(session, number, request);
+    }
+
+    /**
+     * Requests one lock, which may be a part of a compound request.
+     *
+     * @param immediate whether the request has had no answer yet
+     * @return the reason for the refusal, or null if the lock was not refused
+     */
+    @Nullable
+    Refusal acquire(Session session, long number, AcquireRequest request, boolean immediate) {
+        ResourceName name = request.resource();
+        forgetLastRequested(session, name);
+        Resource resource = table.resources.get(name.resource());
+        Refusal refusal = name.levels() > table.state.limits.get(TableLimit.PATH_LEVELS)
+                ? Refusal.PATH_TOO_DEEP
+                : resource == null ? Resource.refusalOf(name) : null;
+        if (refusal == null) {
+            table.creationWaits.cancel(session, name);
+            refusal = exceededLimit(session, resource, request);
+        }
+        if (refusal != null) {
+            onAnswered(session, number, refusal);
+            table.context.emit(new LockEffect.Refused(
+                    session.id, number, name, Resource.effectiveMode(request), refusal, immediate));
+            return refusal;
+        } else if (resource != null) {
+            return decide(session, resource, number, request, table.context.nowMicros, immediate);
+        } else if (request.mayCreate()) {
+            return create(session, number, request, immediate);
+        }
+        awaitCreation(session, number, request, immediate);
+        return null;
+    }
+
+    /** @param resource null if it does not exist */
+    private @Nullable Refusal exceededLimit(Session session, @Nullable Resource resource, AcquireRequest request) {
+        LockLimits limits = table.state.limits;
+        long bytes = maxBytesOf(session, request);
+        if (session.locks() >= limits.get(TableLimit.LOCKS_PER_SESSION)) {
+            return Refusal.TOO_MANY_LOCKS;
+        } else if (resource == null && request.mayCreate()) {
+            bytes += MemoryEstimate.ofResource(request.resource());
+            if (table.resources.size() >= limits.get(TableLimit.RESOURCES)) {
+                return Refusal.TOO_MANY_RESOURCES;
+            } else if (table.resourcesPerSource.isAtLimit(session.info, limits.get(TableLimit.RESOURCES_PER_SOURCE))) {
+                return Refusal.TOO_MANY_RESOURCES_OF_SOURCE;
+            }
+        } else if (resource == null) {
+            AppendList<CreationWait> waits =
+                    table.creationWaits.awaited.get(request.resource().resource());
+            if (!request.mayWait()) {
+                return Refusal.NO_SUCH_RESOURCE;
+            } else if ((waits == null ? 0 : waits.size()) >= limits.get(TableLimit.WAITERS_PER_RESOURCE)) {
+                return Refusal.TOO_MANY_WAITERS;
+            }
+        }
+        return table.hasRoomFor(bytes) ? null : Refusal.TABLE_FULL;
+    }
+
+    static long maxBytesOf(Session session, AcquireRequest request) {
+        String task = request.task();
+        return MemoryEstimate.ofRequest(request.resource())
+                + (task == null ? 0 : MemoryEstimate.ofTask(task))
+                + MemoryEstimate.ofOptions(request.options())
+                + (session.lease == null ? 0 : MemoryEstimate.LEASE_REQUEST);
+    }
+
+    /**
+     * Notifies a compound request, if there is one, that its client is told to wait or is refused.
+     *
+     * @param refusal null if the part waits
+     */
+    private static void onAnswered(Session session, long number, @Nullable Refusal refusal) {
+        CompoundRequest whole = session.compound(number);
+        if (whole != null) {
+            whole.isAnswered = true;
+            if (refusal != null) {
+                whole.onNotQueued(RequestOutcome.refused(refusal));
+            }
+        }
+    }
+
+    /** Detaches the session from the resource of its last request if that is idle and another one is requested. */
+    private void forgetLastRequested(Session session, ResourceName name) {
+        Attachment last = session.lastRequested;
+        if (last != null && !last.resource.name.equals(name.resource())) {
+            session.lastRequested = null;
+            table.context.noteIdle(last);
+            table.update(last.resource);
+        }
+    }
+
+    private @Nullable Refusal create(Session session, long number, AcquireRequest request, boolean immediate) {
+        ResourceName name = request.resource();
+        Resource resource = Resource.create(name, table.state.nextOrder++, request.lifespanMillis());
+        table.add(resource);
+        if (table.state.limits.get(TableLimit.RESOURCES_PER_SOURCE) > 0) {
+            resource.source = table.resourcesPerSource.add(session.info.source());
+        }
+        table.context.emit(new LockEffect.ResourceCreated(resource.name));
+        Refusal refusal = decide(session, resource, number, request, table.context.nowMicros, immediate);
+        if (table.creationWaits.areAwaited(resource)) {
+            table.catchUp(resource);
+        }
+        return refusal;
+    }
+
+    /** Decides requests that waited for the creation of the resource, as many as one command may. */
+    void decideCreationWaits(Resource resource) {
+        for (CreationWait wait : table.creationWaits.take(resource)) {
+            CompoundRequest whole = wait.session.compound(wait.number);
+            // An earlier one of these requests may have replaced this one, or made it step back.
+            if (whole == null || whole.state == CompoundRequest.State.ACQUIRING) {
+                decide(wait.session, resource, wait.number, wait.request, wait.sinceMicros, false);
+            } else {
+                table.creationWaits.emitEnd(wait);
+            }
+        }
+    }
+
+    private @Nullable Refusal decide(
+            Session session,
+            Resource resource,
+            long number,
+            AcquireRequest request,
+            long sinceMicros,
+            boolean immediate) {
+        Attachment attachment = table.attach(session, resource);
+        CompoundRequest whole = session.compound(number);
+        if (immediate && session.lease == null && whole == null) {
+            session.lastRequested = attachment;
+        }
+        Claim claim = newClaim(attachment, number, request, sinceMicros, table.state.nextArrival++);
+        CompoundRequest.Part part = whole == null ? null : whole.partOf(claim);
+        claim.element = part == null ? null : part.inherited;
+        claim.prioritize(claim.options.priority() + (part != null && part.isChild() ? Claim.OF_CHILD : 0));
+        if (resource.hasPriorityWaiter()) {
+            claim.prioritize(PriorityRules.ofArriving(claim, table.context));
+        }
+        List<Claim> revoked = claim.options.takesOver() ? revokeBlockers(claim) : List.of();
+        Refusal refusal = null;
+        if (!resource.isPossible(claim)) {
+            refusal = Refusal.IMPOSSIBLE;
+        } else if (resource.isGrantable(claim, table.context) || Upgrades.isGrantable(claim, table.context)) {
+            resource.grant(claim, immediate, table.context);
+            if (claim.options.priority() > 0 && (whole == null || !claim.options.takesOver())) {
+                // The grant may have been the last one before a waiter that gets its turn now.
+                resource.serveAll(table.context);
+            }
+        } else {
+            refusal = request.mayWait() ? enqueue(claim, immediate) : Refusal.BUSY;
+        }
+        if (refusal != null) {
+            refuse(claim, refusal, immediate);
+        } else if (claim.options.group() != null && whole == null) {
+            table.groups.replaceRivals(claim);
+        }
+        if (!revoked.isEmpty() && whole == null) {
+            table.sessionCleanup.afterRevoking(revoked, resource, claim.takeOverReason());
+        } else if (!revoked.isEmpty()) {
+            // No waiter may get a lock that the next part takes over.
+            table.later(() -> table.sessionCleanup.afterRevoking(revoked, resource, claim.takeOverReason()));
+        }
+        table.update(resource);
+        return refusal;
+    }
+
+    private static Claim newClaim(
+            Attachment attachment, long number, AcquireRequest request, long sinceMicros, long arrival) {
+        Claim claim = new Claim(
+                attachment,
+                number,
+                request.resource(),
+                Resource.effectiveMode(request),
+                Resource.effectiveQuantity(request),
+                sinceMicros,
+                arrival);
+        claim.task = request.task();
+        claim.options = request.options();
+        return claim;
+    }
+
+    /** Returns a claim that belongs to no session, to ask the resource what it would do with the request. */
+    Claim probe(Resource resource, AcquireRequest request) {
+        Session none = new Session(new SessionId(0, 0), new SessionInfo("", "", null, 0), table.liveCounts);
+        return newClaim(new Attachment(none, resource), 0, request, 0, table.state.nextArrival);
+    }
+
+    /** Returns why the claim cannot wait, or null if it waits now. */
+    private @Nullable Refusal enqueue(Claim claim, boolean immediate) {
+        Resource resource = claim.attachment.resource;
+        if (resource.waitsForItself(claim, table.context)) {
+            return Refusal.WAITS_FOR_ITSELF;
+        } else if (resource.waiterCount() >= table.state.limits.get(TableLimit.WAITERS_PER_RESOURCE)) {
+            return Refusal.TOO_MANY_WAITERS;
+        } else if (table.context.upgrades.isFull(claim)) {
+            return Refusal.TOO_MANY_UPGRADES;
+        }
+        resource.enqueue(List.of(claim), table.context);
+        claim.attachment.addWaiter(claim);
+        onAnswered(claim.attachment.session, claim.request, null);
+        table.context.emit(new LockEffect.Enqueued(
+                claim.session(), claim.request, claim.name, claim.mode, immediate, resource.blockingHolder(claim)));
+        if (claim.options.priority() > 0) {
+            table.compounds.yieldTo(claim);
+        }
+        if (claim.hasPriority()) {
+            PriorityRules.letHoldersPass(claim, table.context);
+            resource.serveAll(table.context);
+        }
+        return null;
+    }
+
+    /** Refuses a claim that is not queued, unless its request steps back instead. */
+    private void refuse(Claim claim, Refusal refusal, boolean immediate) {
+        Resource resource = claim.attachment.resource;
+        resource.discard(claim);
+        if (refusal != Refusal.WAITS_FOR_ITSELF || !resource.stepsBack(claim)) {
+            SessionInfo holder = refusal == Refusal.IMPOSSIBLE ? null : resource.blockingHolder(claim);
+            onAnswered(claim.attachment.session, claim.request, refusal);
+            table.context.emit(new LockEffect.Refused(
+                    claim.session(), claim.request, claim.name, claim.mode, refusal, immediate, holder, null));
+        }
+        table.context.noteIdle(claim.attachment);
+    }
+
+    /**
+     * Returns the locks that a claim must revoke to be granted at once. Returns null if these and their children are
+     * more than {@link LockTable#MAX_LOST_PER_COMMAND}, or if the claim could not be granted without them either.
+     */
+    @Nullable
+    List<Claim> revocable(Claim claim) {
+        Resource resource = claim.attachment.resource;
+        if (!resource.isPossible(claim) || !resource.isOpen(table.context)) {
+            return null;
+        }
+        List<Claim> blockers = resource.blockersOf(claim);
+        if (blockers.size() > LockTable.MAX_LOST_PER_COMMAND + 1) {
+            return null;
+        }
+        int ending = 0;
+        boolean hasParent = false;
+        for (Claim blocker : blockers) {
+            int children = table.families.childrenOf(blocker.token);
+            // A child that blocks the claim is counted with its parent, which blocks it too.
+            ending += table.families.isChild(blocker) ? 0 : 1 + children;
+            hasParent |= children > 0;
+        }
+        // One parent with all its children must always be revocable.
+        return ending > LockTable.MAX_LOST_PER_COMMAND + (hasParent ? 1 : 0) ? null : blockers;
+    }
+
+    /** Revokes the {@link #revocable} locks. The caller must then grant the claim and other waiters. */
+    private List<Claim> revokeBlockers(Claim claim) {
+        List<Claim> blockers = revocable(claim);
+        if (blockers == null) {
+            return List.of();
+        }
+        claim.prioritize(table.state.level < LockTable.LEVEL_4 ? Claim.TAKES_OVER_AT_LEVEL_3 : Claim.TAKES_OVER);
+        blockers.forEach(holder -> table.sessionCleanup.revoke(holder, claim.takeOverReason()));
+        return blockers;
+    }
+
+    private void awaitCreation(Session session, long number, AcquireRequest request, boolean immediate) {
+        CreationWait wait =
+                new CreationWait(session, number, request, table.context.nowMicros, table.state.nextArrival++);
+        table.creationWaits.add(wait);
+        onAnswered(session, number, null);
+        table.context.emit(
+                immediate
+                        ? new LockEffect.AwaitsCreation(session.id, number, request.resource(), wait.mode())
+                        : new LockEffect.Enqueued(session.id, number, request.resource(), wait.mode(), false, null));
+    }
+}

@@ -1,0 +1,245 @@
+package io.flomd.table;
+
+import io.flomd.resource.ResourceName;
+import io.flomd.resource.ResourceType;
+import io.flomd.table.Session.CreationWait;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies each command if it is the next one. The table ignores duplicates and commands that arrive too early: such a
+ * command neither has effects nor advances the time.
+ */
+final class CommandApplier implements LockCommand.Handler {
+    private final LockTable table;
+    private final TableState state;
+    private final ApplyContext context;
+    private final SessionCleanup sessionCleanup;
+
+    CommandApplier(LockTable table) {
+        this.table = table;
+        this.state = table.state;
+        this.context = table.context;
+        this.sessionCleanup = table.sessionCleanup;
+    }
+
+    /** Begins the command if it is the next one. Returns whether it is. */
+    private boolean begin(LockCommand command, boolean isNext) {
+        if (isNext) {
+            table.begin(command);
+        }
+        return isNext;
+    }
+
+    /** Begins the command if it is the next one of its session. Returns the session, or null if it is not. */
+    private @Nullable Session beginNext(LockCommand.SessionCommand command) {
+        Session session = table.sessions.get(command.session());
+        if (session == null
+                || session.lease != null
+                || table.lostSessions.containsKey(session.id)
+                || command.number() != session.lastNumber + 1) {
+            return null;
+        }
+        session.lastNumber++;
+        table.begin(command);
+        return session;
+    }
+
+    @Override
+    public void onOpenSession(LockCommand.OpenSession command) {
+        SessionId id = command.session();
+        Long last = state.lastOpened.get(id.nodeId());
+        if (begin(command, (last == null || id.counter() > last) && id.nodeId() < SessionId.LEASES)) {
+            state.noteOpened(id);
+            table.open(id, command.info());
+        }
+    }
+
+    @Override
+    public void onIdentify(LockCommand.Identify command) {
+        Session session = beginNext(command);
+        if (session != null) {
+            session.info = session.info.identifiedAs(command.peerId(), command.process());
+        }
+    }
+
+    @Override
+    public void onAcquire(LockCommand.Acquire command) {
+        Session session = beginNext(command);
+        if (session != null) {
+            table.acquireHandler.acquire(session, command.number(), command.request());
+        }
+    }
+
+    @Override
+    public void onRelease(LockCommand.Release command) {
+        Session session = beginNext(command);
+        if (session != null) {
+            release(session, command.resource(), command.rollback());
+        }
+    }
+
+    private void release(Session session, ResourceName name, boolean rollback) {
+        CompoundRequest whole = session.compoundWith(name);
+        if (whole != null) {
+            table.compounds.release(whole, rollback);
+            return;
+        } else if (table.creationWaits.cancel(session, name)) {
+            return;
+        }
+        Attachment attachment = session.attachments().get(name.resource());
+        if (attachment == null && !session.wasDetached) {
+            sessionCleanup.end(session, SessionEnd.RELEASED_UNKNOWN_RESOURCE, name, null);
+            return;
+        }
+        Claim claim = attachment == null ? null : attachment.holders.oldest(name);
+        if (claim == null && name.type() == ResourceType.SEQUENCE) {
+            sessionCleanup.end(session, SessionEnd.RELEASED_SEQUENCE_NOT_HELD, name, null);
+            return;
+        } else if (claim == null && attachment != null) {
+            claim = attachment.waiters.oldest(name);
+        }
+        // The filed name of a child does not release it, because the client has not asked for that name.
+        if (claim != null && claim.whole() == null) {
+            sessionCleanup.release(claim, rollback);
+        }
+    }
+
+    @Override
+    public void onCloseSession(LockCommand.CloseSession command) {
+        Session session = beginNext(command);
+        if (session != null) {
+            sessionCleanup.end(session, SessionEnd.CLOSED, null, null);
+        }
+    }
+
+    @Override
+    public void onRetireSession(LockCommand.RetireSession command) {
+        Session session = beginNext(command);
+        if (session != null) {
+            sessionCleanup.drain(session);
+        }
+    }
+
+    @Override
+    public void onRevokeSession(LockCommand.RevokeSession command) {
+        Session session = table.sessions.get(command.session());
+        if (session != null && begin(command, true)) {
+            sessionCleanup.end(session, SessionEnd.REVOKED, null, command.reason());
+        }
+    }
+
+    @Override
+    public void onRevokeLock(LockCommand.RevokeLock command) {
+        Session session = table.sessions.get(command.session());
+        if (session != null && begin(command, session.hasRequest(command.resource(), command.request()))) {
+            revokeLock(session, command.resource(), command.request(), command.reason());
+        }
+    }
+
+    /** Revokes a lock or refuses a waiter. Does nothing if a deadline has already ended the request. */
+    private void revokeLock(Session session, ResourceName name, long number, String reason) {
+        CreationWait wait = session.creationWaits().get(name);
+        Attachment attachment = session.attachments().get(name.resource());
+        CompoundRequest whole = session.compound(number);
+        if (whole != null && whole.isIncomplete()) {
+            table.compounds.refuse(whole, Refusal.REVOKED, null, null);
+        } else if (wait != null && wait.number == number) {
+            sessionCleanup.refuse(wait, Refusal.REVOKED);
+        } else if (attachment != null) {
+            Claim holder = attachment.holders.of(name, number);
+            Claim waiter = attachment.waiters.of(name, number);
+            if (holder != null) {
+                sessionCleanup.revoke(holder, reason);
+                sessionCleanup.afterRevoking(List.of(holder), attachment.resource, reason);
+            } else if (waiter != null) {
+                sessionCleanup.refuse(waiter, Refusal.REVOKED);
+            }
+        }
+    }
+
+    /** Ends a deadlock cycle that still exists: a compound request steps back, or else the latest one is refused. */
+    @Override
+    public void onEndDeadlock(LockCommand.EndDeadlock command) {
+        if (begin(command, state.level >= LockTable.TASKS_LEVEL && table.sessions.containsKey(command.session()))) {
+            DeadlockSearch search =
+                    DeadlockSearch.from(table, command.session(), command.resource(), command.request());
+            Deadlock deadlock = search == null ? null : search.findCertain();
+            CompoundRequest yielding = search == null || deadlock == null ? null : search.ableToStepBack();
+            if (yielding != null) {
+                yielding.stepBack();
+            } else if (deadlock != null) {
+                Claim latest = DeadlockSearch.waiter(table, deadlock.waits().get(0));
+                Resource resource = latest.attachment.resource;
+                String reason = BoundedText.of(deadlock.describeToFirst());
+                resource.refuseWaiter(latest, Refusal.DEADLOCK, null, reason, context);
+                sessionCleanup.serve(resource, List.of(latest));
+            }
+        }
+    }
+
+    @Override
+    public void onLoseNode(LockCommand.LoseNode command) {
+        // A duplicate is harmless, because the sessions have already ended. Leases belong to no node.
+        if (begin(command, command.nodeId() < SessionId.LEASES)) {
+            for (Session session : table.sessions.values()) {
+                if (session.id.nodeId() == command.nodeId() && session.id.counter() <= command.lastCounter()) {
+                    table.lostSessions.put(session.id, session);
+                }
+            }
+            sessionCleanup.endLost();
+        }
+    }
+
+    @Override
+    public void onConfigure(LockCommand.Configure command) {
+        if (begin(command, command.version() > state.settingsVersion)) {
+            state.settingsVersion = command.version();
+            state.limits = command.limits();
+            state.zone = command.zone();
+            grantAll();
+        }
+    }
+
+    @Override
+    public void onRaiseLevel(LockCommand.RaiseLevel command) {
+        if (begin(command, command.level() == state.level + 1)) {
+            // Other nodes may have issued higher tokens, as may this cluster since its last backup.
+            state.nextToken = Math.max(state.nextToken, context.nowMicros);
+            state.level = command.level();
+            grantAll();
+        }
+    }
+
+    private void grantAll() {
+        for (Resource resource : table.resources.values()) {
+            resource.settingsChanged(context);
+            if (resource.waiterCount() > 0) {
+                resource.serveAll(context);
+                resource.onNewBarriers();
+                table.update(resource);
+            }
+        }
+    }
+
+    @Override
+    public void onRecover(LockCommand.Recover command) {
+        table.begin(command);
+        state.nextToken = Math.max(state.nextToken, context.nowMicros);
+        table.leases.revokeAll();
+    }
+
+    @Override
+    public void onTick(LockCommand.Tick command) {
+        table.begin(command);
+        // Deadlines of resources have already taken effect, as before every command.
+        table.leases.runDeadlines(command.endsLeases());
+        sessionCleanup.endLost();
+    }
+
+    @Override
+    public void onLease(LeaseCommand command) {
+        table.begin(command);
+        context.emit(command.acceptLease(table.leases));
+    }
+}

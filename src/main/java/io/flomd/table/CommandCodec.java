@@ -1,0 +1,403 @@
+package io.flomd.table;
+
+import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Binary form of commands: a version, a kind and the fields in order. Equal commands have equal bytes. Kinds and fields
+ * of a version never change.
+ */
+public final class CommandCodec {
+    private static final int VERSION = 1;
+
+    /** Session without certificate and process name; read but not written. */
+    private static final int OPEN_SESSION_OF_ADDRESS = 1;
+    /** Machine id without process name; read but not written. */
+    private static final int IDENTIFY_MACHINE = 2;
+
+    private static final int ACQUIRE = 3;
+    private static final int RELEASE = 4;
+    private static final int CLOSE_SESSION = 5;
+    private static final int REVOKE_SESSION = 6;
+    private static final int REVOKE_LOCK = 7;
+    /** Settings with six limits, without their number; read but not written, like those with seven and eight. */
+    private static final int CONFIGURE_6 = 8;
+
+    private static final int TICK = 9;
+    private static final int CONFIGURE_7 = 10;
+    /** Session with a certificate but without process name; read but not written. */
+    private static final int OPEN_SESSION_OF_PRINCIPAL = 11;
+
+    private static final int RETIRE_SESSION = 12;
+    private static final int LOSE_NODE = 13;
+    private static final int CONFIGURE_8 = 14;
+    private static final int RAISE_LEVEL = 15;
+    private static final int CONFIGURE = 16;
+    private static final int OPEN_SESSION = 17;
+    private static final int IDENTIFY = 18;
+    private static final int MONOTONIC_TICK = 19;
+    private static final int OPEN_LEASE = 20;
+    private static final int RENEW_LEASE = 21;
+    private static final int ACQUIRE_BY_LEASE = 22;
+    private static final int RELEASE_BY_LEASE = 23;
+    private static final int END_LEASE = 24;
+    private static final int RETIRE_LEASE = 25;
+    /** Task of the lock request in the command that follows. */
+    private static final int OF_TASK = 26;
+
+    private static final int END_DEADLOCK = 27;
+    /** Options of the lock request in the command that follows; after {@link #OF_TASK}. */
+    private static final int WITH_OPTIONS = 28;
+
+    private static final int RECOVER = 29;
+    /** Parts of the lock request in the command that follows; before {@link #OF_TASK}. */
+    private static final int COMPOUND = 30;
+
+    private static final int OPEN_OR_SHORTEN_LEASE = 31;
+
+    private CommandCodec() {}
+
+    public static byte[] write(LockCommand command) {
+        SnapshotWriter out = new SnapshotWriter();
+        write(command, out);
+        return out.toBytes();
+    }
+
+    public static void write(LockCommand command, SnapshotWriter out) {
+        command.accept(new Writer(out));
+    }
+
+    /**
+     * Decodes a command.
+     *
+     * @throws IllegalArgumentException if the bytes are not exactly one command of a known version and kind
+     */
+    public static LockCommand read(byte[] bytes) {
+        SnapshotReader in = new SnapshotReader(bytes, VERSION);
+        LockCommand command = read(in, writtenMicros -> writtenMicros);
+        in.expectEnd();
+        return command;
+    }
+
+    /**
+     * Decodes the next command and replaces its time by this one, because the clocks of nodes differ.
+     *
+     * @throws IllegalArgumentException if the next bytes are not a command
+     */
+    public static LockCommand read(SnapshotReader in, long nowMicros) {
+        return read(in, writtenMicros -> nowMicros);
+    }
+
+    private static LockCommand read(SnapshotReader in, LongUnaryOperator time) {
+        int version = in.readByte();
+        if (version != VERSION) {
+            throw in.damaged("a command of version " + version + ", this reads " + VERSION);
+        }
+        int kind = in.readByte();
+        return switch (kind) {
+            case OPEN_SESSION -> new LockCommand.OpenSession(in.readId(), readTime(in, time), in.readInfo());
+            case OPEN_SESSION_OF_ADDRESS ->
+                new LockCommand.OpenSession(in.readId(), readTime(in, time), in.readShortInfo());
+            case OPEN_SESSION_OF_PRINCIPAL ->
+                new LockCommand.OpenSession(
+                        in.readId(), readTime(in, time), in.readShortInfo().withPrincipal(in.readText()));
+            case IDENTIFY ->
+                new LockCommand.Identify(
+                        in.readId(), in.readLong(), readTime(in, time), in.readOptional(), in.readOptional());
+            case IDENTIFY_MACHINE ->
+                new LockCommand.Identify(in.readId(), in.readLong(), readTime(in, time), in.readText(), null);
+            case ACQUIRE -> new LockCommand.Acquire(in.readId(), in.readLong(), readTime(in, time), in.readRequest());
+            case RELEASE ->
+                new LockCommand.Release(
+                        in.readId(), in.readLong(), readTime(in, time), in.readName(), in.readBoolean());
+            case CLOSE_SESSION -> new LockCommand.CloseSession(in.readId(), in.readLong(), readTime(in, time));
+            case RETIRE_SESSION -> new LockCommand.RetireSession(in.readId(), in.readLong(), readTime(in, time));
+            case REVOKE_SESSION -> new LockCommand.RevokeSession(in.readId(), readTime(in, time), in.readText());
+            case REVOKE_LOCK ->
+                new LockCommand.RevokeLock(
+                        in.readId(), in.readName(), in.readLong(), readTime(in, time), in.readText());
+            case END_DEADLOCK ->
+                new LockCommand.EndDeadlock(in.readId(), in.readName(), in.readLong(), readTime(in, time));
+            case OF_TASK -> {
+                String task = in.readText();
+                yield readRequest(in, time, request -> request.task() == null ? request.ofTask(task) : null);
+            }
+            case WITH_OPTIONS -> {
+                AcquireOptions options = in.readOptions();
+                yield readRequest(
+                        in,
+                        time,
+                        request -> request.task() == null && request.options().equals(AcquireOptions.NONE)
+                                ? request.with(options)
+                                : null);
+            }
+            case COMPOUND -> {
+                Compound compound = in.readCompound();
+                yield readRequest(
+                        in,
+                        time,
+                        request -> request.compound() == null
+                                ? AcquireRequest.of(compound, request.mayWait(), request.task(), request.options())
+                                : null);
+            }
+            case LOSE_NODE -> new LockCommand.LoseNode(in.readInt(), in.readLong(), readTime(in, time));
+            case CONFIGURE, CONFIGURE_6, CONFIGURE_7, CONFIGURE_8 ->
+                new LockCommand.Configure(in.readLong(), readTime(in, time), readLimits(in, kind), in.readZone());
+            case RAISE_LEVEL -> new LockCommand.RaiseLevel(in.readLevel(), readTime(in, time));
+            case RECOVER -> new LockCommand.Recover(readTime(in, time));
+            case TICK -> new LockCommand.Tick(readTime(in, time));
+            case MONOTONIC_TICK -> new LockCommand.Tick(readTime(in, time), in.readLong(), in.readBoolean());
+            case OPEN_LEASE, OPEN_OR_SHORTEN_LEASE ->
+                new LeaseCommand.Open(
+                        in.readKey(), readTime(in, time), in.readInfo(), in.readLong(), kind != OPEN_LEASE);
+            case RENEW_LEASE -> new LeaseCommand.Renew(in.readKey(), readTime(in, time));
+            case ACQUIRE_BY_LEASE ->
+                new LeaseCommand.Acquire(
+                        in.readKey(), in.readLong(), readTime(in, time), in.readRequest(), in.readTimes());
+            case RELEASE_BY_LEASE ->
+                new LeaseCommand.Release(in.readKey(), in.readLong(), readTime(in, time), in.readBoolean());
+            case END_LEASE -> new LeaseCommand.End(in.readKey(), readTime(in, time));
+            case RETIRE_LEASE -> new LeaseCommand.Retire(in.readKey(), readTime(in, time));
+            default -> throw in.damaged("no command has kind " + kind);
+        };
+    }
+
+    /**
+     * Reads the next command and changes its lock request.
+     *
+     * @param change returns null if the request must not be changed like this
+     */
+    private static LockCommand readRequest(
+            SnapshotReader in, LongUnaryOperator time, Function<AcquireRequest, @Nullable AcquireRequest> change) {
+        LockCommand command = read(in, time);
+        if (command instanceof LockCommand.Acquire of) {
+            AcquireRequest request = change.apply(of.request());
+            if (request != null) {
+                return new LockCommand.Acquire(of.session(), of.number(), of.nowMicros(), request);
+            }
+        } else if (command instanceof LeaseCommand.Acquire of) {
+            AcquireRequest request = change.apply(of.request());
+            if (request != null) {
+                return new LeaseCommand.Acquire(of.key(), of.number(), of.nowMicros(), request, of.times());
+            }
+        }
+        throw in.damaged("a task, options or parts are not followed by a lock request");
+    }
+
+    private static LockLimits readLimits(SnapshotReader in, int kind) {
+        return switch (kind) {
+            case CONFIGURE_6 -> in.readLimits(6);
+            case CONFIGURE_7 -> in.readLimits(7);
+            case CONFIGURE_8 -> in.readLimits(8);
+            default -> in.readLimits();
+        };
+    }
+
+    private static long readTime(SnapshotReader in, LongUnaryOperator time) {
+        return time.applyAsLong(in.readLong());
+    }
+
+    /** Writes the fields of each command in the order of its constructor's parameters. */
+    private static final class Writer implements LockCommand.Handler, LeaseCommand.Handler<SnapshotWriter> {
+        private final SnapshotWriter out;
+
+        Writer(SnapshotWriter out) {
+            this.out = out;
+        }
+
+        @Override
+        public void onOpenSession(LockCommand.OpenSession command) {
+            begin(OPEN_SESSION);
+            out.writeId(command.session());
+            out.writeLong(command.nowMicros());
+            out.writeInfo(command.info());
+        }
+
+        @Override
+        public void onIdentify(LockCommand.Identify command) {
+            begin(IDENTIFY, command);
+            out.writeOptional(command.peerId());
+            out.writeOptional(command.process());
+        }
+
+        @Override
+        public void onAcquire(LockCommand.Acquire command) {
+            writeExtensions(command.request());
+            begin(ACQUIRE, command);
+            out.writeRequest(command.request());
+        }
+
+        @Override
+        public void onRelease(LockCommand.Release command) {
+            begin(RELEASE, command);
+            out.writeName(command.resource());
+            out.writeBoolean(command.rollback());
+        }
+
+        @Override
+        public void onCloseSession(LockCommand.CloseSession command) {
+            begin(CLOSE_SESSION, command);
+        }
+
+        @Override
+        public void onRetireSession(LockCommand.RetireSession command) {
+            begin(RETIRE_SESSION, command);
+        }
+
+        @Override
+        public void onRevokeSession(LockCommand.RevokeSession command) {
+            begin(REVOKE_SESSION);
+            out.writeId(command.session());
+            out.writeLong(command.nowMicros());
+            out.writeText(command.reason());
+        }
+
+        @Override
+        public void onRevokeLock(LockCommand.RevokeLock command) {
+            begin(REVOKE_LOCK);
+            out.writeId(command.session());
+            out.writeName(command.resource());
+            out.writeLong(command.request());
+            out.writeLong(command.nowMicros());
+            out.writeText(command.reason());
+        }
+
+        @Override
+        public void onEndDeadlock(LockCommand.EndDeadlock command) {
+            begin(END_DEADLOCK);
+            out.writeId(command.session());
+            out.writeName(command.resource());
+            out.writeLong(command.request());
+            out.writeLong(command.nowMicros());
+        }
+
+        @Override
+        public void onLoseNode(LockCommand.LoseNode command) {
+            begin(LOSE_NODE);
+            out.writeInt(command.nodeId());
+            out.writeLong(command.lastCounter());
+            out.writeLong(command.nowMicros());
+        }
+
+        @Override
+        public void onConfigure(LockCommand.Configure command) {
+            begin(CONFIGURE);
+            out.writeLong(command.version());
+            out.writeLong(command.nowMicros());
+            out.writeLimits(command.limits());
+            out.writeZone(command.zone());
+        }
+
+        @Override
+        public void onRaiseLevel(LockCommand.RaiseLevel command) {
+            begin(RAISE_LEVEL);
+            out.writeInt(command.level());
+            out.writeLong(command.nowMicros());
+        }
+
+        @Override
+        public void onRecover(LockCommand.Recover command) {
+            begin(RECOVER);
+            out.writeLong(command.nowMicros());
+        }
+
+        @Override
+        public void onTick(LockCommand.Tick command) {
+            boolean isPlain = command.monotonicMicros() == 0 && !command.endsLeases();
+            begin(isPlain ? TICK : MONOTONIC_TICK);
+            out.writeLong(command.nowMicros());
+            if (!isPlain) {
+                out.writeLong(command.monotonicMicros());
+                out.writeBoolean(command.endsLeases());
+            }
+        }
+
+        @Override
+        public void onLease(LeaseCommand command) {
+            command.acceptLease(this);
+        }
+
+        @Override
+        public SnapshotWriter onOpen(LeaseCommand.Open command) {
+            begin(command.shortens() ? OPEN_OR_SHORTEN_LEASE : OPEN_LEASE, command.key());
+            out.writeLong(command.nowMicros());
+            out.writeInfo(command.info());
+            out.writeLong(command.ttlMicros());
+            return out;
+        }
+
+        @Override
+        public SnapshotWriter onRenew(LeaseCommand.Renew command) {
+            begin(RENEW_LEASE, command.key());
+            out.writeLong(command.nowMicros());
+            return out;
+        }
+
+        @Override
+        public SnapshotWriter onAcquire(LeaseCommand.Acquire command) {
+            writeExtensions(command.request());
+            begin(ACQUIRE_BY_LEASE, command.key());
+            out.writeLong(command.number());
+            out.writeLong(command.nowMicros());
+            out.writeRequest(command.request());
+            out.writeTimes(command.times());
+            return out;
+        }
+
+        @Override
+        public SnapshotWriter onRelease(LeaseCommand.Release command) {
+            begin(RELEASE_BY_LEASE, command.key());
+            out.writeLong(command.number());
+            out.writeLong(command.nowMicros());
+            out.writeBoolean(command.rollback());
+            return out;
+        }
+
+        @Override
+        public SnapshotWriter onRetire(LeaseCommand.Retire command) {
+            begin(RETIRE_LEASE, command.key());
+            out.writeLong(command.nowMicros());
+            return out;
+        }
+
+        @Override
+        public SnapshotWriter onEnd(LeaseCommand.End command) {
+            begin(END_LEASE, command.key());
+            out.writeLong(command.nowMicros());
+            return out;
+        }
+
+        private void writeExtensions(AcquireRequest request) {
+            if (request.compound() != null) {
+                begin(COMPOUND);
+                out.writeCompound(request.compound());
+            }
+            if (request.task() != null) {
+                begin(OF_TASK);
+                out.writeText(request.task());
+            }
+            if (!request.options().equals(AcquireOptions.NONE)) {
+                begin(WITH_OPTIONS);
+                out.writeOptions(request.options());
+            }
+        }
+
+        private void begin(int kind) {
+            out.writeByte(VERSION);
+            out.writeByte(kind);
+        }
+
+        private void begin(int kind, LeaseKey key) {
+            begin(kind);
+            out.writeKey(key);
+        }
+
+        private void begin(int kind, LockCommand.SessionCommand command) {
+            begin(kind);
+            out.writeId(command.session());
+            out.writeLong(command.number());
+            out.writeLong(command.nowMicros());
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.flomd.table;
+
+import io.flomd.resource.ResourceName;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeSet;
+
+/**
+ * The locks of a request that has several, or that refers to held locks. The table knows such requests from
+ * {@link LockTable#LEVEL_4} on.
+ *
+ * @param parts the locks, which are sorted in {@link ResourceName#ACQUISITION_ORDER}
+ * @param beside fencing tokens of locks of the request's own task, which do not block it
+ * @param downgrades whether the request of a connection only weakens the modes of locks that the connection holds
+ */
+public record Compound(List<RequestPart> parts, List<Long> beside, boolean downgrades) {
+    public static final int MAX_PARTS = 16;
+    public static final int MAX_BESIDE = 64;
+
+    /**
+     * @throws IllegalArgumentException if there are too many parts or tokens, if one part includes another, or if a
+     *     request under a lock names locks beside it
+     */
+    public Compound {
+        if (parts.isEmpty() || parts.size() > MAX_PARTS) {
+            throw new IllegalArgumentException(
+                    "a request has " + parts.size() + " locks, allowed are 1 to " + MAX_PARTS);
+        } else if (beside.size() > MAX_BESIDE) {
+            throw new IllegalArgumentException(
+                    "a request names " + beside.size() + " locks beside it, allowed are up to " + MAX_BESIDE);
+        }
+        List<RequestPart> sorted = new ArrayList<>(parts);
+        sorted.sort(Comparator.comparing(RequestPart::resource, ResourceName.ACQUISITION_ORDER));
+        for (int i = 0; i < sorted.size(); i++) {
+            if (i > 0) {
+                requireSeparate(sorted.get(i - 1).resource(), sorted.get(i).resource());
+            }
+            if (sorted.get(i).parent() != null && !beside.isEmpty()) {
+                throw new IllegalArgumentException("a request cannot run both under a lock and beside one");
+            }
+        }
+        parts = List.copyOf(sorted);
+        beside = List.copyOf(new TreeSet<>(beside));
+    }
+
+    public Compound(List<RequestPart> parts) {
+        this(parts, List.of(), false);
+    }
+
+    private static void requireSeparate(ResourceName outer, ResourceName inner) {
+        if (outer.equals(inner)) {
+            throw new IllegalArgumentException("'" + inner + "' is named twice; name it once");
+        } else if (inner.isSameOrBelow(outer)) {
+            throw new IllegalArgumentException("'" + outer + "' contains '" + inner + "'; name only '" + outer + "'");
+        }
+    }
+}

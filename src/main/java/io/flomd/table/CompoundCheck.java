@@ -1,0 +1,127 @@
+package io.flomd.table;
+
+import io.flomd.resource.ResourceName;
+import io.flomd.table.CompoundRequest.Part;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks all parts of a new compound request before it acquires the first. So no request waits for one lock only to be
+ * refused another, and a request that takes locks over revokes none unless it gets all.
+ */
+record CompoundCheck(LockTable table, Session session, long number, AcquireRequest request, List<Part> parts) {
+
+    /** Returns null if the request may begin. */
+    LockEffect.@Nullable Refused refusal() {
+        if (table.state.level < LockTable.LEVEL_4) {
+            return refused(parts.get(0), Refusal.IMPOSSIBLE, "the lock table has not reached table level 4");
+        }
+        for (Part part : parts) {
+            String problem = table.families.whyNotCovered(part.wanted);
+            problem = problem == null ? whyNotOwn(part) : problem;
+            if (problem != null) {
+                return refused(part, Refusal.NOT_COVERED, problem);
+            }
+            Refusal refusal = refusalOf(part);
+            if (refusal != null) {
+                return refused(part, refusal, null);
+            }
+        }
+        Refusal refusal = exceededLimit();
+        return refusal == null ? null : refused(parts.get(0), refusal, null);
+    }
+
+    private LockEffect.Refused refused(Part part, Refusal refusal, @Nullable String reason) {
+        return new LockEffect.Refused(
+                session.id,
+                number,
+                part.wanted.resource(),
+                part.wanted.mode(),
+                refusal,
+                true,
+                null,
+                reason == null ? null : BoundedText.of(reason));
+    }
+
+    /** A token of a lock that has ended is harmless, because that lock blocks nothing. */
+    private @Nullable String whyNotOwn(Part part) {
+        Resource resource = table.resources.get(part.filedName.resource());
+        for (long token : Objects.requireNonNull(request.compound()).beside()) {
+            Claim holder = resource == null ? null : resource.holder(token);
+            if (holder != null && !Upgrades.isOwn(holder, request.task())) {
+                return "the lock with token " + token + " belongs to another task, or its type has no modes";
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Refusal refusalOf(Part part) {
+        ResourceName name = part.filedName;
+        if (name.levels() > limit(TableLimit.PATH_LEVELS)) {
+            return Refusal.PATH_TOO_DEEP;
+        } else if (table.families.isFull(part.parentToken, parts)) {
+            return Refusal.TOO_MANY_CHILDREN;
+        } else if (overlapsAnother(part)) {
+            return Refusal.IMPOSSIBLE;
+        }
+        AcquireRequest plain = part.request(request, null);
+        Resource resource = table.resources.get(name.resource());
+        if (resource == null) {
+            Refusal refusal = Resource.refusalOf(name);
+            if (refusal != null) {
+                return refusal;
+            } else if (!plain.mayCreate() && (!plain.mayWait() || takesOver())) {
+                return Refusal.NO_SUCH_RESOURCE;
+            }
+            resource = Resource.create(name, 0, 0);
+        }
+        Claim probe = table.acquireHandler.probe(resource, plain);
+        if (!resource.isPossible(probe)) {
+            return Refusal.IMPOSSIBLE;
+        }
+        return takesOver() && table.acquireHandler.revocable(probe) == null ? Refusal.BUSY : null;
+    }
+
+    /** Requested names are separate, but a client may also request the name under which one of its parts is filed. */
+    private boolean overlapsAnother(Part part) {
+        for (Part other : parts) {
+            if (other != part && part.filedName.isSameOrBelow(other.filedName)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean takesOver() {
+        return request.options().takesOver();
+    }
+
+    private @Nullable Refusal exceededLimit() {
+        Set<ResourceName> missing = new TreeSet<>();
+        long bytes = MemoryEstimate.ofCompound(request);
+        for (Part part : parts) {
+            ResourceName resource = part.filedName.resource();
+            if (!table.resources.containsKey(resource) && missing.add(resource)) {
+                bytes += MemoryEstimate.ofResource(part.filedName);
+            }
+            bytes += AcquireHandler.maxBytesOf(session, part.request(request, request.task()));
+        }
+        long perSource = limit(TableLimit.RESOURCES_PER_SOURCE);
+        String source = perSource == 0 || missing.isEmpty() ? null : session.info.source();
+        if (session.locks() + parts.size() > limit(TableLimit.LOCKS_PER_SESSION)) {
+            return Refusal.TOO_MANY_LOCKS;
+        } else if (!missing.isEmpty() && table.resources.size() + missing.size() > limit(TableLimit.RESOURCES)) {
+            return Refusal.TOO_MANY_RESOURCES;
+        } else if (source != null && table.resourcesPerSource.of(source) + missing.size() > perSource) {
+            return Refusal.TOO_MANY_RESOURCES_OF_SOURCE;
+        }
+        return table.hasRoomFor(bytes) ? null : Refusal.TABLE_FULL;
+    }
+
+    private long limit(TableLimit limit) {
+        return table.state.limits.get(limit);
+    }
+}

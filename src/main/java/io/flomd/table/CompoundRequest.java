@@ -1,0 +1,271 @@
+package io.flomd.table;
+
+import io.flomd.resource.ResourceName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * State of a request with a {@link Compound}. It acquires its parts one after the other, so at most one of them waits.
+ * The claims of all parts have the number of the request.
+ *
+ * <p>Until all parts are granted, the granted ones are provisional: the client does not know them, so the request can
+ * step back by releasing them and beginning again.
+ */
+final class CompoundRequest implements Groups.Member {
+    enum State {
+        ACQUIRING,
+        /** The request releases its provisional parts before the command ends, and then acquires them again. */
+        STEPPING_BACK,
+        HELD,
+        /** The request releases its remaining parts before the command ends. */
+        ENDED
+    }
+
+    final Session session;
+    final long number;
+    final long arrival;
+    final long sinceMicros;
+    /** Options of the whole request. The modes of its parts may have changed since. */
+    final AcquireRequest request;
+    /** Parts in the order of the request. */
+    final List<Part> parts;
+
+    State state = State.ACQUIRING;
+    /** Null if the task is unknown or has abandoned the request. */
+    @Nullable
+    String task;
+
+    /** Value of {@link Claim#outermostWaiting} for the parts that will wait. */
+    @Nullable
+    String outermostWaiting;
+
+    int stepsBack;
+
+    /** Whether the request steps back as soon as a command has time for that. */
+    boolean mustStepBack;
+    /** Whether the command that made the request has had its first answer. */
+    boolean isAnswered;
+    /** How a held request has lost a part or its parent; null if it has not. */
+    @Nullable
+    LeaseStatus loss;
+    /** Why the request was refused; null if it was not. */
+    @Nullable
+    Refusal refusal;
+
+    private final CompoundRequests all;
+
+    CompoundRequest(
+            CompoundRequests all,
+            Session session,
+            long number,
+            long arrival,
+            long sinceMicros,
+            AcquireRequest request,
+            List<Part> parts) {
+        this.all = all;
+        this.session = session;
+        this.number = number;
+        this.arrival = arrival;
+        this.sinceMicros = sinceMicros;
+        this.request = request;
+        this.parts = List.copyOf(parts);
+        this.task = request.task();
+    }
+
+    /** One lock of the request. */
+    static final class Part {
+        RequestPart wanted;
+        /** Name under which the table files the lock: the requested one, unless the part is a child. */
+        final ResourceName filedName;
+        /** Element that a child gets from its parent; null for none. */
+        final @Nullable String inherited;
+        /** Token of the lock under which the part runs; 0 if there is none, or the part has left it. */
+        long parentToken;
+        /** Null unless the part waits in a queue or is held. */
+        @Nullable
+        Claim claim;
+
+        Part(RequestPart wanted, @Nullable Claim parent) {
+            this(
+                    wanted,
+                    parent == null ? wanted.resource() : wanted.resource().under(parent.name, parent.token),
+                    parent == null ? null : Families.inheritedElement(parent, wanted),
+                    parent == null ? 0 : parent.token);
+        }
+
+        Part(RequestPart wanted, ResourceName filedName, @Nullable String inherited, long parentToken) {
+            this.wanted = wanted;
+            this.filedName = filedName;
+            this.inherited = inherited;
+            this.parentToken = parentToken;
+        }
+
+        boolean isChild() {
+            return !filedName.equals(wanted.resource());
+        }
+
+        boolean isHeld() {
+            return claim != null && !claim.isWaiting();
+        }
+
+        /** Returns the plain request for this lock. The filed name of a child is a path that it always may create. */
+        AcquireRequest request(AcquireRequest whole, @Nullable String task) {
+            return new AcquireRequest(
+                    filedName,
+                    wanted.mode(),
+                    wanted.quantity(),
+                    whole.mayWait(),
+                    wanted.mayCreate() || isChild(),
+                    isChild() ? 0 : wanted.lifespanMillis(),
+                    task,
+                    whole.options().withElement(isChild() ? null : wanted.element()));
+        }
+    }
+
+    List<Long> beside() {
+        return Objects.requireNonNull(request.compound()).beside();
+    }
+
+    boolean isIncomplete() {
+        return state == State.ACQUIRING || state == State.STEPPING_BACK;
+    }
+
+    /** Whether the request may still release its provisional parts for another request. */
+    boolean canStepBack() {
+        return isIncomplete() && stepsBack < LockTable.MAX_STEPS_BACK;
+    }
+
+    /** Returns the first part that is not held, in the order of filed names; null if all are held. */
+    @Nullable
+    Part nextPart() {
+        Part next = null;
+        for (Part part : parts) {
+            if (!part.isHeld()
+                    && (next == null || ResourceName.ACQUISITION_ORDER.compare(part.filedName, next.filedName) < 0)) {
+                next = part;
+            }
+        }
+        return next;
+    }
+
+    /** Returns the claim that waits in a queue, or null. */
+    @Nullable
+    Claim waiter() {
+        for (Part part : parts) {
+            if (part.claim != null && part.claim.isWaiting()) {
+                return part.claim;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the part that waits until another client creates its resource, or null. */
+    Session.@Nullable CreationWait creationWait() {
+        for (Part part : parts) {
+            Session.CreationWait wait = session.creationWaits().get(part.filedName);
+            if (wait != null && wait.number == number) {
+                return wait;
+            }
+        }
+        return null;
+    }
+
+    boolean isWaiting() {
+        return waiter() != null || creationWait() != null;
+    }
+
+    List<Claim> holders() {
+        List<Claim> holders = new ArrayList<>(parts.size());
+        for (Part part : parts) {
+            if (part.claim != null && part.isHeld()) {
+                holders.add(part.claim);
+            }
+        }
+        return holders;
+    }
+
+    /** @throws IllegalStateException if the request has no such part */
+    Part partOf(Claim claim) {
+        for (Part part : parts) {
+            if (part.filedName.equals(claim.name)) {
+                return part;
+            }
+        }
+        throw new IllegalStateException("request " + number + " of " + session.id + " has no part " + claim.name);
+    }
+
+    /** Returns the locks with their requested names. Only a request that has all of them shows their tokens. */
+    List<LeasedLock> locks() {
+        List<LeasedLock> locks = new ArrayList<>(parts.size());
+        for (Part part : parts) {
+            RequestPart wanted = part.wanted;
+            Claim held = state == State.HELD ? part.claim : null;
+            locks.add(new LeasedLock(
+                    wanted.resource(),
+                    wanted.mode(),
+                    Resource.effectiveQuantity(wanted.resource(), wanted.quantity()),
+                    held == null ? null : held.element,
+                    held == null ? 0 : held.token,
+                    held == null ? sinceMicros : held.grantedMicros,
+                    request.options().withElement(wanted.element())));
+        }
+        return List.copyOf(locks);
+    }
+
+    /** Hides the end of a part's wait from the client if the request steps back, because the request still waits. */
+    static LockEffect ofWaitEnded(@Nullable CompoundRequest whole, LockEffect.WaitEnded effect) {
+        return whole != null && whole.state == State.STEPPING_BACK ? new LockEffect.OfPart(effect) : effect;
+    }
+
+    /** Makes the request release its provisional parts before the command ends. */
+    void stepBack() {
+        all.stepBack(this);
+    }
+
+    /** Steps back if a provisional part at this resource may be what the request waits for. Returns whether it does. */
+    boolean stepsBackFrom(Resource resource) {
+        for (Claim holder : canStepBack() ? holders() : List.<Claim>of()) {
+            if (holder.attachment.resource == resource) {
+                stepBack();
+            }
+        }
+        return state == State.STEPPING_BACK;
+    }
+
+    /** Called when a part begins to wait, and when it gets its lock. */
+    void onAdded(Claim claim) {
+        partOf(claim).claim = claim;
+        all.onAdded(this, claim);
+    }
+
+    /** Called when a part no longer waits or holds its lock. */
+    void onEnded(Claim claim, RequestOutcome outcome) {
+        Part part = partOf(claim);
+        part.claim = null;
+        all.onEnded(this, part, claim, outcome);
+    }
+
+    /** Called when a part was refused at once, or no longer waits for the creation of its resource. */
+    void onNotQueued(RequestOutcome outcome) {
+        if (state == State.ACQUIRING) {
+            all.end(this, outcome);
+        }
+    }
+
+    @Override
+    public Session owningSession() {
+        return session;
+    }
+
+    @Override
+    public SessionInfo client() {
+        return session.info.withReason(request.options().reason());
+    }
+
+    @Override
+    public long begunMicros() {
+        return sinceMicros - 1_000L * request.options().waitedMillis();
+    }
+}

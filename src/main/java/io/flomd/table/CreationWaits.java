@@ -1,0 +1,103 @@
+package io.flomd.table;
+
+import io.flomd.resource.ResourceName;
+import io.flomd.table.Session.CreationWait;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** Requests that wait until another client creates the resource. */
+final class CreationWaits {
+    /** Requests by resource. */
+    final NavigableMap<ResourceName, AppendList<CreationWait>> awaited = new TreeMap<>();
+
+    private final LockTable table;
+
+    CreationWaits(LockTable table) {
+        this.table = table;
+    }
+
+    /** Returns all requests in order of arrival. */
+    List<CreationWait> all() {
+        List<CreationWait> waits = new ArrayList<>();
+        for (AppendList<CreationWait> of : awaited.values()) {
+            of.forEach(waits::add);
+        }
+        waits.sort(Comparator.comparingLong(wait -> wait.arrival));
+        return waits;
+    }
+
+    /**
+     * Whether requests wait for the creation of the resource. Some may be left when it exists, if they were too many
+     * for one command.
+     */
+    boolean areAwaited(Resource resource) {
+        return !awaited.isEmpty() && awaited.containsKey(resource.name);
+    }
+
+    void add(CreationWait wait) {
+        awaited.computeIfAbsent(wait.request.resource().resource(), key -> new AppendList<>())
+                .add(wait);
+        wait.session.addCreationWait(wait);
+        table.count(bytesOf(wait));
+    }
+
+    private static long bytesOf(CreationWait wait) {
+        return MemoryEstimate.ofRequest(wait.request.resource()) + MemoryEstimate.ofOptions(wait.request.options());
+    }
+
+    /** Removes the session's request for exactly this name, if any, and emits the end of its wait. */
+    boolean cancel(Session session, ResourceName name) {
+        CreationWait wait = session.removeCreationWait(name);
+        if (wait != null) {
+            forget(wait);
+            wait.notifyEnd(RequestOutcome.RELEASED);
+            emitEnd(wait);
+        }
+        return wait != null;
+    }
+
+    void emitEnd(CreationWait wait) {
+        long waitedMicros = table.context.nowMicros - wait.sinceMicros;
+        table.context.emit(CompoundRequest.ofWaitEnded(
+                wait.session.compound(wait.number),
+                new LockEffect.WaitEnded(
+                        wait.session.id, wait.number, wait.request.resource(), wait.mode(), waitedMicros)));
+    }
+
+    /** Removes and returns the first requests for this resource, as many as one command may handle. */
+    List<CreationWait> take(Resource resource) {
+        AppendList<CreationWait> waits = awaited.get(resource.name);
+        if (waits == null) {
+            return List.of();
+        }
+        List<CreationWait> taken = new ArrayList<>();
+        for (CreationWait wait : waits) {
+            if (!table.context.mayServe(taken.isEmpty())) {
+                break;
+            }
+            taken.add(wait);
+        }
+        for (CreationWait wait : taken) {
+            wait.session.removeCreationWait(wait.request.resource());
+            forget(wait);
+        }
+        return taken;
+    }
+
+    /** Removes a request. The caller must have removed it from its session. */
+    void forget(CreationWait wait) {
+        ResourceName key = wait.request.resource().resource();
+        AppendList<CreationWait> waits = awaited.get(key);
+        if (waits == null) {
+            throw new IllegalStateException("no request waits for the creation of " + key);
+        }
+        waits.remove(wait);
+        table.count(-bytesOf(wait));
+        if (waits.isEmpty()) {
+            awaited.remove(key);
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package io.flomd.table;
+
+import java.util.Arrays;
+import java.util.function.ToIntFunction;
+
+/**
+ * Binary heap of items by deadline, then by {@link Item#order}. Each item knows its index, so that it can be removed
+ * quickly. This happens to most unused resources, because clients request them again before the deadline.
+ */
+final class DeadlineQueue<T extends DeadlineQueue.Item> {
+    /** An item with a deadline. */
+    abstract static class Item {
+        /** Order among items with the same deadline. */
+        final long order;
+        /** {@link Long#MAX_VALUE} if there is none. */
+        long deadlineMicros = Long.MAX_VALUE;
+        /** Index in the heap, from 1; 0 if the item is not in it. */
+        int heapIndex;
+
+        Item(long order) {
+            this.order = order;
+        }
+    }
+
+    private static final int MIN_SLOTS = 16;
+
+    /** Items from index 1 on; none is due before its parent at half the index. */
+    private Item[] heap = new Item[MIN_SLOTS];
+
+    private int size;
+
+    /** Schedules the item, or removes it if the deadline is {@link Long#MAX_VALUE}. */
+    void schedule(T item, long deadlineMicros) {
+        if (item.deadlineMicros == deadlineMicros) {
+            return;
+        }
+        item.deadlineMicros = deadlineMicros;
+        if (deadlineMicros == Long.MAX_VALUE) {
+            remove(item);
+        } else if (item.heapIndex > 0) {
+            sift(item, item.heapIndex);
+        } else {
+            if (++size == heap.length) {
+                heap = Arrays.copyOf(heap, 2 * size);
+            }
+            sift(item, size);
+        }
+    }
+
+    /**
+     * Removes due items in order of deadline and runs the action for each, until the actions have reported this much
+     * work.
+     */
+    @SuppressWarnings("unchecked") // only items of type T are added
+    void runDue(long nowMicros, int maxWork, ToIntFunction<T> action) {
+        int work = 0;
+        while (work < maxWork && isDue(nowMicros)) {
+            T item = (T) heap[1];
+            schedule(item, Long.MAX_VALUE);
+            work += action.applyAsInt(item);
+        }
+    }
+
+    long next() {
+        return size == 0 ? Long.MAX_VALUE : heap[1].deadlineMicros;
+    }
+
+    boolean isDue(long nowMicros) {
+        return isDue(next(), nowMicros);
+    }
+
+    /** {@link Long#MAX_VALUE} is never due, even if a damaged command carries that time. */
+    static boolean isDue(long deadlineMicros, long nowMicros) {
+        return deadlineMicros <= nowMicros && deadlineMicros != Long.MAX_VALUE;
+    }
+
+    private void remove(Item item) {
+        int index = item.heapIndex;
+        Item last = heap[size];
+        heap[size--] = null;
+        item.heapIndex = 0;
+        if (last != item) {
+            sift(last, index);
+        }
+        if (size < heap.length / 4 && heap.length > MIN_SLOTS) {
+            heap = Arrays.copyOf(heap, heap.length / 2);
+        }
+    }
+
+    /** Moves the item up or down from this free index to its position. */
+    private void sift(Item item, int free) {
+        int index = free;
+        while (index > 1 && isBefore(item, heap[index / 2])) {
+            put(heap[index / 2], index);
+            index /= 2;
+        }
+        while (2 * index <= size) {
+            int next = 2 * index;
+            if (next < size && isBefore(heap[next + 1], heap[next])) {
+                next++;
+            }
+            if (!isBefore(heap[next], item)) {
+                break;
+            }
+            put(heap[next], index);
+            index = next;
+        }
+        put(item, index);
+    }
+
+    private void put(Item item, int index) {
+        heap[index] = item;
+        item.heapIndex = index;
+    }
+
+    private static boolean isBefore(Item one, Item other) {
+        return one.deadlineMicros < other.deadlineMicros
+                || (one.deadlineMicros == other.deadlineMicros && one.order < other.order);
+    }
+}

@@ -1,0 +1,100 @@
+package io.flomd.table;
+
+import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceName;
+import io.flomd.table.CompoundRequest.Part;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Weakens the modes of held locks in one step, so that no waiter comes between. The locks keep their tokens. */
+record Downgrades(LockTable table) {
+
+    /**
+     * Answers the request of a connection that {@linkplain Compound#downgrades downgrades} its locks.
+     *
+     * @return the reason for the refusal, or null if the request was not refused
+     */
+    @Nullable
+    Refusal ofConnection(Session session, long number, AcquireRequest request) {
+        List<Claim> holders = new ArrayList<>();
+        for (RequestPart wanted : request.parts()) {
+            Claim holder = session.lease == null ? holderOf(session, wanted.resource()) : null;
+            if (holder != null) {
+                holders.add(holder);
+            }
+        }
+        String problem = holders.size() < request.parts().size()
+                ? "the connection does not hold the lock"
+                : apply(holders, request.parts());
+        if (problem != null) {
+            table.context.emit(new LockEffect.Refused(
+                    session.id, number, request.resource(), request.mode(), Refusal.NOT_COVERED, true, null, problem));
+            return Refusal.NOT_COVERED;
+        }
+        List<LeasedLock> locks = new ArrayList<>();
+        holders.forEach(holder -> locks.add(asRequested(holder)));
+        table.context.emit(new LockEffect.AllGranted(session.id, number, locks, true));
+        return null;
+    }
+
+    private static @Nullable Claim holderOf(Session session, ResourceName name) {
+        CompoundRequest whole = session.compoundWith(name);
+        if (whole != null) {
+            for (Part part : whole.parts) {
+                if (part.wanted.resource().equals(name) && whole.state == CompoundRequest.State.HELD) {
+                    return part.claim;
+                }
+            }
+            return null;
+        }
+        Attachment attachment = session.attachments().get(name.resource());
+        Claim holder = attachment == null ? null : attachment.holders.oldest(name);
+        // The client has not asked for the filed name of a child.
+        return holder == null || holder.whole() != null ? null : holder;
+    }
+
+    private static LeasedLock asRequested(Claim holder) {
+        CompoundRequest whole = holder.whole();
+        return whole == null ? holder.asLeased() : whole.locks().get(whole.parts.indexOf(whole.partOf(holder)));
+    }
+
+    /**
+     * Gives each lock the mode of the part at the same index, or changes none.
+     *
+     * @return why the locks cannot have these modes; null if they have them now
+     */
+    @Nullable
+    String apply(List<Claim> holders, List<RequestPart> wanted) {
+        for (int i = 0; i < holders.size(); i++) {
+            Claim holder = holders.get(i);
+            LockMode mode = wanted.get(i).mode();
+            if (table.state.level < LockTable.LEVEL_4) {
+                return "the lock table has not reached table level 4";
+            } else if (!holder.mode.covers(mode)) {
+                return "mode " + mode + " is not weaker than mode " + holder.mode;
+            } else if (!table.families.wouldCoverChildren(holder, mode)) {
+                return "mode " + mode + " does not cover the requests under the lock";
+            }
+        }
+        for (int i = 0; i < holders.size(); i++) {
+            if (holders.get(i).mode != wanted.get(i).mode()) {
+                change(holders.get(i), wanted.get(i).mode());
+            }
+        }
+        return null;
+    }
+
+    private void change(Claim holder, LockMode mode) {
+        CompoundRequest whole = holder.whole();
+        if (whole != null) {
+            Part part = whole.partOf(holder);
+            part.wanted = part.wanted.withMode(mode);
+        }
+        table.context.emit(new LockEffect.Downgraded(holder.session(), holder.request, holder.name, holder.mode, mode));
+        table.liveCounts.countHolder(holder, -1);
+        holder.attachment.resource.changeMode(holder, mode);
+        table.liveCounts.countHolder(holder, 1);
+        table.serveLater(holder.attachment.resource);
+    }
+}

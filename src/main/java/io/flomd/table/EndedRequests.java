@@ -1,0 +1,269 @@
+package io.flomd.table;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Outcomes of the latest requests of a lease. Of older requests, only the numbers that were never used are known. Below
+ * table level 3, all numbers up to the highest forgotten one count as ended. Not thread-safe.
+ */
+final class EndedRequests {
+    /** Maximum number of outcomes. */
+    static final int REMEMBERED = 64;
+
+    private static final int MIN_SLOTS = 4;
+    private static final @Nullable RequestOutcome[] NO_OUTCOMES = {};
+
+    /** Request numbers in the order in which the requests ended. */
+    private long[] numbers = SkippedNumbers.NONE;
+    /** Outcomes at the same indexes; those of kept locks are without their time. */
+    private @Nullable RequestOutcome[] outcomes = NO_OUTCOMES;
+    /** End of the minimum hold time of kept locks, at the same indexes. This array may be shorter. */
+    private long[] keptUntilMicros = SkippedNumbers.NONE;
+
+    private int size;
+    /** Highest number that is no longer remembered; 0 if there is none. */
+    private long forgotten;
+
+    /** Numbers below {@link #forgotten} that were never used. */
+    private final SkippedNumbers skipped = new SkippedNumbers();
+
+    private final Lease lease;
+
+    EndedRequests(Lease lease) {
+        this.lease = lease;
+    }
+
+    /** Returns the outcome of the request, or null if it has not ended. */
+    @Nullable
+    RequestOutcome of(long number) {
+        int index = indexOf(number);
+        if (index >= 0) {
+            return at(index);
+        }
+        return number > forgotten || skipped.contains(number) ? null : RequestOutcome.FORGOTTEN;
+    }
+
+    /** Returns the latest requests whose lock was revoked or expired, in order of their end. */
+    List<Long> lost() {
+        List<Long> lost = new ArrayList<>();
+        for (int i = 0; i < size; i++) {
+            LeaseStatus status = at(i).standing();
+            if (status == LeaseStatus.REVOKED || status == LeaseStatus.EXPIRED || status == LeaseStatus.PARENT_ENDED) {
+                lost.add(numbers[i]);
+            }
+        }
+        return lost;
+    }
+
+    int skippedRanges() {
+        return skipped.ranges();
+    }
+
+    /** Records the outcome of a request and replaces an earlier one. */
+    void add(long number, RequestOutcome outcome) {
+        int index = indexOf(number);
+        if (index < 0) {
+            long oldest = makeRoom();
+            index = size++;
+            numbers[index] = number;
+            if (oldest > 0) {
+                forget(oldest);
+            }
+        }
+        if (outcome.standing() == LeaseStatus.KEPT) {
+            if (keptUntilMicros.length < numbers.length) {
+                keptUntilMicros = Arrays.copyOf(keptUntilMicros, numbers.length);
+            }
+            keptUntilMicros[index] = outcome.keptUntilMicros();
+            outcomes[index] = RequestOutcome.KEPT;
+        } else {
+            outcomes[index] = outcome;
+        }
+    }
+
+    /** Returns the request number that was removed, or 0. */
+    private long makeRoom() {
+        long oldest = 0;
+        if (size == REMEMBERED) {
+            oldest = numbers[0];
+            size--;
+            System.arraycopy(numbers, 1, numbers, 0, size);
+            System.arraycopy(outcomes, 1, outcomes, 0, size);
+            if (keptUntilMicros.length > 0) {
+                System.arraycopy(keptUntilMicros, 1, keptUntilMicros, 0, keptUntilMicros.length - 1);
+            }
+        } else if (size == numbers.length) {
+            int longer = Math.min(REMEMBERED, Math.max(MIN_SLOTS, 2 * size));
+            numbers = Arrays.copyOf(numbers, longer);
+            outcomes = Arrays.copyOf(outcomes, longer);
+        }
+        return oldest;
+    }
+
+    private void forget(long number) {
+        int before = skipped.ranges();
+        if (number <= forgotten) {
+            skipped.remove(number);
+        } else {
+            if (lease.leases.rememberSkipped()) {
+                skip(number);
+            }
+            forgotten = number;
+        }
+        // A release can skip numbers, too, and must never fail for lack of memory.
+        while (skipped.ranges() > before && !lease.leases.hasRoomForSkipped(skipped.ranges() - before)) {
+            skipped.dropShortest();
+        }
+        lease.leases.countSkipped(lease, skipped.ranges() - before);
+    }
+
+    /** Records the unused numbers between {@link #forgotten} and this one. */
+    private void skip(long number) {
+        long used = forgotten;
+        while (used < number) {
+            long next = nextUsed(used, number);
+            skipped.add(used + 1, next - 1);
+            used = next;
+        }
+    }
+
+    /** Returns the lowest open or remembered number above the first argument; at most the second argument. */
+    private long nextUsed(long above, long max) {
+        Long open = lease.requests.higherKey(above);
+        long next = open == null ? max : Math.min(open, max);
+        for (int i = 0; i < size; i++) {
+            if (numbers[i] > above) {
+                next = Math.min(next, numbers[i]);
+            }
+        }
+        return next;
+    }
+
+    /** Returns the index of the number, or -1. */
+    private int indexOf(long number) {
+        // The number is usually one of the latest.
+        int index = size - 1;
+        while (index >= 0 && numbers[index] != number) {
+            index--;
+        }
+        return index;
+    }
+
+    private RequestOutcome at(int index) {
+        RequestOutcome outcome = Objects.requireNonNull(outcomes[index]);
+        return outcome.standing() == LeaseStatus.KEPT ? RequestOutcome.kept(keptUntilMicros[index]) : outcome;
+    }
+
+    void write(SnapshotWriter out) {
+        out.writeLong(forgotten);
+        out.writeInt(size);
+        for (int i = 0; i < size; i++) {
+            out.writeLong(numbers[i]);
+            out.writeEnd(at(i));
+        }
+        if (lease.leases.rememberSkipped()) {
+            skipped.write(out);
+        }
+    }
+
+    void read(SnapshotReader in) {
+        forgotten = in.readLong();
+        int count = in.readCount();
+        if (forgotten < 0 || count > REMEMBERED) {
+            throw in.damaged("no lease has forgotten request " + forgotten + " and remembers " + count);
+        }
+        for (int left = count; left > 0; left--) {
+            add(in.readLong(), in.readEnd());
+        }
+        if (lease.leases.rememberSkipped()) {
+            skipped.read(in, forgotten);
+            lease.leases.countSkipped(lease, skipped.ranges());
+        }
+    }
+
+    /**
+     * Ranges of request numbers that were never used, although their lease has forgotten a greater number. Not
+     * thread-safe.
+     */
+    static final class SkippedNumbers {
+        /** Maximum number of ranges; the shortest ones are dropped. */
+        static final int MAX_RANGES = 64;
+
+        /** Shared by all leases, because most skip nothing. */
+        static final long[] NONE = {};
+
+        /** First and last number of each range, in ascending order. */
+        private long[] bounds = NONE;
+
+        int ranges() {
+            return bounds.length / 2;
+        }
+
+        boolean contains(long number) {
+            int index = Arrays.binarySearch(bounds, number);
+            // Inside a range, the insertion point is odd.
+            return index >= 0 || (-index - 1) % 2 == 1;
+        }
+
+        /** Adds a range above all others; does nothing if the last number is less than the first. */
+        void add(long first, long last) {
+            if (first <= last) {
+                bounds = Arrays.copyOf(bounds, bounds.length + 2);
+                bounds[bounds.length - 2] = first;
+                bounds[bounds.length - 1] = last;
+                if (ranges() > MAX_RANGES) {
+                    dropShortest();
+                }
+            }
+        }
+
+        /** Drops the shortest range, or the lowest of these. Its numbers then count as ended. */
+        void dropShortest() {
+            int shortest = 0;
+            for (int i = 2; i < bounds.length; i += 2) {
+                if (bounds[i + 1] - bounds[i] < bounds[shortest + 1] - bounds[shortest]) {
+                    shortest = i;
+                }
+            }
+            long[] left = Arrays.copyOf(bounds, bounds.length - 2);
+            System.arraycopy(bounds, shortest + 2, left, shortest, left.length - shortest);
+            bounds = left;
+        }
+
+        void remove(long number) {
+            if (contains(number)) {
+                long[] before = bounds;
+                bounds = NONE;
+                for (int i = 0; i < before.length; i += 2) {
+                    add(before[i], Math.min(before[i + 1], number - 1));
+                    add(Math.max(before[i], number + 1), before[i + 1]);
+                }
+            }
+        }
+
+        void write(SnapshotWriter out) {
+            out.writeInt(ranges());
+            for (long bound : bounds) {
+                out.writeLong(bound);
+            }
+        }
+
+        /** @param below a number above all ranges */
+        void read(SnapshotReader in, long below) {
+            long before = 0;
+            for (int left = in.readCount(); left > 0; left--) {
+                long first = in.readLong();
+                long last = in.readLong();
+                if (first <= before || last < first || last >= below) {
+                    throw in.damaged("requests " + first + " to " + last + " cannot have been skipped");
+                }
+                add(first, last);
+                before = last;
+            }
+        }
+    }
+}

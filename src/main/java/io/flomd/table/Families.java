@@ -1,0 +1,398 @@
+package io.flomd.table;
+
+import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceName;
+import io.flomd.resource.ResourceType;
+import io.flomd.table.CompoundRequest.Part;
+import io.flomd.table.CompoundRequest.State;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Held locks with the requests that run under them. Such a lock is a parent, and the parts under it are its children.
+ *
+ * <p>A child is filed under a name that only its siblings use ({@link ResourceName#under}). The parent covers the
+ * child, and stays locked for as long as a child runs. So no other client can conflict with a child.
+ */
+final class Families {
+    private final LockTable table;
+    /** Families by the token of the parent. */
+    final NavigableMap<Long, Family> byParent = new TreeMap<>();
+    /** Families by the token of each kept child. */
+    private final NavigableMap<Long, Family> byKeptChild = new TreeMap<>();
+
+    Families(LockTable table) {
+        this.table = table;
+    }
+
+    /** A child that waits or runs. */
+    private record Child(CompoundRequest request, Part part) {
+        boolean isRunning() {
+            return request.state == State.HELD;
+        }
+    }
+
+    /**
+     * A child that was released before the end of its minimum hold time.
+     *
+     * @param name requested name, which stays locked after the parent has ended
+     */
+    record KeptChild(Claim claim, ResourceName name, int quantity) {}
+
+    static final class Family {
+        final Claim parent;
+        /** Whether the client of the parent no longer has it. */
+        boolean hasEnded;
+        /** Whether the value of a transactional sequence is issued again when the ended parent is removed. */
+        boolean rollsBack;
+        /** Kept children by token. */
+        final NavigableMap<Long, KeptChild> kept = new TreeMap<>();
+        /** Other children by the arrival of their request and the index of their part. */
+        private final NavigableMap<Long, Child> children = new TreeMap<>();
+
+        private Family(Claim parent) {
+            this.parent = parent;
+        }
+
+        /** Returns the sessions of the children that wait or run. */
+        List<Session> childSessions() {
+            List<Session> sessions = new ArrayList<>(children.size());
+            children.values().forEach(child -> sessions.add(child.request.session));
+            return sessions;
+        }
+
+        private boolean hasRunningChild() {
+            for (Child child : children.values()) {
+                if (child.isRunning()) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
+    /** Returns the lock that covers the part; null if the part names no parent, or none that covers it. */
+    @Nullable
+    Claim parentOf(RequestPart part) {
+        for (Claim candidate : candidates(part)) {
+            if (covers(candidate, part)) {
+                return candidate;
+            }
+        }
+        return null;
+    }
+
+    /** Returns why the part cannot run under the parent that it names; null if it can, or needs none. */
+    @Nullable
+    String whyNotCovered(RequestPart part) {
+        Parent named = part.parent();
+        if (named == null || parentOf(part) != null) {
+            return null;
+        }
+        List<Claim> candidates = candidates(part);
+        if (candidates.isEmpty()) {
+            return named.isOptional()
+                    ? null
+                    : "the " + (named.lease() == null ? "token" : "key") + " does not hold '" + part.resource()
+                            + "' or a path above it";
+        }
+        Claim parent = candidates.get(0);
+        return "the lock on '" + parent.name + "' has "
+                + describe(parent.name, parent.mode, units(parent), parent.element) + ", which does not cover "
+                + describe(part.resource(), part.mode(), part.quantity(), part.element());
+    }
+
+    private static String describe(ResourceName name, LockMode mode, int quantity, @Nullable String element) {
+        if (name.type().hasModes()) {
+            return "mode " + mode;
+        }
+        return element == null ? "quantity " + quantity : "'" + element + "'";
+    }
+
+    /** Returns the locks that the part names, and that are held on its name or above it. */
+    private List<Claim> candidates(RequestPart part) {
+        Parent named = part.parent();
+        Resource resource =
+                named == null ? null : table.resources.get(part.resource().resource());
+        List<Claim> candidates = new ArrayList<>(1);
+        if (named == null || resource == null) {
+            return candidates;
+        }
+        LeaseKey key = named.lease();
+        if (key == null) {
+            Claim holder = resource.holder(named.token());
+            candidates.addAll(holder == null ? List.of() : List.of(holder));
+        } else {
+            Lease lease = table.leases.find(key);
+            Attachment attachment =
+                    lease == null ? null : lease.session.attachments().get(resource.name);
+            if (attachment != null) {
+                attachment.holders.forEach(candidates::add);
+            }
+        }
+        candidates.removeIf(holder -> !part.resource().isSameOrBelow(holder.name) || !canBeParent(holder));
+        return candidates;
+    }
+
+    /** A lock that was acquired beside another may conflict with it, and so could their children. */
+    private boolean canBeParent(Claim holder) {
+        CompoundRequest whole = holder.whole();
+        return !holder.session().isKept()
+                && !table.lostSessions.containsKey(holder.session())
+                && (whole == null
+                        || (whole.state == State.HELD
+                                && whole.loss == null
+                                && whole.beside().isEmpty()
+                                && !whole.partOf(holder).isChild()));
+    }
+
+    private static boolean covers(Claim parent, RequestPart part) {
+        return switch (parent.name.type()) {
+            case SIMPLE, HIERARCHICAL -> parent.mode.covers(part.mode());
+            case NUMERIC -> part.quantity() <= parent.quantity;
+            case SET ->
+                part.element() == null
+                        ? part.quantity() <= units(parent)
+                        : part.quantity() <= 1 && elements(parent).contains(part.element());
+            case SEQUENCE, TIMESTAMP -> true;
+        };
+    }
+
+    private static int units(Claim parent) {
+        return parent.name.type() == ResourceType.SET ? Math.max(1, parent.quantity) : parent.quantity;
+    }
+
+    private static List<String> elements(Claim holderOfSet) {
+        return List.of(Objects.requireNonNull(holderOfSet.element).split(" ", -1));
+    }
+
+    /** Returns the elements, value or time that a covered child gets; null for other types. */
+    static @Nullable String inheritedElement(Claim parent, RequestPart child) {
+        if (parent.name.type() != ResourceType.SET) {
+            return parent.element;
+        }
+        return child.element() == null
+                ? String.join(" ", elements(parent).subList(0, Math.max(1, child.quantity())))
+                : child.element();
+    }
+
+    /** Whether the parent with this token has no room for the children among these parts. */
+    boolean isFull(long parentToken, List<Part> parts) {
+        int children = childrenOf(parentToken);
+        for (Part part : parts) {
+            children += parentToken != 0 && part.parentToken == parentToken ? 1 : 0;
+        }
+        return children > LockTable.MAX_CHILDREN;
+    }
+
+    int childrenOf(long parentToken) {
+        Family family = byParent.get(parentToken);
+        return family == null ? 0 : family.children.size() + family.kept.size();
+    }
+
+    /** Returns the family in which the lock is a kept child, or null. */
+    @Nullable
+    Family ofKeptChild(Claim holder) {
+        return byKeptChild.get(holder.token);
+    }
+
+    /** Whether the lock is a child, which may be provisional or kept. */
+    boolean isChild(Claim holder) {
+        CompoundRequest whole = holder.whole();
+        return whole == null
+                ? byKeptChild.containsKey(holder.token)
+                : whole.partOf(holder).isChild();
+    }
+
+    /** Whether the parent would still cover all its children in this mode. */
+    boolean wouldCoverChildren(Claim parent, LockMode mode) {
+        Family family = byParent.get(parent.token);
+        boolean covers = true;
+        if (family != null) {
+            for (Child child : family.children.values()) {
+                covers &= mode.covers(child.part.wanted.mode());
+            }
+            for (KeptChild child : family.kept.values()) {
+                covers &= mode.covers(child.claim.mode);
+            }
+        }
+        return covers;
+    }
+
+    boolean hasRunningChild(Claim parent) {
+        Family family = byParent.get(parent.token);
+        return family != null && family.hasRunningChild();
+    }
+
+    /** @throws IllegalStateException if a parent is not held */
+    void link(CompoundRequest whole) {
+        for (Part part : whole.parts) {
+            if (part.parentToken != 0) {
+                familyOf(part.wanted.resource(), part.parentToken)
+                        .children
+                        .put(key(whole, part), new Child(whole, part));
+            }
+        }
+    }
+
+    /**
+     * Returns the family of the lock with this token, which is held on this name or above it.
+     *
+     * @throws IllegalStateException if there is no such lock
+     */
+    Family familyOf(ResourceName name, long token) {
+        Family family = byParent.get(token);
+        if (family == null) {
+            Resource resource = table.resources.get(name.resource());
+            Claim parent = resource == null ? null : resource.holder(token);
+            if (parent == null) {
+                throw new IllegalStateException("no lock on " + name + " has token " + token);
+            }
+            family = new Family(parent);
+            byParent.put(token, family);
+            table.count(MemoryEstimate.FAMILY);
+        }
+        return family;
+    }
+
+    private static long key(CompoundRequest whole, Part part) {
+        return whole.arrival * Compound.MAX_PARTS + whole.parts.indexOf(part);
+    }
+
+    /** Removes a child from its family, if it has one. */
+    void unlink(CompoundRequest whole, Part part) {
+        Family family = byParent.get(part.parentToken);
+        part.parentToken = 0;
+        if (family != null) {
+            family.children.remove(key(whole, part));
+            table.later(() -> tidy(family));
+        }
+    }
+
+    /** Frees an ended parent after its last running child, and forgets a family without children. */
+    private void tidy(Family family) {
+        if (byParent.get(family.parent.token) != family) {
+            return;
+        }
+        Lease keeper = family.hasEnded ? family.parent.attachment.session.lease : null;
+        if (keeper != null && keeper.deadlineMicros == Long.MAX_VALUE && !family.hasRunningChild()) {
+            table.sessionCleanup.end(keeper.session, SessionEnd.KEPT_LONG_ENOUGH, null, null);
+        } else if (family.children.isEmpty() && family.kept.isEmpty()) {
+            forget(family);
+        }
+    }
+
+    private void forget(Family family) {
+        byParent.remove(family.parent.token);
+        table.count(-MemoryEstimate.FAMILY);
+    }
+
+    void addKept(Family family, KeptChild child) {
+        family.kept.put(child.claim.token, child);
+        byKeptChild.put(child.claim.token, family);
+        table.count(MemoryEstimate.ofKeptChild(child.name));
+    }
+
+    private void forgetKept(Claim claim) {
+        Family family = byKeptChild.remove(claim.token);
+        if (family != null) {
+            KeptChild child = Objects.requireNonNull(family.kept.remove(claim.token));
+            table.count(-MemoryEstimate.ofKeptChild(child.name));
+            table.later(() -> tidy(family));
+        }
+    }
+
+    /** Called before a lock moves to a session that keeps it. */
+    void onKept(Claim claim) {
+        CompoundRequest whole = claim.whole();
+        Part part = whole == null ? null : whole.partOf(claim);
+        Family ofChild = part == null ? null : byParent.get(part.parentToken);
+        Family ofParent = byParent.get(claim.token);
+        if (part != null && ofChild != null) {
+            ResourceName name = part.wanted.resource();
+            addKept(ofChild, new KeptChild(claim, name, Resource.effectiveQuantity(name, part.wanted.quantity())));
+        } else if (ofParent != null) {
+            end(ofParent, true);
+        }
+    }
+
+    /** Refuses the waiting children and notifies the running ones, unless the parent has ended before. */
+    private void end(Family family, boolean rollback) {
+        if (family.hasEnded) {
+            return;
+        }
+        family.hasEnded = true;
+        family.rollsBack = rollback;
+        String reason = BoundedText.of("the lock on '" + family.parent.name + "' under which it runs has ended");
+        for (Child child : family.children.values()) {
+            table.compounds.lose(child.request, child.part, LeaseStatus.PARENT_ENDED, reason);
+            table.compounds.refuse(child.request, Refusal.PARENT_ENDED, null, reason);
+        }
+    }
+
+    /** Removes a lock, or keeps it if children run under it. The caller must grant waiters afterwards. */
+    void release(Claim holder, boolean rollback) {
+        forgetKept(holder);
+        Resource resource = holder.attachment.resource;
+        Family family = byParent.get(holder.token);
+        if (family == null) {
+            resource.removeHolder(holder, rollback, table.context);
+            return;
+        }
+        end(family, rollback);
+        if (family.hasRunningChild()) {
+            table.leases.keep(holder, Long.MAX_VALUE);
+            return;
+        }
+        resource.removeHolder(holder, family.rollsBack, table.context);
+        List.copyOf(family.kept.values()).forEach(child -> keepOnOwnName(child, resource));
+        forget(family);
+    }
+
+    /** The parent has covered the child until now, so the new lock conflicts with none. */
+    private void keepOnOwnName(KeptChild child, Resource resource) {
+        Claim filed = child.claim;
+        forgetKept(filed);
+        filed.attachment.resource.removeHolder(filed, true, table.context);
+        table.serveLater(filed.attachment.resource);
+        Claim own = new Claim(
+                table.attach(filed.attachment.session, resource),
+                filed.request,
+                child.name,
+                filed.mode,
+                child.quantity,
+                table.context.nowMicros,
+                table.state.nextArrival++);
+        own.options = new AcquireOptions(0, null, null, filed.options.reason(), false).shared();
+        resource.grant(own, false, table.context);
+    }
+
+    /**
+     * Prepares the revocation of a lock. Refuses its waiting children.
+     *
+     * @return the locks of its other children, which the caller must revoke
+     */
+    List<Claim> beforeRevoking(Claim holder, String reason) {
+        forgetKept(holder);
+        Family family = byParent.get(holder.token);
+        List<Claim> children = new ArrayList<>();
+        if (family == null) {
+            return children;
+        }
+        for (Child child : family.children.values()) {
+            table.compounds.refuse(child.request, Refusal.PARENT_ENDED, null, reason);
+            if (child.isRunning()) {
+                children.add(Objects.requireNonNull(child.part.claim));
+            }
+        }
+        for (KeptChild child : List.copyOf(family.kept.values())) {
+            forgetKept(child.claim);
+            children.add(child.claim);
+        }
+        return children;
+    }
+}

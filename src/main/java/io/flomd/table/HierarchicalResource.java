@@ -1,0 +1,419 @@
+package io.flomd.table;
+
+import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceName;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A tree of paths with the same first level. A lock on a path conflicts with incompatible locks on the path, its
+ * ancestors and its descendants (FLoM protocol, hierarchical resource).
+ *
+ * <p>Only grants on such related paths overtake a waiter. The work depends on the depth of the path and on the waiters
+ * below it.
+ */
+final class HierarchicalResource extends Resource {
+    private final PathNode root = new PathNode(null, "");
+    /** Waiters of all paths, in {@linkplain Claim#order order}. */
+    private final AppendList<Claim> waiters = new AppendList<>();
+    /** Bytes that holders and waiters take only on this type of resource. */
+    private long claimedBytes;
+    /** Number of nodes without the root, and the bytes of their names. */
+    private int levels;
+
+    private long bytesOfLevels;
+    /**
+     * Node that changed last. Its next waiter is determined when it is needed, because most nodes change several times
+     * before that.
+     */
+    private @Nullable PathNode changed;
+
+    HierarchicalResource(ResourceName name, long order, int lifespanMillis) {
+        super(name, order, lifespanMillis);
+    }
+
+    @Override
+    boolean isGrantable(Claim claim, ApplyContext context) {
+        PathNode node = root;
+        for (PathLevels levels = new PathLevels(claim.name); levels.hasNext(); ) {
+            PathNode child = node.existingChild(levels.next());
+            if (child == null) {
+                return (node.compatibleHereAndAbove() & claim.mode.bit()) != 0 && !node.blocksBelow(claim.order);
+            }
+            node = child;
+        }
+        return node.isGrantable(claim);
+    }
+
+    @Override
+    boolean fitsWithout(List<Claim> ignored, Claim claim) {
+        ignored.forEach(holder -> holder.path().uncount(holder.mode));
+        PathNode node = root;
+        boolean exists = true;
+        for (PathLevels levels = new PathLevels(claim.name); exists && levels.hasNext(); ) {
+            PathNode child = node.existingChild(levels.next());
+            exists = child != null;
+            node = child == null ? node : child;
+        }
+        int modes = exists ? node.grantableModes() : node.compatibleHereAndAbove();
+        ignored.forEach(holder -> holder.path().count(holder.mode));
+        return (modes & claim.mode.bit()) != 0;
+    }
+
+    @Override
+    void changeMode(Claim holder, LockMode mode) {
+        holder.path().uncount(holder.mode);
+        holder.mode = mode;
+        holder.path().count(mode);
+        recordChange(holder.path());
+    }
+
+    @Override
+    boolean excludes(Attachment holder, Claim claim) {
+        return (new TreeBarriers.HeldPaths(holder).compatibleAround(claim.name) & claim.mode.bit()) == 0;
+    }
+
+    @Override
+    boolean isBehindBarrierForOwnLock(Claim claim, ApplyContext context) {
+        PathNode node = root;
+        PathLevels levels = new PathLevels(claim.name);
+        while (levels.hasNext()) {
+            PathNode child = node.existingChild(levels.next());
+            if (child == null) {
+                return new TreeBarriers(claim.attachment, context).firstAtOrAbove(node) < claim.order;
+            }
+            node = child;
+        }
+        return new TreeBarriers(claim.attachment, context).firstAround(node, claim.order) < claim.order;
+    }
+
+    @Override
+    void addSelfBlocked(Iterable<Attachment> sessions, ApplyContext context, List<Claim> selfBlocked) {
+        if (!root.isBlockedBelow(Long.MAX_VALUE)) {
+            return;
+        }
+        for (Attachment attachment : sessions) {
+            context.steps++;
+            if (!holdsAroundBarrier(attachment)) {
+                continue;
+            }
+            TreeBarriers barriers = new TreeBarriers(attachment, context);
+            for (DoublyLinkedList<Claim> onPath : attachment.waiters.byPath().values()) {
+                long last = Long.MIN_VALUE;
+                for (Claim waiter : onPath) {
+                    last = Math.max(last, waiter.order);
+                }
+                long first = barriers.firstAround(
+                        Objects.requireNonNull(onPath.first()).path(), last);
+                for (Claim waiter : onPath) {
+                    if (waiter.order > first) {
+                        selfBlocked.add(waiter);
+                    }
+                }
+            }
+        }
+    }
+
+    /** Whether there is a barrier on, above or below a path that the session holds. Excludes most sessions quickly. */
+    private static boolean holdsAroundBarrier(Attachment attachment) {
+        for (DoublyLinkedList<Claim> onPath : attachment.holders.byPath().values()) {
+            if (Objects.requireNonNull(onPath.first()).path().isAroundBarrier()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    @Nullable
+    Iterable<Claim> holdersAround(Claim waiter, boolean withEarlierWaiters) {
+        PathNode top = waiter.path();
+        for (PathNode above = top.parent; withEarlierWaiters && above != null; above = above.parent) {
+            // Any lock below a path can block a waiter on that path.
+            top = above.hasWaiters() ? above : top;
+        }
+        List<Claim> around = new ArrayList<>();
+        for (PathNode above = top.parent; above != null; above = above.parent) {
+            above.holders().forEach(around::add);
+        }
+        int paths = 0;
+        Deque<PathNode> within = new ArrayDeque<>();
+        for (PathNode node = top; node != null; node = within.poll()) {
+            node.holders().forEach(around::add);
+            boolean mayBlock = withEarlierWaiters || (node.heldBelow.compatibleModes() & waiter.mode.bit()) == 0;
+            Collection<PathNode> below = mayBlock && !node.heldBelow.isEmpty() ? node.children() : List.of();
+            paths += below.size();
+            if (paths + around.size() > LockTable.MAX_DEADLOCK_STEPS) {
+                return null;
+            }
+            within.addAll(below);
+        }
+        around.sort(Comparator.comparingLong(holder -> holder.token));
+        return around;
+    }
+
+    @Override
+    Iterable<Claim> waitersBefore(Claim waiter, ApplyContext context) {
+        List<Claim> before = new ArrayList<>();
+        for (PathNode node = waiter.path(); node != null; node = node.parent) {
+            addLastBefore(waiter, node, context, before);
+        }
+        for (long head : waiter.path().barriersBefore(waiter.order)) {
+            if (before.size() > LockTable.MAX_DEADLOCK_STEPS) {
+                break;
+            }
+            Claim earlier = waiterAt(head);
+            before.add(earlier);
+            addLastBefore(waiter, earlier.path(), context, before);
+        }
+        return before;
+    }
+
+    private void addLastBefore(Claim waiter, PathNode node, ApplyContext context, List<Claim> before) {
+        Claim last = node.isBarrier() ? node.queue().lastBarrier(context, waiter.order) : null;
+        if (last != null) {
+            before.add(last);
+        }
+    }
+
+    @Override
+    boolean hasPriorityWaiter() {
+        return root.firstAwaited() < 0;
+    }
+
+    @Override
+    int waiterCount() {
+        return waiters.size();
+    }
+
+    @Override
+    void enqueue(List<Claim> claims, ApplyContext context) {
+        Map<PathNode, List<Claim>> byNode = new LinkedHashMap<>();
+        for (Claim claim : claims) {
+            byNode.computeIfAbsent(nodeOf(claim), node -> new ArrayList<>()).add(claim);
+            claimedBytes += MemoryEstimate.claimed(claim.name);
+        }
+        byNode.forEach((node, added) -> {
+            node.addWaiters(added);
+            node.onQueueChanged(context);
+            recordChange(node);
+        });
+        waiters.add(claims, waiter -> waiter.order);
+    }
+
+    @Override
+    void dequeue(Claim claim, ApplyContext context) {
+        PathNode node = claim.path();
+        node.removeWaiter(claim);
+        node.onQueueChanged(context);
+        recordChange(node);
+        waiters.remove(claim);
+        claimedBytes -= MemoryEstimate.claimed(claim.name);
+    }
+
+    @Override
+    void countOvertaking(Claim claim, ApplyContext context) {
+        if (waiters.isEmpty()) {
+            return;
+        }
+        List<PathNode> barriers = new ArrayList<>();
+        for (PathNode node = claim.path(); node != null; node = node.parent) {
+            overtakeAt(node, claim.order, context, barriers);
+        }
+        overtakeBelow(claim.path(), claim.order, context, barriers);
+        suspectAround(barriers, context);
+    }
+
+    @Override
+    @Nullable
+    Claim nextWaiter(ApplyContext context) {
+        context.steps++;
+        recordChange(null);
+        return root.nextWaiter();
+    }
+
+    /** Updates the next waiters for the previous change, and remembers the node that changes now, or null. */
+    private void recordChange(@Nullable PathNode node) {
+        if (changed != null && changed != node) {
+            changed.updateNext();
+        }
+        changed = node;
+    }
+
+    @Override
+    void removeUsage(Claim claim, boolean rollback) {
+        claim.path().removeHolder(claim);
+        recordChange(claim.path());
+        claimedBytes -= MemoryEstimate.claimed(claim.name);
+        discard(claim);
+    }
+
+    /** Does nothing, because the attachment already has the session's locks by path. */
+    @Override
+    void updateSessionUsage(Claim claim, int sign) {}
+
+    @Override
+    void discard(Claim claim) {
+        if (claim.node != null) {
+            claim.node.prune(this::onPruned);
+        }
+    }
+
+    @Override
+    void restoreHolder(Claim claim) {
+        nodeOf(claim).addHolder(claim);
+        recordChange(claim.path());
+        claimedBytes += MemoryEstimate.claimed(claim.name);
+    }
+
+    @Override
+    int overtakesOf(Claim waiter) {
+        return waiter.path().queue().overtakesOf(waiter);
+    }
+
+    @Override
+    Iterable<Claim> waitersAfter(long order) {
+        return waiters.after(order, waiter -> waiter.order);
+    }
+
+    @Override
+    void restoreOvertakes(Claim claim, int overtakes, ApplyContext context) {
+        claim.path().queue().restoreOvertakesOfLast(overtakes);
+        claim.path().updateBarrier(context);
+        recordChange(claim.path());
+    }
+
+    @Override
+    void settingsChanged(ApplyContext context) {
+        for (Claim waiter : waiters) {
+            waiter.path().updateBarrier(context);
+            recordChange(waiter.path());
+        }
+    }
+
+    @Override
+    long ownBytes() {
+        return claimedBytes + MemoryEstimate.ofLevels(levels, bytesOfLevels);
+    }
+
+    private void onPruned(String level) {
+        levels--;
+        bytesOfLevels -= level.length();
+    }
+
+    private PathNode nodeOf(Claim claim) {
+        PathNode node = claim.node;
+        if (node == null) {
+            node = root;
+            for (PathLevels pathLevels = new PathLevels(claim.name); pathLevels.hasNext(); ) {
+                String level = pathLevels.next();
+                PathNode child = node.existingChild(level);
+                if (child == null) {
+                    child = node.newChild(level);
+                    levels++;
+                    bytesOfLevels += level.length();
+                }
+                node = child;
+            }
+            claim.node = node;
+        }
+        return node;
+    }
+
+    /** Counts an overtaking on as many paths below as one grant may, those with the earliest waiters first. */
+    private void overtakeBelow(PathNode top, long order, ApplyContext context, List<PathNode> barriers) {
+        PathNode first = top.firstAwaitedChild();
+        if (first == null || first.firstAwaited() > order) {
+            return;
+        }
+        PriorityQueue<PathNode> next = new PriorityQueue<>(Comparator.comparingLong(PathNode::firstAwaited));
+        next.add(first);
+        for (int left = context.maxOvertakenLevels(); left > 0 && !next.isEmpty(); left--) {
+            PathNode node = next.remove();
+            overtakeAt(node, order, context, barriers);
+            for (PathNode other : new PathNode[] {node.firstAwaitedChild(), node.nextAwaitedSibling()}) {
+                if (other != null && other.firstAwaited() < order) {
+                    next.add(other);
+                }
+            }
+        }
+    }
+
+    /** @param barriers receives the node if its first waiter has just become a barrier */
+    private void overtakeAt(PathNode node, long order, ApplyContext context, List<PathNode> barriers) {
+        context.steps++;
+        if (node.hasWaiters()) {
+            node.queue().overtake(order);
+            if (node.updateBarrier(context)) {
+                barriers.add(node);
+                recordChange(node);
+            }
+        }
+    }
+
+    private void suspectAround(List<PathNode> barriers, ApplyContext context) {
+        if (barriers.isEmpty() || holdingAndWaiting == null) {
+            return;
+        }
+        Set<PathNode> seen = new LinkedHashSet<>();
+        Deque<PathNode> below = new ArrayDeque<>(barriers);
+        for (PathNode node = below.poll(); node != null; node = below.poll()) {
+            if (seen.add(node)) {
+                suspectAt(node, context);
+                node.awaitedChildren().forEach(below::add);
+            }
+        }
+        for (PathNode barrier : barriers) {
+            for (PathNode node = barrier.parent; node != null && seen.add(node); node = node.parent) {
+                suspectAt(node, context);
+            }
+        }
+    }
+
+    private void suspectAt(PathNode node, ApplyContext context) {
+        if (node.hasWaiters()) {
+            context.steps += node.queue().size();
+            node.queue().forEach(waiter -> suspect(waiter.attachment));
+        }
+    }
+
+    /** Levels of a path, first level first. */
+    private static final class PathLevels implements Iterator<String> {
+        private final String path;
+        private int from;
+
+        PathLevels(ResourceName name) {
+            this.path = name.body();
+        }
+
+        @Override
+        public boolean hasNext() {
+            return from <= path.length();
+        }
+
+        @Override
+        public String next() {
+            if (!hasNext()) {
+                throw new NoSuchElementException();
+            }
+            int slash = path.indexOf('/', from);
+            int end = slash < 0 ? path.length() : slash;
+            String level = path.substring(from, end);
+            from = end + 1;
+            return level;
+        }
+    }
+}

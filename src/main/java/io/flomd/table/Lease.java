@@ -1,0 +1,153 @@
+package io.flomd.table;
+
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Lease of a session that belongs to no connection. It expires if its client does not renew it in time. */
+final class Lease extends DeadlineQueue.Item {
+    final Session session;
+    /** Null for a kept lock, which no command names. */
+    final @Nullable LeaseKey key;
+    /** Time to live after each renewal. */
+    long ttlMicros;
+    /** Waiting and held requests by number. */
+    final NavigableMap<Long, Request> requests = new TreeMap<>();
+
+    final EndedRequests ended = new EndedRequests(this);
+    /** Why the latest requests with a reason were refused or lost, oldest first. */
+    List<EndReason> endReasons = List.of();
+
+    final Leases leases;
+
+    record EndReason(long request, String text) {}
+
+    /** @param order number that no other lease and no claim has */
+    Lease(Session session, @Nullable LeaseKey key, long ttlMicros, long order, Leases leases) {
+        super(order);
+        this.session = session;
+        this.key = key;
+        this.ttlMicros = ttlMicros;
+        this.leases = leases;
+    }
+
+    /** A waiting or held request. Due at its wait timeout or at the end of its maximum hold time. */
+    static final class Request extends DeadlineQueue.Item {
+        /** A {@link Claim} or a {@link CompoundRequest}. Two fields would exceed the {@link MemoryEstimate}. */
+        private final Object subject;
+
+        LockTimes times = LockTimes.NONE;
+        /** End of the minimum hold time, in microseconds of monotonic time; 0 if there is none. */
+        long keptUntilMicros;
+
+        private Request(long arrival, Object subject) {
+            super(arrival);
+            this.subject = subject;
+        }
+
+        /** @throws ClassCastException if the request is compound */
+        Claim claim() {
+            return (Claim) subject;
+        }
+
+        /** Returns null for a plain request. */
+        @Nullable
+        CompoundRequest whole() {
+            return subject instanceof CompoundRequest whole ? whole : null;
+        }
+
+        Session session() {
+            return subject instanceof CompoundRequest whole ? whole.session : claim().attachment.session;
+        }
+
+        long number() {
+            return subject instanceof CompoundRequest whole ? whole.number : claim().request;
+        }
+
+        long sinceMicros() {
+            return subject instanceof CompoundRequest whole ? whole.sinceMicros : claim().sinceMicros;
+        }
+
+        boolean isHeld() {
+            return subject instanceof CompoundRequest whole
+                    ? whole.state == CompoundRequest.State.HELD
+                    : claim().token != 0;
+        }
+
+        LeaseStatus status() {
+            if (subject instanceof CompoundRequest whole && whole.loss != null) {
+                return whole.loss;
+            }
+            return isHeld() ? LeaseStatus.HELD : LeaseStatus.WAITING;
+        }
+
+        /** Returns the locks that the client holds by this request. */
+        List<Claim> holders() {
+            if (!isHeld()) {
+                return List.of();
+            }
+            return subject instanceof CompoundRequest whole ? whole.holders() : List.of(claim());
+        }
+
+        boolean hasTimes() {
+            return !times.equals(LockTimes.NONE) || keptUntilMicros != 0 || deadlineMicros != Long.MAX_VALUE;
+        }
+
+        /** Whether the other request is for the same locks, apart from their modes. */
+        boolean isFor(AcquireRequest other) {
+            Compound compound = other.compound();
+            if (!(subject instanceof CompoundRequest whole)) {
+                return compound == null
+                        && claim().name.equals(other.resource())
+                        && claim().quantity == Resource.effectiveQuantity(other)
+                        && Objects.equals(
+                                claim().options.element(), other.options().element());
+            }
+            boolean isSame = compound != null && compound.parts().size() == whole.parts.size();
+            for (int i = 0; isSame && i < whole.parts.size(); i++) {
+                isSame = whole.parts.get(i).wanted.isSameLock(other.parts().get(i));
+            }
+            return isSame;
+        }
+
+        /** Whether the other request, which is for the same locks, has the same modes. */
+        boolean hasModesOf(AcquireRequest other) {
+            if (!(subject instanceof CompoundRequest whole)) {
+                return claim().mode == Resource.effectiveMode(other);
+            }
+            boolean isSame = true;
+            for (int i = 0; i < whole.parts.size(); i++) {
+                isSame &=
+                        whole.parts.get(i).wanted.mode() == other.parts().get(i).mode();
+            }
+            return isSame;
+        }
+    }
+
+    void add(CompoundRequest whole) {
+        requests.put(whole.number, new Request(whole.arrival, whole));
+        leases.count(1);
+    }
+
+    /** Called when a plain request begins to wait, and when it gets its lock. */
+    void onAdded(Claim claim) {
+        Request waited = requests.get(claim.request);
+        if (waited == null) {
+            requests.put(claim.request, new Request(claim.arrival, claim));
+            leases.count(1);
+        } else {
+            leases.startTimes(waited);
+        }
+    }
+
+    void onEnded(long number, RequestOutcome end) {
+        Request request = requests.remove(number);
+        if (request != null) {
+            leases.deadlines.schedule(request, Long.MAX_VALUE);
+            leases.count(-1);
+            ended.add(number, end);
+        }
+    }
+}

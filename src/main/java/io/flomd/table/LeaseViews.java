@@ -1,0 +1,126 @@
+package io.flomd.table;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Describes leases and their requests in replies and views, without changing them. */
+record LeaseViews(LockTable table) {
+    /** Implements {@link LockTable#leases}. */
+    LockPage page(@Nullable SessionId after, int limit) {
+        Map<SessionId, SessionInfo> clients = new TreeMap<>();
+        Map<SessionId, Long> left = new TreeMap<>();
+        for (Lease lease : from(after)) {
+            if (clients.size() == limit) {
+                break;
+            }
+            clients.put(lease.session.id, lease.session.info);
+            left.put(lease.session.id, table.leases.remainingMicros(lease));
+        }
+        return new LockPage(new LockView(table.state.nowMicros, List.of(), List.of()), clients, left, Map.of(), null);
+    }
+
+    /** Implements {@link LockTable#leaseKeys}. */
+    List<LeaseKey> keys(@Nullable SessionId after, int limit) {
+        List<LeaseKey> keys = new ArrayList<>();
+        for (Lease lease : from(after)) {
+            if (keys.size() == limit) {
+                break;
+            }
+            keys.add(Objects.requireNonNull(lease.key));
+        }
+        return keys;
+    }
+
+    private Collection<Lease> from(@Nullable SessionId after) {
+        return (after == null ? table.leases.byId : table.leases.byId.tailMap(after, false)).values();
+    }
+
+    /** Implements {@link LockTable#endReason}. */
+    @Nullable
+    String endReason(LeaseKey key, long number) {
+        Lease lease = table.leases.find(key);
+        for (Lease.EndReason reason : lease == null ? List.<Lease.EndReason>of() : lease.endReasons) {
+            if (reason.request() == number) {
+                return reason.text();
+            }
+        }
+        return null;
+    }
+
+    /** Implements {@link LockTable#lease(LeaseKey)}. */
+    @Nullable
+    LeaseView view(LeaseKey key) {
+        Lease lease = table.leases.find(key);
+        if (lease == null) {
+            return null;
+        }
+        List<LockEffect.LeaseReply> statuses = new ArrayList<>(lease.requests.size());
+        for (Lease.Request request : lease.requests.values()) {
+            statuses.add(statusOf(request));
+        }
+        return new LeaseView(
+                lease.session.id, lease.session.info, lease.ttlMicros, table.leases.remainingMicros(lease), statuses);
+    }
+
+    /** Implements {@link LockTable#lostLocks}. */
+    List<LockEffect.LeaseReply> lost(LeaseKey key) {
+        Lease lease = table.leases.find(key);
+        List<LockEffect.LeaseReply> lost = new ArrayList<>();
+        if (lease != null) {
+            for (long number : lease.ended.lost()) {
+                lost.add(statusOfEnded(lease, number));
+            }
+            for (CompoundRequest whole : lease.session.compounds()) {
+                if (whole.loss != null) {
+                    lost.add(reply(lease, whole.number));
+                }
+            }
+        }
+        return lost;
+    }
+
+    LockEffect.LeaseReply noLease(LeaseKey key, long number) {
+        LeaseStatus status = table.leases.ended.all().containsKey(key) ? LeaseStatus.LEASE_OVER : LeaseStatus.NO_LEASE;
+        return new LockEffect.LeaseReply(key.session(), number, status, null, null, 0);
+    }
+
+    LockEffect.LeaseReply reply(Lease lease, long number) {
+        Lease.Request request = lease.requests.get(number);
+        return request == null ? statusOfEnded(lease, number) : statusOf(request);
+    }
+
+    LockEffect.LeaseReply statusOfEnded(Lease lease, long number) {
+        RequestOutcome end = Objects.requireNonNull(lease.ended.of(number), "the request has vanished");
+        boolean isFree = end.standing() == LeaseStatus.KEPT && end.keptUntilMicros() <= table.state.monotonicMicros;
+        return new LockEffect.LeaseReply(
+                lease.session.id,
+                number,
+                isFree ? LeaseStatus.RELEASED : end.standing(),
+                null,
+                end.refusal(),
+                Math.max(0, end.keptUntilMicros() - table.state.monotonicMicros));
+    }
+
+    LockEffect.LeaseReply statusOf(Lease.Request request) {
+        return statusOf(request, request.status());
+    }
+
+    LockEffect.LeaseReply statusOf(Lease.Request request, LeaseStatus status) {
+        CompoundRequest whole = request.whole();
+        List<LeasedLock> parts = whole == null ? List.of() : whole.locks();
+        long dueMicros = request.deadlineMicros;
+        return new LockEffect.LeaseReply(
+                request.session().id,
+                request.number(),
+                status,
+                parts.isEmpty() ? request.claim().asLeased() : parts.get(0),
+                null,
+                dueMicros == Long.MAX_VALUE ? 0 : Math.max(1, dueMicros - table.state.monotonicMicros),
+                parts);
+    }
+}

@@ -1,0 +1,430 @@
+package io.flomd.table;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Leases of a table. Applies their commands and deadlines. A kept lock is one that its lease no longer needs, before
+ * the end of its minimum hold time.
+ */
+final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
+    private static final String RECOVERED = "the cluster was recovered, and may have lost locks of this lease";
+
+    /** Maximum number of requests of a lease of which the table remembers the reason for their end. */
+    static final int MAX_END_REASONS = 4;
+
+    private final LockTable table;
+    final LeaseViews views;
+    /** Leases, and requests with a timeout, by monotonic time. */
+    final DeadlineQueue<DeadlineQueue.Item> deadlines = new DeadlineQueue<>();
+
+    final EndedLeases ended = new EndedLeases();
+    /** Number of open leases by source. */
+    private final SourceCounts bySource = new SourceCounts();
+    /** Whether the last tick could end leases; not part of the state. */
+    private boolean mayEndLeases;
+    /** Leases of clients. */
+    final NavigableMap<SessionId, Lease> byId = new TreeMap<>();
+
+    private int kept;
+    /** Number of waiting and held requests, including kept locks. */
+    private int requests;
+    /** Number of ranges of skipped request numbers in all open leases. */
+    private int skipped;
+
+    Leases(LockTable table) {
+        this.table = table;
+        this.views = new LeaseViews(table);
+    }
+
+    int count() {
+        return byId.size();
+    }
+
+    /** Returns the estimated bytes of all leases, without their sessions and claims. */
+    long bytes() {
+        return MemoryEstimate.ofLeases(
+                        byId.size(), requests - kept, kept, ended.all().size())
+                + MemoryEstimate.SKIPPED_NUMBERS * skipped;
+    }
+
+    Lease add(Session session, @Nullable LeaseKey key, long ttlMicros, long order) {
+        Lease lease = new Lease(session, key, ttlMicros, order, this);
+        session.lease = lease;
+        if (key == null) {
+            kept++;
+        } else {
+            byId.put(session.id, lease);
+            bySource.add(session.info.source());
+        }
+        return lease;
+    }
+
+    /** Restores the times of a request from a snapshot. */
+    void restore(Lease lease, long number, LockTimes times, long keptUntilMicros, long deadlineMicros) {
+        Lease.Request request = Objects.requireNonNull(lease.requests.get(number));
+        request.times = times;
+        request.keptUntilMicros = keptUntilMicros;
+        deadlines.schedule(request, deadlineMicros);
+    }
+
+    /** Removes a lease whose session has ended. */
+    void remove(Lease lease) {
+        deadlines.schedule(lease, Long.MAX_VALUE);
+        skipped -= lease.ended.skippedRanges();
+        setEndReasons(lease, List.of());
+        if (lease.key == null) {
+            kept--;
+        } else {
+            byId.remove(lease.session.id);
+            bySource.remove(lease.session.info.source());
+            ended.add(lease.key, now(), table.state.limits.get(TableLimit.LEASES));
+        }
+    }
+
+    void count(int change) {
+        requests += change;
+    }
+
+    /** Remembers why a request was refused or lost, unless the lease is ending or has no client. */
+    void noteEndReason(Lease lease, long number, String reason) {
+        if (table.state.level >= LockTable.LEVEL_4 && byId.get(lease.session.id) == lease) {
+            List<Lease.EndReason> reasons = new ArrayList<>(lease.endReasons);
+            reasons.removeIf(earlier -> earlier.request() == number);
+            reasons.add(new Lease.EndReason(number, BoundedText.of(reason)));
+            setEndReasons(lease, reasons.subList(Math.max(0, reasons.size() - MAX_END_REASONS), reasons.size()));
+        }
+    }
+
+    private void setEndReasons(Lease lease, List<Lease.EndReason> reasons) {
+        lease.endReasons.forEach(reason -> table.count(-MemoryEstimate.ofEndReason(reason.text())));
+        lease.endReasons = List.copyOf(reasons);
+        lease.endReasons.forEach(reason -> table.count(MemoryEstimate.ofEndReason(reason.text())));
+    }
+
+    boolean rememberSkipped() {
+        return table.state.level >= LockTable.LEVEL_3;
+    }
+
+    boolean hasRoomForSkipped(int ranges) {
+        return table.hasRoomFor(MemoryEstimate.SKIPPED_NUMBERS * ranges);
+    }
+
+    /** Adds to the number of ranges, unless the lease is ending. */
+    void countSkipped(Lease lease, int change) {
+        if (change != 0 && table.sessions.containsKey(lease.session.id)) {
+            skipped += change;
+        }
+    }
+
+    @Override
+    public LockEffect.LeaseReply onOpen(LeaseCommand.Open command) {
+        Lease lease = find(command.key());
+        if (lease != null) {
+            boolean shortens = command.shortens() && table.state.level >= LockTable.LEVEL_4;
+            lease.ttlMicros = Math.max(shortens ? 0 : lease.ttlMicros, command.ttlMicros());
+            return renewed(lease, LeaseStatus.RENEWED);
+        }
+        SessionId id = command.key().session();
+        Refusal refusal = refusalOf(command);
+        if (ended.all().containsKey(command.key()) || table.sessions.containsKey(id)) {
+            return views.noLease(command.key(), 0);
+        } else if (refusal != null) {
+            return new LockEffect.LeaseReply(id, 0, LeaseStatus.REFUSED, null, refusal, 0);
+        }
+        Session session = table.open(id, command.info());
+        return renewed(add(session, command.key(), command.ttlMicros(), table.state.nextArrival++), LeaseStatus.OPENED);
+    }
+
+    private @Nullable Refusal refusalOf(LeaseCommand.Open command) {
+        LockLimits limits = table.state.limits;
+        if (byId.size() >= limits.get(TableLimit.LEASES)) {
+            return Refusal.TOO_MANY_LEASES;
+        } else if (bySource.isAtLimit(command.info(), limits.get(TableLimit.LEASES_PER_SOURCE))) {
+            return Refusal.TOO_MANY_LEASES_OF_SOURCE;
+        }
+        return table.hasRoomFor(MemoryEstimate.ofLease()) ? null : Refusal.TABLE_FULL;
+    }
+
+    @Override
+    public LockEffect.LeaseReply onRenew(LeaseCommand.Renew command) {
+        Lease lease = find(command.key());
+        return lease == null ? views.noLease(command.key(), 0) : renewed(lease, LeaseStatus.RENEWED);
+    }
+
+    private LockEffect.LeaseReply renewed(Lease lease, LeaseStatus status) {
+        renew(lease);
+        return new LockEffect.LeaseReply(lease.session.id, 0, status, null, null, lease.ttlMicros);
+    }
+
+    @Override
+    public LockEffect.LeaseReply onAcquire(LeaseCommand.Acquire command) {
+        Lease lease = find(command.key());
+        if (lease == null) {
+            return views.noLease(command.key(), command.number());
+        }
+        renew(lease);
+        Lease.Request known = lease.requests.get(command.number());
+        if (known != null && !isRepeatedBy(known, command.request().atLevel(table.state.level))) {
+            return views.statusOf(known, LeaseStatus.OTHER_REQUEST);
+        } else if (known != null) {
+            extend(known, command.times());
+        } else if (lease.ended.of(command.number()) == null) {
+            acquire(lease, command);
+        }
+        return views.reply(lease, command.number());
+    }
+
+    /** Whether the other request is the known one. Downgrades held locks if it only has weaker modes. */
+    private boolean isRepeatedBy(Lease.Request known, AcquireRequest other) {
+        if (!known.isFor(other)) {
+            return false;
+        }
+        // A request that has lost a lock reports that, whatever its modes are.
+        return known.hasModesOf(other)
+                || (known.isHeld()
+                        && (known.status() != LeaseStatus.HELD
+                                || table.downgrades.apply(known.holders(), other.parts()) == null));
+    }
+
+    private void acquire(Lease lease, LeaseCommand.Acquire command) {
+        Refusal refusal = table.acquireHandler.acquire(lease.session, command.number(), command.request());
+        Lease.Request request = lease.requests.get(command.number());
+        if (request != null) {
+            request.times = command.times();
+            startTimes(request);
+        } else if (refusal != null) {
+            lease.ended.add(command.number(), RequestOutcome.refused(refusal));
+        }
+    }
+
+    @Override
+    public LockEffect.LeaseReply onRelease(LeaseCommand.Release command) {
+        Lease lease = find(command.key());
+        if (lease == null) {
+            return views.noLease(command.key(), command.number());
+        }
+        renew(lease);
+        Lease.Request request = lease.requests.get(command.number());
+        if (request != null) {
+            release(request, command.rollback());
+        } else if (lease.ended.of(command.number()) == null) {
+            // The request may arrive after its release, and must not take a lock then.
+            lease.ended.add(command.number(), RequestOutcome.RELEASED);
+        }
+        return views.reply(lease, command.number());
+    }
+
+    @Override
+    public LockEffect.LeaseReply onEnd(LeaseCommand.End command) {
+        Lease lease = find(command.key());
+        if (lease != null) {
+            end(lease, SessionEnd.CLOSED, null);
+        }
+        return views.noLease(command.key(), 0);
+    }
+
+    @Override
+    public LockEffect.LeaseReply onRetire(LeaseCommand.Retire command) {
+        Lease lease = find(command.key());
+        if (lease != null) {
+            table.sessionCleanup.drain(lease.session);
+        }
+        return lease == null || lease.session.locks() == 0
+                ? views.noLease(command.key(), 0)
+                : new LockEffect.LeaseReply(
+                        lease.session.id, 0, LeaseStatus.RENEWED, null, null, remainingMicros(lease));
+    }
+
+    /** Ends due leases and requests, as many as one command may. */
+    void runDeadlines(boolean mayEnd) {
+        if (mayEnd) {
+            ended.forget(now());
+            deadlines.runDue(now(), LockTable.MAX_DEADLINES_PER_COMMAND, this::runDeadline);
+        }
+        mayEndLeases = mayEnd;
+    }
+
+    /** Whether due work is left, although the last tick could end leases. */
+    boolean haveOverdueWork() {
+        return mayEndLeases && deadlines.isDue(now());
+    }
+
+    private int runDeadline(DeadlineQueue.Item due) {
+        if (due instanceof Lease lease) {
+            int work = 1 + lease.session.locks();
+            if (!keepsParent(lease)) {
+                end(lease, lease.key == null ? SessionEnd.KEPT_LONG_ENOUGH : SessionEnd.EXPIRED, null);
+            }
+            return work;
+        }
+        Lease.Request request = (Lease.Request) due;
+        CompoundRequest whole = request.whole();
+        if (request.isHeld()) {
+            expire(request);
+        } else if (whole == null) {
+            table.sessionCleanup.refuse(request.claim(), Refusal.TIMED_OUT);
+        } else {
+            table.compounds.refuse(whole, Refusal.TIMED_OUT, null, null);
+        }
+        return whole == null ? 1 : whole.parts.size();
+    }
+
+    /** Whether the lease keeps a lock under which requests still run. The last of these ends the lease. */
+    private boolean keepsParent(Lease lease) {
+        Map.Entry<Long, Lease.Request> only = lease.key == null ? lease.requests.firstEntry() : null;
+        return only != null && table.families.hasRunningChild(only.getValue().claim());
+    }
+
+    private void expire(Lease.Request request) {
+        Lease lease = Objects.requireNonNull(request.session().lease);
+        long number = request.number();
+        boolean isLost = request.status() != LeaseStatus.HELD;
+        boolean isNotified = isLost;
+        for (Claim claim : request.holders()) {
+            LockEffect expired = new LockEffect.Expired(claim.session(), number, claim.name, claim.mode);
+            table.context.emit(isNotified ? new LockEffect.OfPart(expired) : expired);
+            isNotified = true;
+        }
+        release(request, true);
+        if (!isLost) {
+            lease.ended.add(number, RequestOutcome.EXPIRED);
+        }
+    }
+
+    /** Implements {@link LockCommand.Recover}. */
+    void revokeAll() {
+        for (Lease lease : List.copyOf(byId.values())) {
+            for (Lease.Request request : lease.requests.values()) {
+                request.keptUntilMicros = Math.max(request.keptUntilMicros, fromNow(lease.ttlMicros));
+            }
+            end(lease, SessionEnd.REVOKED, RECOVERED);
+        }
+    }
+
+    private void end(Lease lease, SessionEnd end, @Nullable String reason) {
+        for (Lease.Request request : List.copyOf(lease.requests.values())) {
+            if (mustBeKept(request)) {
+                keep(request);
+            }
+        }
+        table.sessionCleanup.end(lease.session, end, null, reason);
+    }
+
+    private void release(Lease.Request request, boolean rollback) {
+        CompoundRequest whole = request.whole();
+        if (mustBeKept(request)) {
+            keep(request);
+        } else if (whole != null) {
+            table.compounds.release(whole, rollback);
+        } else {
+            table.sessionCleanup.release(request.claim(), rollback);
+        }
+    }
+
+    private boolean mustBeKept(Lease.Request request) {
+        return request.isHeld() && request.keptUntilMicros > now();
+    }
+
+    private void keep(Lease.Request request) {
+        for (Claim claim : request.holders()) {
+            keep(claim, request.keptUntilMicros);
+            table.update(claim.attachment.resource);
+        }
+    }
+
+    /**
+     * Moves the lock to a lease without a client. The caller must update the resource afterwards.
+     *
+     * @param untilMicros when that lease expires; {@link Long#MAX_VALUE} if it ends with the lock's last running child
+     */
+    void keep(Claim claim, long untilMicros) {
+        Resource resource = claim.attachment.resource;
+        Session owner = claim.attachment.session;
+        Session keeper = table.open(new SessionId(SessionId.KEPT, claim.token), owner.info);
+        boolean hasEnd = untilMicros != Long.MAX_VALUE;
+        long leftMicros = hasEnd ? untilMicros - now() : 0;
+        table.context.emit(new LockEffect.Kept(
+                owner.id,
+                claim.request,
+                claim.name,
+                claim.mode,
+                keeper.id,
+                table.context.nowMicros - claim.grantedMicros,
+                leftMicros));
+        table.families.onKept(claim);
+        claim.notifyEnd(hasEnd ? RequestOutcome.kept(untilMicros) : RequestOutcome.RELEASED);
+        resource.updateSessionUsage(claim, -1);
+        claim.attachment.removeHolder(claim);
+        table.context.noteIdle(claim.attachment);
+        Lease keptLease = add(keeper, null, leftMicros, table.state.nextArrival++);
+        if (hasEnd) {
+            renew(keptLease);
+        }
+        claim.attachment = table.attach(keeper, resource);
+        claim.request = claim.token;
+        // The lock ends by time, even if the task is blocked.
+        claim.task = null;
+        resource.updateSessionUsage(claim, 1);
+        claim.attachment.addHolder(claim);
+    }
+
+    void startTimes(Lease.Request request) {
+        LockTimes times = request.times;
+        if (request.isHeld() && times.keepMicros() > 0) {
+            request.keptUntilMicros = fromNow(times.keepMicros());
+        }
+        long micros = request.isHeld() ? times.holdMicros() : times.waitMicros();
+        deadlines.schedule(request, micros == 0 ? Long.MAX_VALUE : fromNow(micros));
+    }
+
+    /** Extends the times of a request, counted from now. Never shortens them, because the command may be late. */
+    private void extend(Lease.Request request, LockTimes named) {
+        if (!request.isHeld()) {
+            request.times = request.times.orLonger(named);
+            return;
+        }
+        if (named.keepMicros() > 0) {
+            request.keptUntilMicros = Math.max(request.keptUntilMicros, fromNow(named.keepMicros()));
+        }
+        // An unlimited lock stays unlimited, and no lock ends before its minimum hold time.
+        long micros = Math.max(named.holdMicros(), request.keptUntilMicros - now());
+        if (micros > 0) {
+            deadlines.schedule(request, Math.max(request.deadlineMicros, fromNow(micros)));
+        }
+    }
+
+    /** Returns 0 for a lock that is kept for its children. */
+    long remainingMicros(Lease lease) {
+        return lease.deadlineMicros == Long.MAX_VALUE ? 0 : Math.max(0, lease.deadlineMicros - now());
+    }
+
+    private void renew(Lease lease) {
+        deadlines.schedule(lease, fromNow(lease.ttlMicros));
+    }
+
+    private long fromNow(long micros) {
+        return now() + Math.min(micros, Long.MAX_VALUE - 1 - now());
+    }
+
+    private long now() {
+        return table.state.monotonicMicros;
+    }
+
+    @Nullable
+    Lease find(LeaseKey key) {
+        Session session = table.sessions.get(key.session());
+        Lease lease = session == null ? null : session.lease;
+        return lease != null && key.equals(lease.key) ? lease : null;
+    }
+
+    Lease.@Nullable Request find(LeaseKey key, long number) {
+        Lease lease = find(key);
+        return lease == null ? null : lease.requests.get(number);
+    }
+}

@@ -1,0 +1,87 @@
+package io.flomd.table;
+
+import io.flomd.resource.TaskName;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The rule of table level 3 that {@link PriorityRules} replaces: any lock of a resource lets the requests of its
+ * session or task pass all priorities there. A cluster applies it until all its nodes are upgraded.
+ */
+final class Level3Priorities {
+    private Level3Priorities() {}
+
+    /**
+     * Whether the session or task of the claim has a lock here that can block others. It may need more locks before it
+     * releases that one, so these must not wait for a request with a priority, which may wait for that lock.
+     */
+    static boolean isOfHolder(Claim claim) {
+        if (claim.attachment.session.lease == null && canBlock(claim.attachment)) {
+            return true;
+        }
+        int left = claim.task == null ? 0 : LockTable.MAX_DEADLOCK_STEPS;
+        for (Claim holder : claim.attachment.resource.holders) {
+            if (left-- == 0) {
+                return false;
+            } else if (holder.task != null
+                    && holder.canBlock()
+                    && TaskName.isSameOrWithin(String.valueOf(claim.task), holder.task)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean canBlock(Attachment attachment) {
+        for (Claim holder : attachment.holders) {
+            if (holder.canBlock()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Places the waiters of holders ({@link #isOfHolder}) before a new waiter with a priority. The caller must then
+     * grant waiters.
+     */
+    static void letHoldersPass(Resource resource, ApplyContext context) {
+        Set<Claim> passing = new LinkedHashSet<>();
+        Consumer<Claim> addIfBehind = waiter -> {
+            if (waiter.attachment.resource == resource && waiter.priority() < Claim.OF_HOLDER) {
+                passing.add(waiter);
+            }
+        };
+        if (resource.holdingAndWaiting != null) {
+            for (Attachment attachment : resource.holdingAndWaiting) {
+                if (canBlock(attachment)) {
+                    attachment.waiters.forEach(addIfBehind);
+                }
+            }
+        }
+        int left = LockTable.MAX_DEADLOCK_STEPS;
+        for (Claim holder : resource.holders) {
+            if (left-- == 0) {
+                break;
+            } else if (holder.canBlock()) {
+                holder.attachment
+                        .session
+                        .liveCounts
+                        .waitingTasks
+                        .of(holder.task)
+                        .forEach(addIfBehind);
+            }
+        }
+        if (!passing.isEmpty()) {
+            List<Claim> moved = new ArrayList<>(passing);
+            moved.sort(Comparator.comparingLong(waiter -> waiter.arrival));
+            PriorityRules.move(moved, Claim.OF_HOLDER, context);
+            // Other new barriers come after all waiters of holders.
+            resource.onNewBarriers();
+        }
+    }
+}

@@ -1,0 +1,272 @@
+package io.flomd.table;
+
+import io.flomd.resource.ResourceName;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An input of the {@link LockTable}. Commands may arrive late or more than once. The table applies each one once and
+ * ignores all others, including their time. A {@link LeaseCommand} is always applied, because its repetition is
+ * harmless.
+ */
+public sealed interface LockCommand
+        permits LockCommand.OpenSession,
+                LockCommand.SessionCommand,
+                LockCommand.RevokeSession,
+                LockCommand.RevokeLock,
+                LockCommand.EndDeadlock,
+                LockCommand.LoseNode,
+                LockCommand.Configure,
+                LockCommand.RaiseLevel,
+                LockCommand.Recover,
+                LockCommand.Tick,
+                LeaseCommand {
+    /**
+     * Returns the time at which the command was proposed, in microseconds since the epoch. The time of the table never
+     * goes back.
+     */
+    long nowMicros();
+
+    /** Returns the resource or path that the command names, or null. */
+    default @Nullable ResourceName resource() {
+        return null;
+    }
+
+    void accept(Handler handler);
+
+    /**
+     * A command of a session, which numbers its commands 1, 2, 3 … without gaps. The table applies only the next
+     * number. A command that arrives too early must be sent again.
+     */
+    sealed interface SessionCommand extends LockCommand {
+        SessionId session();
+
+        /**
+         * Returns the position of the command in its session, which also identifies the request of an {@link Acquire}.
+         */
+        long number();
+    }
+
+    /**
+     * Opens the session of a client. A node opens its sessions in the order of their ids. The table ignores ids up to
+     * the last one, so that an ended session cannot return.
+     */
+    record OpenSession(SessionId session, long nowMicros, SessionInfo info) implements LockCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onOpenSession(this);
+        }
+    }
+
+    /**
+     * Records how a client identifies itself.
+     *
+     * @param peerId machine id, cut to {@link BoundedText#MAX_LENGTH} characters, or null
+     * @param process program name, cut to {@link SessionInfo#MAX_PROCESS_LENGTH} characters, or null
+     */
+    record Identify(
+            SessionId session,
+            long number,
+            long nowMicros,
+            @Nullable String peerId,
+            @Nullable String process) implements SessionCommand {
+        public Identify {
+            peerId = peerId == null ? null : BoundedText.of(peerId);
+            process = process == null ? null : BoundedText.of(process, SessionInfo.MAX_PROCESS_LENGTH);
+        }
+
+        @Override
+        public void accept(Handler handler) {
+            handler.onIdentify(this);
+        }
+    }
+
+    record Acquire(SessionId session, long number, long nowMicros, AcquireRequest request) implements SessionCommand {
+        @Override
+        public ResourceName resource() {
+            return request.resource();
+        }
+
+        @Override
+        public void accept(Handler handler) {
+            handler.onAcquire(this);
+        }
+    }
+
+    /**
+     * Releases a lock, or cancels a waiting request.
+     *
+     * @param rollback whether a transactional sequence may issue the value again
+     */
+    record Release(SessionId session, long number, long nowMicros, ResourceName resource, boolean rollback)
+            implements SessionCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onRelease(this);
+        }
+    }
+
+    /** Ends the session of a disconnected client, with its locks and waiting requests. */
+    record CloseSession(SessionId session, long number, long nowMicros) implements SessionCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onCloseSession(this);
+        }
+    }
+
+    /**
+     * Drains a session because its server is shutting down: refuses what waits, and ends the session if it holds no
+     * lock. The table does not remember this. So the server repeats the command after each release, and sends no more
+     * requests.
+     */
+    record RetireSession(SessionId session, long number, long nowMicros) implements SessionCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onRetireSession(this);
+        }
+    }
+
+    /**
+     * Ends a session on behalf of an operator.
+     *
+     * @param reason human-readable, cut to {@link BoundedText#MAX_LENGTH} characters
+     */
+    record RevokeSession(SessionId session, long nowMicros, String reason) implements LockCommand {
+        public RevokeSession {
+            reason = BoundedText.of(reason);
+        }
+
+        @Override
+        public void accept(Handler handler) {
+            handler.onRevokeSession(this);
+        }
+    }
+
+    /**
+     * Revokes one lock or one waiting request on behalf of an operator. Names the request, so that a late duplicate
+     * does not revoke a lock that was granted since.
+     *
+     * @param resource requested name or path
+     * @param request number of the {@link Acquire}
+     * @param reason human-readable, cut to {@link BoundedText#MAX_LENGTH} characters
+     */
+    record RevokeLock(SessionId session, ResourceName resource, long request, long nowMicros, String reason)
+            implements LockCommand {
+        public RevokeLock {
+            reason = BoundedText.of(reason);
+        }
+
+        @Override
+        public void accept(Handler handler) {
+            handler.onRevokeLock(this);
+        }
+    }
+
+    /** Refuses the latest request of a deadlock cycle, if this request is in a cycle whose tasks are all known. */
+    record EndDeadlock(SessionId session, ResourceName resource, long request, long nowMicros) implements LockCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onEndDeadlock(this);
+        }
+    }
+
+    /**
+     * Ends the sessions of a lost node.
+     *
+     * @param lastCounter last session to end; later ones were opened after the node came back
+     */
+    record LoseNode(int nodeId, long lastCounter, long nowMicros) implements LockCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onLoseNode(this);
+        }
+    }
+
+    /**
+     * Changes the settings of the table.
+     *
+     * @param version must be greater than the version of the current settings, or the table ignores the command
+     */
+    record Configure(long version, long nowMicros, LockLimits limits, TableZone zone) implements LockCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onConfigure(this);
+        }
+    }
+
+    /**
+     * Raises the table level when all nodes of the cluster know the next one.
+     *
+     * @param level must be the next level, or the table ignores the command
+     */
+    record RaiseLevel(int level, long nowMicros) implements LockCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onRaiseLevel(this);
+        }
+    }
+
+    /**
+     * Continues from a log whose last entries may be lost, after a cluster was recovered or restored. Fencing tokens
+     * continue above the current time. Every lease is revoked, because its client may hold locks that the table does
+     * not know. The locks that the table does know are kept for one more time to live, in which their clients learn of
+     * the revocation.
+     *
+     * <p>This command is valid at every table level, because no earlier release can join a recovered cluster.
+     */
+    record Recover(long nowMicros) implements LockCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onRecover(this);
+        }
+    }
+
+    /**
+     * Advances the time, so that due deadlines take effect.
+     *
+     * @param monotonicMicros monotonic time for leases; 0 if unknown
+     * @param endsLeases whether due leases and timeouts of their requests take effect
+     */
+    record Tick(long nowMicros, long monotonicMicros, boolean endsLeases) implements LockCommand {
+        /** Advances the time for resources, but not for leases. */
+        public Tick(long nowMicros) {
+            this(nowMicros, 0, false);
+        }
+
+        @Override
+        public void accept(Handler handler) {
+            handler.onTick(this);
+        }
+    }
+
+    interface Handler {
+        void onOpenSession(OpenSession command);
+
+        void onIdentify(Identify command);
+
+        void onAcquire(Acquire command);
+
+        void onRelease(Release command);
+
+        void onCloseSession(CloseSession command);
+
+        void onRetireSession(RetireSession command);
+
+        void onRevokeSession(RevokeSession command);
+
+        void onRevokeLock(RevokeLock command);
+
+        void onEndDeadlock(EndDeadlock command);
+
+        void onLoseNode(LoseNode command);
+
+        void onConfigure(Configure command);
+
+        void onRaiseLevel(RaiseLevel command);
+
+        void onRecover(Recover command);
+
+        void onTick(Tick command);
+
+        void onLease(LeaseCommand command);
+    }
+}

@@ -1,0 +1,503 @@
+package io.flomd.table;
+
+import io.flomd.resource.ResourceName;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All resources with their holders and waiters. Commands go in, effects come out. Equal commands produce equal effects
+ * and snapshots on every table.
+ *
+ * <p>The time of the table is the latest time of any command. Before a command is applied, due deadlines take effect:
+ * unused resources are removed, and timestamps are granted. If there are more than {@link #MAX_DEADLINES_PER_COMMAND},
+ * the others wait for the next command, except that of the resource which the command names. Not thread-safe.
+ */
+public final class LockTable {
+    /**
+     * Maximum number of due deadlines that take effect before a command, apart from that of its own resource. The
+     * removal of a resource counts as one, other work as more ({@link Resource#serviceWork}).
+     */
+    public static final int MAX_DEADLINES_PER_COMMAND = 200;
+
+    /**
+     * Maximum number of waiters that one command grants, apart from the first of each queue. The next commands grant
+     * the others. This bounds the pause for other clients when thousands wait for one lock.
+     */
+    public static final int MAX_SERVED_PER_COMMAND = 200;
+
+    /**
+     * Maximum number of path levels below a granted path whose waiters count the grant as an overtaking, from
+     * {@link #LEVEL_3} on. Those with the earliest waiters come first. This bounds the work of a grant above 100,000
+     * paths with waiters.
+     */
+    public static final int MAX_OVERTAKEN_PER_GRANT = 200;
+
+    /**
+     * Maximum number of locks of lost sessions that one command frees; the next {@link LockCommand.Tick} continues.
+     * This bounds the pause for other clients when a node with a million locks is lost. A session always ends as a
+     * whole.
+     */
+    public static final int MAX_LOST_PER_COMMAND = 1000;
+
+    /**
+     * Newest table level that this release knows. The table level decides how commands are applied, because nodes of
+     * different releases must do this equally. Each new command or changed effect needs a new level, which counts when
+     * all nodes know it.
+     */
+    public static final int NEWEST_LEVEL = 4;
+
+    /**
+     * Level of tables written by releases that predate levels. Such tables may differ between nodes, so they are read
+     * but never changed.
+     */
+    public static final int FIRST_LEVEL = 1;
+
+    static final int TASKS_LEVEL = 2;
+
+    /**
+     * First level that remembers unused request numbers of leases, and follows each task only in its latest request.
+     */
+    public static final int LEVEL_3 = 3;
+
+    /** First level with {@linkplain Compound compound} requests, downgrades and inherited priorities. */
+    public static final int LEVEL_4 = 4;
+
+    /** Maximum number of times that a compound request releases its provisional parts for other requests. */
+    public static final int MAX_STEPS_BACK = 16;
+
+    /** Maximum number of locks that wait, run or are kept under one lock. */
+    public static final int MAX_CHILDREN = 1_000;
+
+    /** Maximum number of waiters of a resource that name {@linkplain Compound#beside locks beside them}. */
+    public static final int MAX_UPGRADES = 200;
+
+    /** Number of grants to requests with a priority after which the waiter that has waited longest gets its turn. */
+    public static final int MAX_PRIORITY_GRANTS = 16;
+
+    /** Maximum number of paths, holders and waiters that a deadlock search checks. */
+    public static final int MAX_DEADLOCK_STEPS = 10_000;
+
+    final TableState state;
+    /** Open sessions, oldest first. */
+    final Map<SessionId, Session> sessions = new LinkedHashMap<>();
+    /** Sessions of lost nodes, which are ignored and end soon. */
+    final NavigableMap<SessionId, Session> lostSessions = new TreeMap<>();
+    /** Resources in order of creation. */
+    final Map<ResourceName, Resource> resources = new LinkedHashMap<>();
+    /** Resources in order of name. */
+    final NavigableMap<ResourceName, Resource> byName = new TreeMap<>();
+
+    final DeadlineQueue<Resource> deadlines = new DeadlineQueue<>();
+    final LiveCounts liveCounts = new LiveCounts();
+    /** Resources that were created while there was a limit for each source. */
+    final SourceCounts resourcesPerSource = new SourceCounts();
+
+    final CreationWaits creationWaits = new CreationWaits(this);
+    final Leases leases = new Leases(this);
+    final AcquireHandler acquireHandler = new AcquireHandler(this);
+    final SessionCleanup sessionCleanup = new SessionCleanup(this);
+    final CompoundRequests compounds = new CompoundRequests(this);
+    final Families families = new Families(this);
+    final Groups groups = new Groups(this);
+    final Downgrades downgrades = new Downgrades(this);
+
+    /** Work that the present command has deferred to its end; empty between commands. */
+    private final Deque<Runnable> followUps = new ArrayDeque<>();
+    /** Number of accepted commands; not part of the state. */
+    long commandsTaken;
+
+    final ApplyContext context;
+    private long bytes;
+    private final LockCommand.Handler handler;
+    private final ToIntFunction<Resource> runDeadline = this::runDeadline;
+    private final Consumer<Attachment> detachIfIdle = sessionCleanup::detachIfIdle;
+
+    /**
+     * Creates an empty table of the newest level.
+     *
+     * @param firstToken fencing token of the first grant; must be greater than all earlier tokens
+     */
+    public LockTable(LockLimits limits, TableZone zone, long firstToken) {
+        this(NEWEST_LEVEL, limits, zone, firstToken);
+    }
+
+    /** Creates an empty table of this level, for a cluster. */
+    public LockTable(int level, LockLimits limits, TableZone zone, long firstToken) {
+        this(new TableState(level, limits, zone, firstToken));
+    }
+
+    LockTable(TableState state) {
+        this.state = state;
+        this.context = new ApplyContext(state, deadlines);
+        this.handler = new CommandApplier(this);
+    }
+
+    /**
+     * Restores a table from {@link #segments()} of this or an earlier release, reading one at a time. Its settings are
+     * those of the snapshot. To change them, the caller applies a {@link LockCommand.Configure} with a version above
+     * {@link #settingsVersion()}.
+     *
+     * @throws IllegalArgumentException if the segments are not complete and in order, or of an unknown version
+     */
+    public static LockTable restore(Iterator<byte[]> segments) {
+        return SnapshotLoader.of(segments);
+    }
+
+    /**
+     * Returns the whole state in {@linkplain Segment segments}, which are made one by one. Equal states have equal
+     * bytes. After a command, the next segment fails with {@link IllegalStateException}.
+     */
+    public Iterator<byte[]> segments() {
+        return new TableSnapshot(this);
+    }
+
+    /** Applies a command and returns its effects in order. A command that is not the next one has no effect. */
+    public List<LockEffect> apply(LockCommand command) {
+        context.begin();
+        long taken = commandsTaken;
+        command.accept(handler);
+        runFollowUps();
+        int work = 0;
+        while (taken != commandsTaken && work < MAX_SERVED_PER_COMMAND && compounds.hasOverdueWork()) {
+            work += compounds.advanceNext();
+            runFollowUps();
+        }
+        return context.effects();
+    }
+
+    /** Defers work until no resource is in the middle of a change, at the latest to the end of the command. */
+    void later(Runnable work) {
+        followUps.add(work);
+    }
+
+    /** Grants the waiters of a resource and updates it, {@linkplain #later later}. */
+    void serveLater(Resource resource) {
+        if (!resource.isServedLater) {
+            resource.isServedLater = true;
+            later(() -> {
+                resource.isServedLater = false;
+                resource.serveAll(context);
+                update(resource);
+            });
+        }
+    }
+
+    void runFollowUps() {
+        for (Runnable next = followUps.poll(); next != null; next = followUps.poll()) {
+            next.run();
+        }
+    }
+
+    /** Advances the time to that of an accepted command, and lets due deadlines take effect. */
+    void begin(LockCommand command) {
+        commandsTaken++;
+        state.nowMicros = Math.max(state.nowMicros, command.nowMicros());
+        if (command instanceof LockCommand.Tick tick) {
+            // Must come before any grant, because hold times begin at this time.
+            state.monotonicMicros = Math.max(state.monotonicMicros, tick.monotonicMicros());
+        }
+        context.begin();
+        deadlines.runDue(context.nowMicros, MAX_DEADLINES_PER_COMMAND, runDeadline);
+        ResourceName named = hasOverdueWork() ? command.resource() : null;
+        Resource own = named == null ? null : resources.get(named.resource());
+        if (own != null && own.isDue(context)) {
+            deadlines.schedule(own, Long.MAX_VALUE);
+            runDeadline(own);
+        }
+        runFollowUps();
+    }
+
+    /**
+     * Returns the next deadline of a resource, in microseconds since the epoch; {@link Long#MAX_VALUE} if there is
+     * none.
+     */
+    public long nextDeadlineMicros() {
+        return deadlines.next();
+    }
+
+    /**
+     * Whether the last command left due work, because it reached {@link #MAX_DEADLINES_PER_COMMAND},
+     * {@link #MAX_SERVED_PER_COMMAND} or {@link #MAX_LOST_PER_COMMAND}. A {@link LockCommand.Tick} continues it.
+     */
+    public boolean hasOverdueWork() {
+        return deadlines.isDue(state.nowMicros)
+                || !lostSessions.isEmpty()
+                || leases.haveOverdueWork()
+                || compounds.hasOverdueWork();
+    }
+
+    /**
+     * Returns the next deadline of a lease or its requests, in microseconds of monotonic time; {@link Long#MAX_VALUE}
+     * if there is none.
+     */
+    public long nextLeaseDeadlineMicros() {
+        return leases.deadlines.next();
+    }
+
+    /** Returns the latest time of any command, in microseconds since the epoch. */
+    public long nowMicros() {
+        return state.nowMicros;
+    }
+
+    /** Returns the counter of the last session that the node has opened; 0 if there is none. */
+    public long lastSessionOf(int nodeId) {
+        return state.lastOpened.getOrDefault(nodeId, 0L);
+    }
+
+    /** Returns the table level; see {@link #NEWEST_LEVEL}. */
+    public int level() {
+        return state.level;
+    }
+
+    /**
+     * Raises the next fencing token to this one. A table that was restored from a backup does not know the tokens
+     * issued since. Does nothing below table level 3.
+     */
+    public void raiseToken(long token) {
+        if (state.level >= LEVEL_3) {
+            state.nextToken = Math.max(state.nextToken, token);
+        }
+    }
+
+    public boolean hasSettings(LockLimits limits, TableZone zone) {
+        return state.limits.equals(limits) && state.zone.equals(zone);
+    }
+
+    public TableZone zone() {
+        return state.zone;
+    }
+
+    /** Returns the version of the last {@link LockCommand.Configure}; 0 if there was none. */
+    public long settingsVersion() {
+        return state.settingsVersion;
+    }
+
+    /** Returns a checksum that nearly always differs for different tables. Takes constant time. */
+    public long fingerprint() {
+        long outline = state.nextToken;
+        for (long part : new long[] {
+            state.nextArrival,
+            state.nextOrder,
+            state.nowMicros,
+            bytes(),
+            resources.size(),
+            sessions.size(),
+            deadlines.next()
+        }) {
+            outline = 31 * outline + part;
+        }
+        return outline;
+    }
+
+    /** Whether there are neither resources nor sessions. */
+    public boolean isIdle() {
+        return resources.isEmpty() && sessions.isEmpty();
+    }
+
+    /** Returns a page of the table contents. The cost depends on the page, not on the size of the table. */
+    public LockPage view(ViewQuery query) {
+        return PageBuilder.page(this, query);
+    }
+
+    /** Whether any request waits for the resource; for a path, whether any waits in its tree. */
+    public boolean isAwaited(ResourceName name) {
+        Resource resource = resources.get(name.resource());
+        return resource != null && (resource.waiterCount() > 0 || creationWaits.areAwaited(resource));
+    }
+
+    /**
+     * Returns the keys of clients' leases, in order of session id.
+     *
+     * @param after session of the previous lease; null to start
+     * @param limit maximum number of leases
+     */
+    public List<LeaseKey> leaseKeys(@Nullable SessionId after, int limit) {
+        return leases.views.keys(after, limit);
+    }
+
+    /** Like {@link #leaseKeys}, but returns the clients of the leases and their remaining time. */
+    public LockPage leases(@Nullable SessionId after, int limit) {
+        return leases.views.page(after, limit);
+    }
+
+    /** Returns the key of the client's lease that has this session, or null. */
+    public @Nullable LeaseKey leaseKey(@Nullable SessionId id) {
+        Session session = id == null ? null : sessions.get(id);
+        return session == null || session.lease == null ? null : session.lease.key;
+    }
+
+    public @Nullable LeaseView lease(LeaseKey key) {
+        return leases.views.view(key);
+    }
+
+    /** Returns the state of a request that waits or holds its lock, or null. */
+    public LockEffect.@Nullable LeaseReply lease(LeaseKey key, long request) {
+        Lease.Request found = leases.find(key, request);
+        return found == null ? null : leases.views.statusOf(found);
+    }
+
+    /** Returns how a request has ended; null if it has not, or if the lease is not open. */
+    public LockEffect.@Nullable LeaseReply endedRequest(LeaseKey key, long request) {
+        Lease lease = leases.find(key);
+        return lease == null || lease.requests.containsKey(request) || lease.ended.of(request) == null
+                ? null
+                : leases.views.statusOfEnded(lease, request);
+    }
+
+    /**
+     * Returns until when a request may wait, or might have waited for the lock that it holds, in microseconds since the
+     * epoch; {@link Long#MAX_VALUE} if it has no limit or has ended.
+     */
+    public long waitUntilMicros(LeaseKey key, long request) {
+        Lease.Request found = leases.find(key, request);
+        return found == null || found.times.waitMicros() == 0
+                ? Long.MAX_VALUE
+                : found.sinceMicros() + found.times.waitMicros();
+    }
+
+    /** Returns why a request of the lease was refused or lost, as text for its client; null if that is unknown. */
+    public @Nullable String endReason(LeaseKey key, long request) {
+        return leases.views.endReason(key, request);
+    }
+
+    /** Returns the client that the reason of a {@link Refusal#REPLACED replaced} request names. */
+    public static String successorIn(String reason) {
+        return reason.substring(Groups.REPLACED_BY.length());
+    }
+
+    /**
+     * Returns what keeps a request from being granted; null if all its locks are free.
+     *
+     * @param isOwn whether a session belongs to the client, which may already wait with this request
+     */
+    public @Nullable Obstacle obstacle(AcquireRequest request, Predicate<SessionId> isOwn) {
+        return new Obstacles(this, isOwn).of(request);
+    }
+
+    /** Returns the latest requests of the lease that have lost a lock or their parent, or that have expired. */
+    public List<LockEffect.LeaseReply> lostLocks(LeaseKey key) {
+        return leases.views.lost(key);
+    }
+
+    /**
+     * Whether the lease is open and has had that request, which may have ended.
+     *
+     * @param request 0 to check only the lease
+     */
+    public boolean knowsLease(LeaseKey key, long request) {
+        Lease lease = leases.find(key);
+        return lease != null
+                && (request == 0 || lease.requests.containsKey(request) || lease.ended.of(request) != null);
+    }
+
+    /** Checks whether a request is the latest of a deadlock, or may become that without another request. */
+    public WaitStatus checkWait(SessionId session, ResourceName resource, long request) {
+        return DeadlockSearch.checkWait(this, session, resource, request);
+    }
+
+    public TableCounts counts() {
+        return liveCounts.counts(sessions.size(), leases.count(), bytes());
+    }
+
+    Session open(SessionId id, SessionInfo info) {
+        Session session = new Session(id, info, liveCounts);
+        sessions.put(id, session);
+        return session;
+    }
+
+    void add(Resource resource) {
+        resources.put(resource.name, resource);
+        byName.put(resource.name, resource);
+        liveCounts.countResources(resource.name.type(), 1);
+    }
+
+    private void remove(Resource resource) {
+        resources.remove(resource.name);
+        byName.remove(resource.name);
+        liveCounts.countResources(resource.name.type(), -1);
+        resourcesPerSource.remove(resource.source);
+        bytes -= resource.countedBytes;
+    }
+
+    /** Returns the estimated heap size of all contents ({@link MemoryEstimate}); 0 if the table is empty. */
+    public long bytes() {
+        return bytes + leases.bytes();
+    }
+
+    /** Counts bytes that belong to no resource. */
+    void count(long more) {
+        bytes += more;
+    }
+
+    void count(Resource resource) {
+        long now = resource.bytes();
+        bytes += now - resource.countedBytes;
+        resource.countedBytes = now;
+    }
+
+    boolean hasRoomFor(long more) {
+        return more <= state.limits.get(TableLimit.TABLE_BYTES) - bytes();
+    }
+
+    Attachment attach(Session session, Resource resource) {
+        Attachment attachment = session.attachments().get(resource.name);
+        if (attachment == null) {
+            attachment = new Attachment(session, resource);
+            session.add(attachment);
+            resource.attachedSessions++;
+        }
+        return attachment;
+    }
+
+    /**
+     * Handles the deadline of a resource.
+     *
+     * @return the amount of work, where the removal of a resource is 1
+     */
+    private int runDeadline(Resource resource) {
+        boolean isAwaited = creationWaits.areAwaited(resource);
+        if (!isAwaited && resource.attachedSessions == 0 && resource.idleDeadlineMicros <= context.nowMicros) {
+            remove(resource);
+            context.emit(new LockEffect.ResourceRemoved(resource.name));
+            return 1;
+        }
+        catchUp(resource);
+        return isAwaited || resource.isDue(context) ? MAX_DEADLINES_PER_COMMAND : resource.serviceWork();
+    }
+
+    /**
+     * Decides requests that waited for the creation of the resource, then grants its waiters, as many as one command
+     * may.
+     */
+    void catchUp(Resource resource) {
+        acquireHandler.decideCreationWaits(resource);
+        resource.serveAll(context);
+        update(resource);
+    }
+
+    /**
+     * Updates counts and deadline after a change of the resource, and refuses waiters that their own session blocks.
+     */
+    void update(Resource resource) {
+        resource.refuseSelfBlockedWaits(context);
+        context.takeIdle(detachIfIdle);
+        count(resource);
+        if (creationWaits.areAwaited(resource)) {
+            deadlines.schedule(resource, Math.min(resource.deadlineMicros, context.nowMicros));
+        } else if (resource.attachedSessions == 0) {
+            deadlines.schedule(resource, resource.idleDeadlineMicros);
+        } else if (!resource.isDue(context)) {
+            deadlines.schedule(resource, resource.nextServiceMicros(context));
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package io.flomd.table;
+
+import io.flomd.resource.ResourceName;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What keeps a request from being granted.
+ *
+ * @param resource requested name that is not free
+ * @param holder first lock that blocks it; null if only earlier waiters do, or if the lock is not among those checked
+ * @param client client of that lock, without the lock's reason; null if there is no holder
+ * @param position position of the request in the queue, where 1 is next; 0 if it is unknown or does not wait
+ */
+public record Obstacle(
+        ResourceName resource,
+        LockView.@Nullable Holder holder,
+        @Nullable SessionInfo client,
+        int position) {
+
+    /** Returns the client with the reason of its lock, as answers show it; empty if there is no holder. */
+    public String describeHolder() {
+        return holder == null || client == null
+                ? ""
+                : client.withReason(holder.options().reason()).displayName();
+    }
+}

@@ -1,0 +1,284 @@
+package io.flomd.table;
+
+import io.flomd.resource.ResourceName;
+import io.flomd.table.Session.CreationWait;
+import io.flomd.table.ViewCursor.Kind;
+import io.flomd.table.ViewQuery.Part;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects one page of a view, starting at the cursor of the query. Counts everything that it checks, even if the page
+ * omits it. So the time for a page depends only on its limit.
+ */
+final class PageBuilder {
+    private static final NavigableSet<ResourceName> NO_NAMES = Collections.emptyNavigableSet();
+
+    private final LockTable table;
+    private final ViewQuery query;
+    /** Session of the query; null if it names none, or one that does not exist. */
+    private final @Nullable Session session;
+    /** The session's requests that wait for creation, by resource. */
+    private final NavigableMap<ResourceName, List<CreationWait>> sessionWaits = new TreeMap<>();
+
+    private final NavigableSet<ResourceName> existing;
+    private final NavigableSet<ResourceName> awaited;
+    private final List<LockView.Resource> resources = new ArrayList<>();
+    private final List<LockView.Waiter> awaiting = new ArrayList<>();
+    private final Map<SessionId, SessionInfo> sessions = new LinkedHashMap<>();
+    private final Map<SessionId, Long> leases = new LinkedHashMap<>();
+    private final Map<RequestView.Id, RequestView> requests = new LinkedHashMap<>();
+    private long remaining;
+    private boolean full;
+    private @Nullable ViewCursor position;
+
+    private PageBuilder(LockTable table, ViewQuery query) {
+        this.table = table;
+        this.query = query;
+        this.session = query.session() == null ? null : table.sessions.get(query.session());
+        this.remaining = query.limit();
+        this.position = query.after();
+        if (session != null) {
+            for (CreationWait wait : session.creationWaits().values()) {
+                sessionWaits
+                        .computeIfAbsent(wait.request.resource().resource(), name -> new ArrayList<>())
+                        .add(wait);
+            }
+        }
+        this.existing = query.part() == Part.AWAITED_CREATIONS ? NO_NAMES : existing();
+        this.awaited = query.part() == Part.RESOURCES ? NO_NAMES : awaited();
+    }
+
+    static LockPage page(LockTable table, ViewQuery query) {
+        PageBuilder page = new PageBuilder(table, query);
+        boolean isLast = page.scan();
+        return new LockPage(
+                new LockView(table.state.nowMicros, List.copyOf(page.resources), List.copyOf(page.awaiting)),
+                Collections.unmodifiableMap(page.sessions),
+                Collections.unmodifiableMap(page.leases),
+                Collections.unmodifiableMap(page.requests),
+                isLast ? null : page.position);
+    }
+
+    /** Fills the page. Returns whether it is the last one. */
+    private boolean scan() {
+        ViewCursor from = query.after();
+        ResourceName last = from == null ? null : from.name();
+        if (from != null && from.isInside()) {
+            scan(from.name(), from);
+        }
+        while (!full) {
+            last = next(last);
+            if (last == null) {
+                return true;
+            }
+            scan(last, null);
+        }
+        return false;
+    }
+
+    private NavigableSet<ResourceName> existing() {
+        ResourceName asked = query.name();
+        if (asked != null) {
+            return table.resources.containsKey(asked.resource()) ? only(asked.resource()) : NO_NAMES;
+        } else if (query.session() == null) {
+            return table.byName.navigableKeySet();
+        }
+        NavigableSet<ResourceName> names = new TreeSet<>();
+        if (session != null) {
+            for (Attachment attachment : session.attachments().values()) {
+                if (!attachment.isIdle()) {
+                    names.add(attachment.resource.name);
+                }
+            }
+        }
+        return names;
+    }
+
+    private NavigableSet<ResourceName> awaited() {
+        ResourceName asked = query.name();
+        if (asked != null) {
+            return table.creationWaits.awaited.containsKey(asked.resource()) ? only(asked.resource()) : NO_NAMES;
+        }
+        return query.session() == null ? table.creationWaits.awaited.navigableKeySet() : sessionWaits.navigableKeySet();
+    }
+
+    private static NavigableSet<ResourceName> only(ResourceName name) {
+        return new TreeSet<>(List.of(name));
+    }
+
+    /** Returns the next existing or awaited name with the prefix, or null. */
+    private @Nullable ResourceName next(@Nullable ResourceName last) {
+        ResourceName start = ResourceName.lowerBound(query.prefix());
+        boolean begins = last == null || last.compareTo(start) < 0;
+        ResourceName one = begins ? existing.ceiling(start) : existing.higher(last);
+        ResourceName other = begins ? awaited.ceiling(start) : awaited.higher(last);
+        ResourceName name = other == null || (one != null && one.compareTo(other) < 0) ? one : other;
+        return name != null && name.bytesAsText().startsWith(start.bytesAsText()) ? name : null;
+    }
+
+    /** Adds what belongs to one resource, after the cursor if there is one. */
+    private void scan(ResourceName name, @Nullable ViewCursor from) {
+        Resource resource = table.resources.get(name);
+        if (resource != null && (from == null || from.kind() != Kind.AWAITED) && existing.contains(name)) {
+            scan(resource, from);
+        }
+        if (!full && query.part() != Part.RESOURCES) {
+            for (CreationWait wait : waits(name, numberIn(from, Kind.AWAITED))) {
+                if (!count(name, Kind.AWAITED, wait.arrival, wait.request.resource())) {
+                    return;
+                }
+                if (canConflict(wait.request.resource())) {
+                    add(wait);
+                }
+            }
+        }
+        if (!full) {
+            position = ViewCursor.after(name);
+        }
+    }
+
+    private void scan(Resource resource, @Nullable ViewCursor from) {
+        if (from == null && !count(resource.name, Kind.RESOURCE, 0, resource.name)) {
+            return;
+        }
+        Attachment own = session == null ? null : session.attachments().get(resource.name);
+        List<LockView.Holder> holders = new ArrayList<>();
+        if (from == null || from.kind() != Kind.WAITER) {
+            long token = numberIn(from, Kind.HOLDER);
+            for (Claim claim : own == null
+                    ? resource.holders.after(token, holder -> holder.token)
+                    : after(own.holders, token, holder -> holder.token)) {
+                if (!count(resource.name, Kind.HOLDER, claim.token, claim.name)) {
+                    break;
+                }
+                if (canConflict(claim.name)) {
+                    holders.add(holder(claim));
+                }
+            }
+        }
+        List<LockView.Waiter> waiters = new ArrayList<>();
+        long order = numberIn(from, Kind.WAITER);
+        for (Claim claim :
+                own == null ? resource.waitersAfter(order) : after(own.waiters, order, waiter -> waiter.order)) {
+            if (!count(resource.name, Kind.WAITER, claim.order, claim.name)) {
+                break;
+            }
+            if (canConflict(claim.name)) {
+                waiters.add(waiter(claim));
+            }
+        }
+        if (from == null || !holders.isEmpty() || !waiters.isEmpty()) {
+            resources.add(new LockView.Resource(
+                    resource.name,
+                    resource.name.type(),
+                    resource.lifespanMillis,
+                    List.copyOf(holders),
+                    List.copyOf(waiters)));
+        }
+    }
+
+    /** Returns the number of the last item of this kind on earlier pages; {@link Long#MIN_VALUE} if there is none. */
+    private static long numberIn(@Nullable ViewCursor from, Kind kind) {
+        return from != null && from.kind() == kind ? from.number() : Long.MIN_VALUE;
+    }
+
+    private Iterable<CreationWait> waits(ResourceName name, long arrival) {
+        if (session != null) {
+            return after(sessionWaits.getOrDefault(name, List.of()), arrival, wait -> wait.arrival);
+        }
+        AppendList<CreationWait> waits = query.session() == null ? table.creationWaits.awaited.get(name) : null;
+        return waits == null ? List.of() : waits.after(arrival, wait -> wait.arrival);
+    }
+
+    /**
+     * Returns the items with a greater number, in order. This is fast enough, because the number of locks per session
+     * is limited.
+     */
+    private static <T> List<T> after(Iterable<T> items, long number, ToLongFunction<T> numberOf) {
+        List<T> after = new ArrayList<>();
+        for (T item : items) {
+            if (numberOf.applyAsLong(item) > number) {
+                after.add(item);
+            }
+        }
+        after.sort(Comparator.comparingLong(numberOf));
+        return after;
+    }
+
+    /** Counts an item and moves the cursor to it; returns false if the page is full. */
+    private boolean count(ResourceName group, Kind kind, long number, ResourceName counted) {
+        if (remaining <= 0) {
+            full = true;
+            return false;
+        }
+        remaining -= 1 + counted.bytesAsText().length() / ViewQuery.NAME_BYTES;
+        position = new ViewCursor(group, kind, number);
+        return true;
+    }
+
+    /** Whether locks on this name and on that of the query can conflict. Always true if the query has none. */
+    private boolean canConflict(ResourceName name) {
+        ResourceName asked = query.name();
+        return asked == null || name.isSameOrBelow(asked) || asked.isSameOrBelow(name);
+    }
+
+    private void add(CreationWait wait) {
+        addSession(wait.session);
+        CompoundRequest whole = wait.session.compound(wait.number);
+        if (whole != null) {
+            requests.put(new RequestView.Id(wait.session.id, wait.number), RequestView.of(table.families, whole));
+        }
+        awaiting.add(new LockView.Waiter(
+                wait.session.id,
+                wait.number,
+                wait.request.resource(),
+                wait.mode(),
+                Resource.effectiveQuantity(wait.request),
+                wait.sinceMicros,
+                wait.request.options()));
+    }
+
+    private void addSession(Session added) {
+        sessions.put(added.id, added.info);
+        if (added.lease != null) {
+            leases.put(added.id, table.leases.remainingMicros(added.lease));
+        }
+    }
+
+    private void addRequest(Claim claim) {
+        Session owner = claim.attachment.session;
+        addSession(owner);
+        if (owner.hasCompounds() || !table.families.byParent.isEmpty()) {
+            requests.computeIfAbsent(
+                    new RequestView.Id(owner.id, claim.request), id -> RequestView.of(table.families, claim));
+        }
+    }
+
+    private LockView.Holder holder(Claim claim) {
+        addRequest(claim);
+        return claim.view();
+    }
+
+    private LockView.Waiter waiter(Claim claim) {
+        addRequest(claim);
+        return new LockView.Waiter(
+                claim.session(),
+                claim.request,
+                claim.name,
+                claim.mode,
+                claim.quantity,
+                claim.sinceMicros,
+                claim.options);
+    }
+}

@@ -1,0 +1,167 @@
+package io.flomd.table;
+
+import io.flomd.resource.TaskName;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Changes the order of waiters with priorities, so that everyone's turn comes and holders can finish. */
+final class PriorityRules {
+    private PriorityRules() {}
+
+    /**
+     * Counts a grant that blocks an earlier waiter of a lower priority. After {@link LockTable#MAX_PRIORITY_GRANTS},
+     * that waiter gets the highest priority, so that everyone's turn comes.
+     */
+    static void countGrant(Claim granted, ApplyContext context) {
+        Resource resource = granted.attachment.resource;
+        Claim longest = null;
+        int base = granted.basePriority();
+        for (int priority = base + granted.options.priority() - 1; priority >= base; priority--) {
+            Claim first = firstBlocked(granted, priority);
+            longest = longest == null || (first != null && first.arrival < longest.arrival) ? first : longest;
+        }
+        if (longest == null || longest.arrival > granted.arrival) {
+            return;
+        }
+        resource.priorityGrants++;
+        if (resource.priorityGrants >= LockTable.MAX_PRIORITY_GRANTS) {
+            resource.priorityGrants = 0;
+            move(List.of(longest), base + AcquireOptions.MAX_PRIORITY, context);
+            letHoldersPass(longest, context);
+        }
+    }
+
+    private static @Nullable Claim firstBlocked(Claim granted, int priority) {
+        Resource resource = granted.attachment.resource;
+        for (Claim waiter : resource.waitersAfter(Claim.firstOrder(priority) - 1)) {
+            if (waiter.priority() < priority) {
+                break;
+            } else if (resource.blocks(granted, waiter)) {
+                return waiter;
+            }
+        }
+        return null;
+    }
+
+    /** @param waiters waiters of one resource in order of arrival */
+    static void move(List<Claim> waiters, int priority, ApplyContext context) {
+        Resource resource = waiters.get(0).attachment.resource;
+        waiters.forEach(waiter -> resource.dequeue(waiter, context));
+        // Forgets the waiters everywhere, because they are found by their order.
+        resource.nextWaiter(context);
+        waiters.forEach(waiter -> waiter.prioritize(priority));
+        resource.enqueue(waiters, context);
+    }
+
+    /**
+     * Returns the priority of a new claim. If a lock of its session, task or request blocks a waiter with a priority,
+     * the claim inherits the next higher one: its client may need the claim before it releases that lock.
+     */
+    static int ofArriving(Claim claim, ApplyContext context) {
+        if (context.state.level < LockTable.LEVEL_4) {
+            return Level3Priorities.isOfHolder(claim) ? Claim.OF_HOLDER : claim.priority();
+        }
+        List<Claim> own = ownLocks(claim);
+        int left = own.isEmpty() ? 0 : LockTable.MAX_DEADLOCK_STEPS;
+        for (Claim waiter : claim.attachment.resource.waitersAfter(Long.MIN_VALUE)) {
+            if (left <= 0 || !waiter.hasPriority() || waiter.priority() < claim.priority()) {
+                break;
+            }
+            for (Claim holder : own) {
+                if (entitles(holder, waiter)) {
+                    return inherited(claim, waiter);
+                }
+            }
+            left -= own.size();
+        }
+        return claim.priority();
+    }
+
+    private static List<Claim> ownLocks(Claim claim) {
+        Resource resource = claim.attachment.resource;
+        CompoundRequest whole = claim.whole();
+        List<Claim> own = new ArrayList<>(whole == null ? List.of() : whole.holders());
+        own.removeIf(holder -> holder.attachment.resource != resource);
+        if (claim.attachment.session.lease == null) {
+            claim.attachment.holders.forEach(own::add);
+        }
+        String task = claim.task;
+        int left = LockTable.MAX_DEADLOCK_STEPS;
+        for (Claim holder : resource.holders) {
+            if (task == null || left-- == 0) {
+                break;
+            } else if (holder.task != null && TaskName.isSameOrWithin(task, holder.task)) {
+                own.add(holder);
+            }
+        }
+        return own;
+    }
+
+    /**
+     * Whether the lock lets requests of its owner pass the waiter. A lock that has itself passed the waiter does not,
+     * because a chain of such locks could block the waiter forever.
+     */
+    private static boolean entitles(Claim holder, Claim waiter) {
+        return holder.canBlock()
+                && holder.attachment.resource.blocks(holder, waiter)
+                && (holder.arrival < waiter.arrival || !holder.wasRaised());
+    }
+
+    private static int inherited(Claim claim, Claim blocked) {
+        return Math.max(claim.priority(), Math.min(blocked.priority() + 1, claim.basePriority() + Claim.OF_HOLDER));
+    }
+
+    /**
+     * Applies the rule of {@link #ofArriving} to the present waiters, after this one has got a priority. The caller
+     * must then grant waiters.
+     */
+    static void letHoldersPass(Claim blocked, ApplyContext context) {
+        Resource resource = blocked.attachment.resource;
+        if (context.state.level < LockTable.LEVEL_4) {
+            Level3Priorities.letHoldersPass(resource, context);
+            return;
+        }
+        NavigableMap<Integer, NavigableMap<Long, Claim>> byPriority = new TreeMap<>();
+        for (Claim waiter : waitersOfBlockers(blocked)) {
+            int priority = inherited(waiter, blocked);
+            if (waiter != blocked && waiter.attachment.resource == resource && priority > waiter.priority()) {
+                byPriority.computeIfAbsent(priority, any -> new TreeMap<>()).put(waiter.arrival, waiter);
+            }
+        }
+        byPriority.forEach((priority, waiters) -> move(List.copyOf(waiters.values()), priority, context));
+        // Requests of a connection that may not pass are now queued after a waiter for its locks.
+        resource.onNewBarriers();
+    }
+
+    /** Returns the waiting requests of the sessions, tasks and requests whose locks entitle them to pass the waiter. */
+    private static List<Claim> waitersOfBlockers(Claim blocked) {
+        List<Claim> waiters = new ArrayList<>();
+        Set<Attachment> sessions = new LinkedHashSet<>();
+        Set<String> tasks = new LinkedHashSet<>();
+        int left = LockTable.MAX_DEADLOCK_STEPS;
+        for (Claim holder : blocked.attachment.resource.holdersNear(blocked)) {
+            if (left-- == 0) {
+                break;
+            } else if (entitles(holder, blocked)) {
+                if (holder.attachment.isHoldingAndWaiting() && sessions.add(holder.attachment)) {
+                    holder.attachment.waiters.forEach(waiters::add);
+                }
+                if (holder.task != null && tasks.add(holder.task)) {
+                    waiters.addAll(holder.attachment.session.liveCounts.waitingTasks.of(holder.task));
+                }
+                // Only a tree can have two parts of one request.
+                CompoundRequest whole = holder.node == null ? null : holder.whole();
+                Claim next = whole == null ? null : whole.waiter();
+                if (next != null) {
+                    waiters.add(next);
+                }
+            }
+        }
+        return waiters;
+    }
+}

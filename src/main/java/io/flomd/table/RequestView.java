@@ -1,0 +1,77 @@
+package io.flomd.table;
+
+import io.flomd.resource.ResourceName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The locks of a request that has several, that runs under another lock, or under which others run. Immutable.
+ *
+ * @param isComplete whether the client has received the locks; until then, those that the request holds are provisional
+ */
+public record RequestView(List<Part> parts, boolean isComplete) {
+    /** Identifies a request in a table. */
+    public record Id(SessionId session, long request) {}
+
+    /**
+     * One lock of the request.
+     *
+     * @param name requested name
+     * @param filedName name under which views list the lock; differs from the requested one for a child
+     * @param parent lock under which this one runs, or null
+     * @param children number of locks that wait, run or are kept under this one
+     */
+    public record Part(
+            ResourceName name,
+            ResourceName filedName,
+            boolean isHeld,
+            LockView.@Nullable Holder parent,
+            int children) {}
+
+    /** Returns the part that views list under this name. */
+    public Part part(ResourceName filedName) {
+        for (Part part : parts) {
+            if (part.filedName.equals(filedName)) {
+                return part;
+            }
+        }
+        throw new IllegalArgumentException("the request has no lock on " + filedName);
+    }
+
+    /** Returns the request of the claim; null if it is for one lock without parent and children. */
+    static @Nullable RequestView of(Families families, Claim claim) {
+        CompoundRequest whole = claim.whole();
+        if (whole != null) {
+            return of(families, whole);
+        } else if (claim.isWaiting() || families.byParent.isEmpty()) {
+            return null;
+        }
+        Families.Family family = families.ofKeptChild(claim);
+        int children = families.childrenOf(claim.token);
+        if (family != null) {
+            ResourceName name =
+                    Objects.requireNonNull(family.kept.get(claim.token)).name();
+            return new RequestView(List.of(new Part(name, claim.name, true, family.parent.view(), 0)), true);
+        }
+        return children == 0
+                ? null
+                : new RequestView(List.of(new Part(claim.name, claim.name, true, null, children)), true);
+    }
+
+    static RequestView of(Families families, CompoundRequest whole) {
+        List<Part> parts = new ArrayList<>(whole.parts.size());
+        for (CompoundRequest.Part part : whole.parts) {
+            Families.Family family = families.byParent.get(part.parentToken);
+            Claim held = part.isHeld() ? part.claim : null;
+            parts.add(new Part(
+                    part.wanted.resource(),
+                    part.filedName,
+                    held != null,
+                    family == null ? null : family.parent.view(),
+                    held == null ? 0 : families.childrenOf(held.token)));
+        }
+        return new RequestView(List.copyOf(parts), !whole.isIncomplete());
+    }
+}

@@ -1,0 +1,509 @@
+package io.flomd.table;
+
+import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceName;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A resource with its holders and waiters. Implements queueing, granting, release and the overtaking limit. Subclasses
+ * define when a claim fits and what it takes.
+ *
+ * <p>A barrier is a waiter which others after it must not overtake, because it has a priority or has reached the
+ * overtaking limit.
+ */
+abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource, HierarchicalResource {
+    /** Maximum number of holders that are checked to find a blocker. */
+    private static final int MAX_HOLDERS_CHECKED = 16;
+
+    final ResourceName name;
+    final int lifespanMillis;
+    private final long newBytes;
+    private final long claimedBytes;
+    /** Locks in order of grant. */
+    final AppendList<Claim> holders = new AppendList<>();
+    /** Number of sessions with an {@link Attachment} to this resource. */
+    int attachedSessions;
+    /** Time at which the unused resource is removed; valid only while no session is attached. */
+    long idleDeadlineMicros;
+    /** Sessions that hold a lock here and wait for another; null if there are none. */
+    @Nullable
+    DoublyLinkedList<Attachment> holdingAndWaiting;
+
+    /** Sessions that {@link #refuseSelfBlockedWaits} must check. */
+    private List<Attachment> suspects = List.of();
+    /** Whether {@link #refuseSelfBlockedWaits} must check all sessions, because there are new barriers. */
+    private boolean allAreSuspects;
+    /** Source that created the resource; null if it is not counted. */
+    @Nullable
+    String source;
+
+    /** Bytes of the holders' and waiters' task names and options. */
+    private long textBytes;
+    /** Number of grants before waiters of a lower priority, since one of these got the highest priority. */
+    int priorityGrants;
+    /** Whether {@link LockTable#serveLater} is pending; false between commands. */
+    boolean isServedLater;
+
+    /** Bytes that the table has counted for this resource with its holders and waiters. */
+    long countedBytes;
+
+    /** @param order position in the order of creation */
+    Resource(ResourceName name, long order, int lifespanMillis) {
+        super(order);
+        this.name = name;
+        this.lifespanMillis = lifespanMillis;
+        this.newBytes = MemoryEstimate.ofResource(name);
+        this.claimedBytes = MemoryEstimate.claimed(name);
+    }
+
+    static Resource create(ResourceName name, long order, int lifespanMillis) {
+        return switch (name.type()) {
+            case SIMPLE -> new SimpleResource(name, order, lifespanMillis);
+            case NUMERIC -> new NumericResource(name, order, lifespanMillis);
+            case SET -> new SetResource(name, order, lifespanMillis);
+            case HIERARCHICAL -> new HierarchicalResource(name.resource(), order, lifespanMillis);
+            case SEQUENCE -> new SequenceResource(name, order, lifespanMillis);
+            case TIMESTAMP -> new TimestampResource(name, order, lifespanMillis);
+        };
+    }
+
+    /** Returns why no resource can have this name, or null. */
+    static @Nullable Refusal refusalOf(ResourceName name) {
+        return switch (name.type()) {
+            case SET -> SetResource.refusalOf(name);
+            case TIMESTAMP -> TimestampResource.refusalOf(name);
+            case SIMPLE, NUMERIC, HIERARCHICAL, SEQUENCE -> null;
+        };
+    }
+
+    /** Returns the mode of the request; EX for types without modes. */
+    static LockMode effectiveMode(AcquireRequest request) {
+        return request.resource().type().hasModes() ? request.mode() : LockMode.EX;
+    }
+
+    /** Returns the requested units, or elements if there are several; 0 for one element and for other types. */
+    static int effectiveQuantity(AcquireRequest request) {
+        return effectiveQuantity(request.resource(), request.quantity());
+    }
+
+    static int effectiveQuantity(ResourceName name, int quantity) {
+        return switch (name.type()) {
+            case NUMERIC -> quantity;
+            case SET -> quantity > 1 ? quantity : 0;
+            case SIMPLE, HIERARCHICAL, SEQUENCE, TIMESTAMP -> 0;
+        };
+    }
+
+    /** Whether the claim can ever be granted. */
+    boolean isPossible(Claim claim) {
+        return true;
+    }
+
+    /** Whether the resource can grant a lock at this time, apart from its holders and waiters. */
+    boolean isOpen(ApplyContext context) {
+        return true;
+    }
+
+    /** Whether the claim, as the latest request, can be granted now. */
+    abstract boolean isGrantable(Claim claim, ApplyContext context);
+
+    /** Whether the claim cannot be granted while the holder has its lock. Of units, this is true for each holder. */
+    boolean blocks(Claim holder, Claim claim) {
+        return holder.blocks(claim);
+    }
+
+    /** Whether enough units are free for the claim. False if only {@link #blocks} can tell. */
+    boolean hasRoomFor(Claim claim) {
+        return false;
+    }
+
+    /** Whether no holder but these blocks the claim. Only for types with modes. */
+    boolean fitsWithout(List<Claim> ignored, Claim claim) {
+        throw new IllegalStateException(name + " has no modes");
+    }
+
+    /** Changes the mode of a holder. Only for types with modes. The caller must grant waiters afterwards. */
+    void changeMode(Claim holder, LockMode mode) {
+        throw new IllegalStateException(name + " has no modes");
+    }
+
+    /** Returns the lock with this token, or null. */
+    final @Nullable Claim holder(long token) {
+        Iterator<Claim> from = holders.after(token - 1, holder -> holder.token).iterator();
+        Claim next = from.hasNext() ? from.next() : null;
+        return next != null && next.token == token ? next : null;
+    }
+
+    /** Returns the locks that must end so that the claim can be granted, newest first and no more than necessary. */
+    List<Claim> blockersOf(Claim claim) {
+        List<Claim> blockers = new ArrayList<>();
+        for (Claim holder : holders) {
+            if (blocks(holder, claim)) {
+                blockers.add(holder);
+            }
+            if (blockers.size() > LockTable.MAX_LOST_PER_COMMAND + 1
+                    && name.type().hasModes()) {
+                // No take-over revokes that many.
+                break;
+            }
+        }
+        Collections.reverse(blockers);
+        return blockers;
+    }
+
+    /** Whether the locks of this session alone block the claim. */
+    abstract boolean excludes(Attachment holder, Claim claim);
+
+    /** Whether an earlier barrier that blocks the claim needs a lock of the claim's own session. */
+    abstract boolean isBehindBarrierForOwnLock(Claim claim, ApplyContext context);
+
+    /** Whether the claim would wait for locks of its own session, or for a barrier that needs one of those. */
+    final boolean waitsForItself(Claim claim, ApplyContext context) {
+        return claim.attachment.session.lease == null
+                && !claim.attachment.holders.isEmpty()
+                && !Upgrades.isUpgrade(claim)
+                && (excludes(claim.attachment, claim) || isBehindBarrierForOwnLock(claim, context));
+    }
+
+    /** Adds the waiters of these sessions that a barrier blocks, if the barrier needs a lock of the same session. */
+    abstract void addSelfBlocked(Iterable<Attachment> sessions, ApplyContext context, List<Claim> selfBlocked);
+
+    final DoublyLinkedList.Link<Attachment> addHoldingAndWaiting(Attachment attachment) {
+        if (holdingAndWaiting == null) {
+            holdingAndWaiting = new DoublyLinkedList<>();
+        }
+        return holdingAndWaiting.add(attachment);
+    }
+
+    final void removeHoldingAndWaiting(DoublyLinkedList.Link<Attachment> link) {
+        if (holdingAndWaiting != null) {
+            holdingAndWaiting.remove(link);
+            holdingAndWaiting = holdingAndWaiting.isEmpty() ? null : holdingAndWaiting;
+        }
+    }
+
+    /**
+     * Refuses waiters that are queued after a barrier that needs a lock of their own session, because they can never be
+     * granted. Then grants the waiters that only these had blocked.
+     *
+     * <p>Only grants cause such waits: they give a lock to a session, or turn a waiter into a barrier.
+     */
+    final void refuseSelfBlockedWaits(ApplyContext context) {
+        while (allAreSuspects || !suspects.isEmpty()) {
+            List<Claim> selfBlocked = new ArrayList<>();
+            if (holdingAndWaiting != null) {
+                addSelfBlocked(allAreSuspects ? holdingAndWaiting : suspects, context, selfBlocked);
+            }
+            suspects.forEach(attachment -> attachment.isSuspect = false);
+            suspects = List.of();
+            allAreSuspects = false;
+            // Nothing notifies this method when the locks that a waiter names beside it end.
+            selfBlocked.removeIf(claim -> Upgrades.namesLocks(claim.whole()) || stepsBack(claim));
+            if (!selfBlocked.isEmpty()) {
+                selfBlocked.sort(Comparator.comparingLong(claim -> claim.order));
+                selfBlocked.forEach(claim -> refuseWaiter(claim, Refusal.WAITS_FOR_ITSELF, context));
+                serve(selfBlocked, context);
+            }
+        }
+    }
+
+    /** Whether the claim is a part of a request that steps back instead of waiting for itself. */
+    final boolean stepsBack(Claim claim) {
+        CompoundRequest whole = claim.whole();
+        return whole != null && whole.stepsBackFrom(this);
+    }
+
+    /** Marks the session for {@link #refuseSelfBlockedWaits}, if it holds a lock here and waits for another. */
+    final void suspect(Attachment attachment) {
+        if (attachment.isHoldingAndWaiting() && !attachment.isSuspect) {
+            attachment.isSuspect = true;
+            if (suspects.isEmpty()) {
+                suspects = new ArrayList<>();
+            }
+            suspects.add(attachment);
+        }
+    }
+
+    /**
+     * Returns the client with the oldest lock that blocks the claim; null if it is not among the first
+     * {@link #MAX_HOLDERS_CHECKED} holders.
+     */
+    final @Nullable SessionInfo blockingHolder(Claim claim) {
+        int left = MAX_HOLDERS_CHECKED;
+        for (Claim holder : holders) {
+            if (left-- == 0) {
+                return null;
+            }
+            if (blocks(holder, claim)) {
+                return holder.client();
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Returns locks in order of grant, including all that block the waiter.
+     *
+     * @param withEarlierWaiters whether to include those that block earlier waiters, if these may block the waiter
+     * @return null if more than {@link LockTable#MAX_DEADLOCK_STEPS} holders and paths must be checked
+     */
+    abstract @Nullable Iterable<Claim> holdersAround(Claim waiter, boolean withEarlierWaiters);
+
+    /** Returns {@link #holdersAround} the waiter, or all locks if those are too many. */
+    final Iterable<Claim> holdersNear(Claim waiter) {
+        Iterable<Claim> around = holdersAround(waiter, false);
+        return around == null ? holders : around;
+    }
+
+    /**
+     * Returns earlier barriers that must be granted before the waiter. Of those in one queue, only the last is
+     * included, because the others are granted before it. Stops after {@link LockTable#MAX_DEADLOCK_STEPS}.
+     */
+    abstract Iterable<Claim> waitersBefore(Claim waiter, ApplyContext context);
+
+    abstract int waiterCount();
+
+    /** @param claims new waiters in {@linkplain Claim#order order} */
+    abstract void enqueue(List<Claim> claims, ApplyContext context);
+
+    /** Removes a waiter from the queue. The caller must then make it a holder or call {@link #discard}. */
+    abstract void dequeue(Claim claim, ApplyContext context);
+
+    /** Counts the grant as an overtaking of each earlier waiter. Not called without an overtaking limit. */
+    abstract void countOvertaking(Claim claim, ApplyContext context);
+
+    /**
+     * Whether a deadline has passed, or a command could not grant all waiters. Stays true until all waiters have been
+     * checked.
+     */
+    final boolean isDue(ApplyContext context) {
+        return DeadlineQueue.isDue(deadlineMicros, context.nowMicros);
+    }
+
+    /**
+     * Grants waiters in order of arrival after these claims have ended, or if the resource is due. It stays due if one
+     * command cannot grant all of them.
+     */
+    final void serve(Collection<Claim> ended, ApplyContext context) {
+        if (isDue(context)) {
+            serveAll(context);
+        } else if (!ended.isEmpty() && !grantWaiters(context)) {
+            context.deadlines.schedule(this, context.nowMicros);
+        }
+    }
+
+    /** Like {@link #serve}, even if no claim has ended. */
+    final void serveAll(ApplyContext context) {
+        context.deadlines.schedule(this, grantWaiters(context) ? Long.MAX_VALUE : context.nowMicros);
+    }
+
+    /** Returns false if one command cannot grant all waiters. */
+    boolean grantWaiters(ApplyContext context) {
+        boolean isFirst = true;
+        for (Claim next = nextToGrant(context); next != null; next = nextToGrant(context)) {
+            if (!context.mayServe(isFirst)) {
+                return false;
+            }
+            isFirst = false;
+            grantWaiter(next, context);
+        }
+        return true;
+    }
+
+    private @Nullable Claim nextToGrant(ApplyContext context) {
+        return NextWaiters.earlier(nextWaiter(context), context.upgrades.next(this, context));
+    }
+
+    /** Returns the first waiter that no holder and no barrier blocks, or null. */
+    @Nullable
+    abstract Claim nextWaiter(ApplyContext context);
+
+    void addUsage(Claim claim, ApplyContext context) {
+        restoreHolder(claim);
+    }
+
+    /**
+     * Adds a lock to what its session holds, or removes it. A lock can move to another session.
+     *
+     * @param sign 1 to add, -1 to remove
+     */
+    abstract void updateSessionUsage(Claim claim, int sign);
+
+    abstract void removeUsage(Claim claim, boolean rollback);
+
+    /** Cleans up after a refused claim. */
+    void discard(Claim claim) {}
+
+    /**
+     * Returns the next time at which waiters can be granted without a release; {@link Long#MAX_VALUE} if there is none.
+     */
+    long nextServiceMicros(ApplyContext context) {
+        return Long.MAX_VALUE;
+    }
+
+    /** Returns the work of granting waiters at a deadline, where the removal of an unused resource is 1. */
+    int serviceWork() {
+        return LockTable.MAX_DEADLINES_PER_COMMAND;
+    }
+
+    /** Returns the waiters after this order, in {@linkplain Claim#order order}. */
+    abstract Iterable<Claim> waitersAfter(long order);
+
+    /** Returns how often the waiter was overtaken. */
+    abstract int overtakesOf(Claim waiter);
+
+    /** Returns the waiter with this order, which must exist. */
+    final Claim waiterAt(long order) {
+        return waitersAfter(order - 1).iterator().next();
+    }
+
+    /** Restores how often the waiter, which is the last in its queue, was overtaken. */
+    abstract void restoreOvertakes(Claim claim, int overtakes, ApplyContext context);
+
+    /** Updates what depends on settings. The caller must call {@link #serveAll} afterwards. */
+    void settingsChanged(ApplyContext context) {}
+
+    final void onNewBarriers() {
+        allAreSuspects = true;
+    }
+
+    final void countTexts(Claim claim, int sign) {
+        countTask(claim, sign);
+        textBytes += sign * MemoryEstimate.ofOptions(claim.options);
+    }
+
+    final void countTask(Claim claim, int sign) {
+        if (claim.task != null) {
+            textBytes += sign * MemoryEstimate.ofTask(claim.task);
+        }
+    }
+
+    /** Returns the estimated bytes of this resource with its holders and waiters. */
+    final long bytes() {
+        return newBytes
+                + textBytes
+                + MemoryEstimate.ofClaims(attachedSessions, holders.size(), waiterCount())
+                + ownBytes();
+    }
+
+    /** Returns the bytes for names of holders and waiters and for the state of the type. */
+    long ownBytes() {
+        return claimedBytes * (holders.size() + waiterCount());
+    }
+
+    void writeState(SnapshotWriter out) {}
+
+    void readState(SnapshotReader in) {}
+
+    /** Adds a holder from a snapshot to what is taken here. */
+    abstract void restoreHolder(Claim claim);
+
+    final void grant(Claim claim, boolean immediate, ApplyContext context) {
+        claim.token = context.takeToken();
+        claim.grantedMicros = context.nowMicros;
+        addUsage(claim, context);
+        addHolder(claim);
+        suspect(claim.attachment);
+        LockEffect granted = new LockEffect.Granted(
+                claim.session(),
+                claim.request,
+                claim.name,
+                claim.mode,
+                claim.quantity,
+                claim.element,
+                claim.token,
+                immediate,
+                context.nowMicros - claim.sinceMicros);
+        CompoundRequest whole = claim.whole();
+        context.emit(whole == null ? granted : new LockEffect.OfPart(granted));
+        if (Upgrades.namesLocks(whole)) {
+            // The claim may have passed barriers, and made barriers of the waiters after them.
+            onNewBarriers();
+        }
+        if (context.state.limits.get(TableLimit.OVERTAKES) >= 0) {
+            countOvertaking(claim, context);
+        }
+        if (claim.options.priority() > 0) {
+            PriorityRules.countGrant(claim, context);
+        }
+    }
+
+    final void addHolder(Claim claim) {
+        holders.add(claim);
+        claim.attachment.addHolder(claim);
+    }
+
+    abstract boolean hasPriorityWaiter();
+
+    final void grantWaiter(Claim claim, ApplyContext context) {
+        dequeue(claim, context);
+        claim.attachment.removeWaiter(claim);
+        grant(claim, false, context);
+    }
+
+    /** Removes a holder. The caller must grant waiters afterwards. */
+    final void removeHolder(Claim claim, boolean rollback, ApplyContext context) {
+        holders.remove(claim);
+        claim.attachment.removeHolder(claim);
+        removeUsage(claim, rollback);
+        claim.notifyEnd(RequestOutcome.RELEASED);
+        context.noteIdle(claim.attachment);
+        context.emit(new LockEffect.Released(
+                claim.session(),
+                claim.request,
+                claim.name,
+                claim.mode,
+                claim.quantity,
+                context.nowMicros - claim.grantedMicros));
+    }
+
+    /** Removes a waiter whose client no longer wants the lock. The caller must grant other waiters afterwards. */
+    final void removeWaiter(Claim claim, ApplyContext context) {
+        forgetWaiter(claim, RequestOutcome.RELEASED, context);
+        context.emit(CompoundRequest.ofWaitEnded(
+                claim.whole(),
+                new LockEffect.WaitEnded(
+                        claim.session(),
+                        claim.request,
+                        claim.name,
+                        claim.mode,
+                        context.nowMicros - claim.sinceMicros)));
+    }
+
+    /** Refuses a waiter. The caller must grant other waiters afterwards. */
+    final void refuseWaiter(Claim claim, Refusal refusal, ApplyContext context) {
+        refuseWaiter(claim, refusal, null, null, context);
+    }
+
+    /**
+     * Like {@link #refuseWaiter(Claim, Refusal, ApplyContext)}, but names the client that has replaced the waiter, or
+     * the reason.
+     */
+    final void refuseWaiter(
+            Claim claim, Refusal refusal, @Nullable SessionInfo other, @Nullable String reason, ApplyContext context) {
+        CompoundRequest whole = claim.whole();
+        if (whole != null && whole.state == CompoundRequest.State.ENDED) {
+            // The request has had its outcome.
+            removeWaiter(claim, context);
+            return;
+        }
+        forgetWaiter(claim, RequestOutcome.refused(refusal), context);
+        claim.attachment.session.noteEndReason(claim.request, reason);
+        context.emit(new LockEffect.Refused(
+                claim.session(), claim.request, claim.name, claim.mode, refusal, false, other, reason));
+    }
+
+    private void forgetWaiter(Claim claim, RequestOutcome end, ApplyContext context) {
+        dequeue(claim, context);
+        discard(claim);
+        claim.attachment.removeWaiter(claim);
+        claim.notifyEnd(end);
+        context.noteIdle(claim.attachment);
+    }
+}

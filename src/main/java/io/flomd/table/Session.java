@@ -1,0 +1,183 @@
+package io.flomd.table;
+
+import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceName;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+final class Session {
+    final SessionId id;
+    SessionInfo info;
+    /** Null for the session of a connection. */
+    @Nullable
+    Lease lease;
+    /** Number of the last command. */
+    long lastNumber;
+
+    final LiveCounts liveCounts;
+    /** Number of holders, waiters and waits for creation. */
+    private int locks;
+
+    private final ShrinkingMap<ResourceName, Attachment> attachments = ShrinkingMap.ordered();
+    /** Resource of the last request, if it existed; stays attached when it is idle. */
+    @Nullable
+    Attachment lastRequested;
+    /** Whether the session was ever detached from a resource. */
+    boolean wasDetached;
+    /** Waits for creation by requested name, in order of arrival. */
+    private @Nullable ShrinkingMap<ResourceName, CreationWait> creationWaits;
+
+    /** Compound requests by number; null if there are none. */
+    private @Nullable NavigableMap<Long, CompoundRequest> compounds;
+
+    Session(SessionId id, SessionInfo info, LiveCounts liveCounts) {
+        this.id = id;
+        this.info = info;
+        this.liveCounts = liveCounts;
+    }
+
+    int locks() {
+        return locks;
+    }
+
+    void count(int change) {
+        locks += change;
+    }
+
+    /** Whether the session holds or waits for this name with this request number. */
+    boolean hasRequest(ResourceName name, long number) {
+        CreationWait wait = creationWaits().get(name);
+        if (wait != null && wait.number == number) {
+            return true;
+        }
+        Attachment attachment = attachments.get(name.resource());
+        return attachment != null
+                && (attachment.holders.of(name, number) != null || attachment.waiters.of(name, number) != null);
+    }
+
+    /** Returns the attachments by resource, in order of attachment. Must not be changed. */
+    Map<ResourceName, Attachment> attachments() {
+        return attachments.all();
+    }
+
+    void add(Attachment attachment) {
+        attachments.put(attachment.resource.name, attachment);
+    }
+
+    boolean forget(Attachment attachment) {
+        ResourceName name = attachment.resource.name;
+        return attachments.get(name) == attachment && attachments.remove(name) != null;
+    }
+
+    /** Returns the compound request with this number, or null. */
+    @Nullable
+    CompoundRequest compound(long number) {
+        return compounds == null ? null : compounds.get(number);
+    }
+
+    /** Returns the oldest compound request that has asked for this name, or null. */
+    @Nullable
+    CompoundRequest compoundWith(ResourceName name) {
+        if (compounds == null) {
+            return null;
+        }
+        for (CompoundRequest whole : compounds.values()) {
+            for (CompoundRequest.Part part : whole.parts) {
+                if (part.wanted.resource().equals(name)) {
+                    return whole;
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Returns a copy of the compound requests, in order of their numbers. */
+    List<CompoundRequest> compounds() {
+        return compounds == null ? List.of() : List.copyOf(compounds.values());
+    }
+
+    boolean hasCompounds() {
+        return compounds != null;
+    }
+
+    void addCompound(CompoundRequest whole) {
+        if (compounds == null) {
+            compounds = new TreeMap<>();
+        }
+        compounds.put(whole.number, whole);
+    }
+
+    void removeCompound(CompoundRequest whole) {
+        if (compounds != null && compounds.remove(whole.number) != null && compounds.isEmpty()) {
+            compounds = null;
+        }
+    }
+
+    /** Records why a request was refused or lost, if this is a lease and there is a reason. */
+    void noteEndReason(long number, @Nullable String reason) {
+        if (lease != null && reason != null) {
+            lease.leases.noteEndReason(lease, number, reason);
+        }
+    }
+
+    Map<ResourceName, CreationWait> creationWaits() {
+        ShrinkingMap<ResourceName, CreationWait> waits = creationWaits;
+        return waits == null ? Map.of() : waits.all();
+    }
+
+    void addCreationWait(CreationWait wait) {
+        ShrinkingMap<ResourceName, CreationWait> waits = creationWaits;
+        if (waits == null) {
+            waits = ShrinkingMap.ordered();
+            creationWaits = waits;
+        }
+        waits.put(wait.request.resource(), wait);
+        count(1);
+        liveCounts.addWaiter(wait.request.resource().type(), wait.mode(), wait.sinceMicros);
+    }
+
+    /** Removes and returns the wait for exactly this name, or returns null. */
+    @Nullable
+    CreationWait removeCreationWait(ResourceName name) {
+        ShrinkingMap<ResourceName, CreationWait> waits = creationWaits;
+        CreationWait wait = waits == null ? null : waits.remove(name);
+        if (waits != null && wait != null) {
+            count(-1);
+            liveCounts.removeWaiter(name.type(), wait.mode(), wait.sinceMicros);
+            creationWaits = waits.isEmpty() ? null : waits;
+        }
+        return wait;
+    }
+
+    /** A request for a resource that does not exist yet. */
+    static final class CreationWait extends AppendList.Entry {
+        final Session session;
+        final long number;
+        final AcquireRequest request;
+        final long sinceMicros;
+        final long arrival;
+
+        CreationWait(Session session, long number, AcquireRequest request, long sinceMicros, long arrival) {
+            this.session = session;
+            this.number = number;
+            this.request = request;
+            this.sinceMicros = sinceMicros;
+            this.arrival = arrival;
+        }
+
+        /** Notifies the compound request, if there is one, that this part no longer waits. */
+        void notifyEnd(RequestOutcome outcome) {
+            CompoundRequest whole = session.compound(number);
+            if (whole != null) {
+                whole.onNotQueued(outcome);
+            }
+        }
+
+        LockMode mode() {
+            return Resource.effectiveMode(request);
+        }
+    }
+}

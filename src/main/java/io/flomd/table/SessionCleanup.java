@@ -1,0 +1,238 @@
+package io.flomd.table;
+
+import io.flomd.resource.ResourceName;
+import io.flomd.table.Session.CreationWait;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Ends requests and sessions, and detaches sessions from resources. */
+final class SessionCleanup {
+    private static final int DEFAULT_LIFESPAN_MILLIS = 1000;
+    private static final int LINGER_MILLIS = 1000;
+
+    private final LockTable table;
+
+    SessionCleanup(LockTable table) {
+        this.table = table;
+    }
+
+    /** Runs steps that must all run, even if some of them fail. */
+    private static final class Steps {
+        private @Nullable Throwable failure;
+
+        void run(Runnable step) {
+            try {
+                step.run();
+            } catch (RuntimeException | Error e) {
+                if (failure == null) {
+                    failure = e;
+                } else if (failure != e) {
+                    failure.addSuppressed(e);
+                }
+            }
+        }
+
+        /** Throws the first exception, if any, with the later ones as suppressed exceptions. */
+        void throwFailure() {
+            if (failure instanceof Error error) {
+                throw error;
+            } else if (failure instanceof RuntimeException exception) {
+                throw exception;
+            }
+        }
+    }
+
+    /**
+     * Ends a session with its locks and waiting requests. If one step fails because of a bug, the others still run
+     * before the exception is thrown.
+     *
+     * @param resource resource with which the session broke a rule, or null
+     * @param reason the operator's reason, or null
+     */
+    void end(Session session, SessionEnd end, @Nullable ResourceName resource, @Nullable String reason) {
+        table.sessions.remove(session.id);
+        table.lostSessions.remove(session.id);
+        if (session.lease != null) {
+            table.leases.remove(session.lease);
+        }
+        Steps steps = new Steps();
+        for (CompoundRequest whole : session.compounds()) {
+            if (whole.isIncomplete()) {
+                steps.run(() -> table.compounds.end(whole, RequestOutcome.RELEASED));
+            }
+        }
+        if (end == SessionEnd.REVOKED && !table.families.byParent.isEmpty()) {
+            steps.run(() -> revokeChildren(session, reason == null ? "" : reason));
+        }
+        for (CreationWait wait : List.copyOf(session.creationWaits().values())) {
+            steps.run(() -> table.creationWaits.cancel(session, wait.request.resource()));
+        }
+        for (Attachment attachment : List.copyOf(session.attachments().values())) {
+            detach(attachment, steps);
+        }
+        table.context.emit(new LockEffect.SessionEnded(session.id, end, resource, reason));
+        steps.throwFailure();
+    }
+
+    /** Releases a lock, or cancels a waiting request. Then grants waiters. */
+    void release(Claim claim, boolean rollback) {
+        remove(claim, rollback);
+        serve(claim.attachment.resource, List.of(claim));
+    }
+
+    private void remove(Claim claim, boolean rollback) {
+        if (claim.isWaiting()) {
+            claim.attachment.resource.removeWaiter(claim, table.context);
+        } else if (table.families.byParent.isEmpty()) {
+            claim.attachment.resource.removeHolder(claim, rollback, table.context);
+        } else {
+            table.families.release(claim, rollback);
+        }
+    }
+
+    /** Refuses a waiter, and grants others. */
+    void refuse(Claim waiter, Refusal refusal) {
+        waiter.attachment.resource.refuseWaiter(waiter, refusal, table.context);
+        serve(waiter.attachment.resource, List.of(waiter));
+    }
+
+    /** Refuses a request that waits until another client creates the resource. */
+    void refuse(CreationWait wait, Refusal refusal) {
+        ResourceName name = wait.request.resource();
+        CompoundRequest whole = wait.session.compound(wait.number);
+        if (whole != null && whole.state == CompoundRequest.State.ENDED) {
+            // The request has had its outcome.
+            table.creationWaits.cancel(wait.session, name);
+            return;
+        }
+        wait.session.removeCreationWait(name);
+        table.creationWaits.forget(wait);
+        wait.notifyEnd(RequestOutcome.refused(refusal));
+        table.context.emit(new LockEffect.Refused(wait.session.id, wait.number, name, wait.mode(), refusal, false));
+    }
+
+    /** Revokes a lock with its children, unless it has ended. The caller must then call {@link #afterRevoking}. */
+    void revoke(Claim holder, String reason) {
+        if (holder.attachment.resource.holder(holder.token) == holder) {
+            revokeChildren(holder, reason);
+            revokeAlone(holder, BoundedText.of(reason));
+        }
+    }
+
+    private void revokeChildren(Session session, String reason) {
+        List<Claim> holders = new ArrayList<>();
+        session.attachments().values().forEach(attachment -> attachment.holders.forEach(holders::add));
+        holders.forEach(holder -> revokeChildren(holder, reason));
+    }
+
+    private void revokeChildren(Claim parent, String reason) {
+        String text = BoundedText.of(reason);
+        List<Claim> children = table.families.beforeRevoking(parent, text);
+        children.forEach(child -> revokeAlone(child, text));
+        if (!children.isEmpty()) {
+            // All children of a parent are filed in the same tree.
+            table.later(() -> afterRevoking(children, children.get(0).attachment.resource, reason));
+        }
+    }
+
+    /** A provisional part is only released, because its client does not know it. Its request begins again. */
+    private void revokeAlone(Claim holder, String reason) {
+        Session session = holder.attachment.session;
+        CompoundRequest whole = holder.whole();
+        LockEffect revoked = new LockEffect.Revoked(session.id, holder.request, holder.name, holder.mode, reason);
+        if (whole == null) {
+            table.context.emit(revoked);
+        } else if (holder.isProvisional()) {
+            whole.stepBack();
+        } else {
+            table.context.emit(new LockEffect.OfPart(revoked));
+            table.compounds.lose(whole, whole.partOf(holder), LeaseStatus.REVOKED, reason);
+        }
+        // A kept parent stays committed if its client has committed it.
+        remove(holder, true);
+        if (whole == null && session.lease != null) {
+            session.lease.ended.add(holder.request, RequestOutcome.REVOKED);
+            session.noteEndReason(holder.request, reason);
+        }
+    }
+
+    /** Grants waiters after locks were revoked, and ends the sessions of kept ones. */
+    void afterRevoking(List<Claim> holders, Resource resource, String reason) {
+        serve(resource, holders);
+        for (Claim holder : holders) {
+            if (holder.session().isKept() && table.sessions.containsKey(holder.session())) {
+                end(holder.attachment.session, SessionEnd.REVOKED, null, reason);
+            }
+        }
+    }
+
+    /** Ends sessions of lost nodes, as many as one command may. */
+    void endLost() {
+        int ended = 0;
+        while (!table.lostSessions.isEmpty() && ended < LockTable.MAX_LOST_PER_COMMAND) {
+            Session next = table.lostSessions.firstEntry().getValue();
+            ended += Math.max(1, next.locks());
+            end(next, SessionEnd.NODE_LOST, null, null);
+        }
+    }
+
+    /** Refuses everything that the session waits for, and ends it if it holds no lock. */
+    void drain(Session session) {
+        session.compounds().forEach(whole -> table.compounds.refuse(whole, Refusal.RETIRED, null, null));
+        List.copyOf(session.creationWaits().values()).forEach(wait -> refuse(wait, Refusal.RETIRED));
+        for (Attachment attachment : List.copyOf(session.attachments().values())) {
+            List<Claim> waiters = new ArrayList<>();
+            attachment.waiters.forEach(waiters::add);
+            if (!waiters.isEmpty()) {
+                waiters.forEach(waiter -> attachment.resource.refuseWaiter(waiter, Refusal.RETIRED, table.context));
+                serve(attachment.resource, waiters);
+            }
+        }
+        table.runFollowUps();
+        if (session.locks() == 0) {
+            end(session, SessionEnd.RETIRED, null, null);
+        }
+    }
+
+    private void detach(Attachment attachment, Steps steps) {
+        if (!attachment.session.forget(attachment)) {
+            // The session was detached when its last child there ended with a parent on another resource.
+            return;
+        }
+        List<Claim> ended = new ArrayList<>(2);
+        attachment.waiters.forEach(ended::add);
+        attachment.holders.forEach(ended::add);
+        for (Claim claim : ended) {
+            steps.run(() -> remove(claim, true));
+        }
+        onDetached(attachment.resource);
+        steps.run(() -> serve(attachment.resource, ended));
+    }
+
+    void serve(Resource resource, Collection<Claim> changed) {
+        resource.serve(changed, table.context);
+        table.update(resource);
+    }
+
+    /**
+     * Detaches the session from the resource if it neither holds nor waits for a lock there and has since requested
+     * another resource.
+     */
+    void detachIfIdle(Attachment attachment) {
+        Session session = attachment.session;
+        if (attachment.isIdle() && session.lastRequested != attachment && session.forget(attachment)) {
+            session.wasDetached = true;
+            onDetached(attachment.resource);
+        }
+    }
+
+    private void onDetached(Resource resource) {
+        resource.attachedSessions--;
+        if (resource.attachedSessions == 0) {
+            long lifespanMillis = resource.lifespanMillis > 0 ? resource.lifespanMillis : DEFAULT_LIFESPAN_MILLIS;
+            resource.idleDeadlineMicros = table.context.nowMicros + (lifespanMillis + LINGER_MILLIS) * 1000;
+        }
+    }
+}

@@ -1,0 +1,25 @@
+package io.flomd.table;
+
+public enum SessionEnd {
+    /** The client disconnected or ended the session. */
+    CLOSED,
+    /** An operator ended the session, or recovered the cluster of its lease. */
+    REVOKED,
+    /** The client's node lost contact with the other nodes. */
+    NODE_LOST,
+    /** The client did not renew its lease in time. */
+    EXPIRED,
+    /** The minimum hold time of a kept lock has passed. */
+    KEPT_LONG_ENOUGH,
+    /** The server was shutting down, and the session held no lock. */
+    RETIRED,
+    /** The client released a resource that it had never requested (FLoM protocol, unlock). */
+    RELEASED_UNKNOWN_RESOURCE,
+    /** The client released a sequence that it did not hold (FLoM protocol, unlock). */
+    RELEASED_SEQUENCE_NOT_HELD;
+
+    /** Whether the table ended the session because it broke a rule. */
+    public boolean isViolation() {
+        return this == RELEASED_UNKNOWN_RESOURCE || this == RELEASED_SEQUENCE_NOT_HELD;
+    }
+}

@@ -1,0 +1,40 @@
+package io.flomd.table;
+
+/**
+ * Identifies a session in a cluster.
+ *
+ * @param nodeId node that opened the session; 0 for a standalone server
+ * @param counter 1, 2, 3 … on that node
+ */
+public record SessionId(int nodeId, long counter) implements Comparable<SessionId> {
+    /** Node id of leases, which belong to no node; greater than that of any node. */
+    static final int LEASES = 65_536;
+    /** Node id of kept locks, whose counter is their fencing token. */
+    static final int KEPT = 65_537;
+
+    /** Whether this is a lease, which clients of any node may use. */
+    public boolean isLease() {
+        return nodeId == LEASES;
+    }
+
+    /** Whether this session only keeps a lock for its minimum hold time, without a client. */
+    public boolean isKept() {
+        return nodeId == KEPT;
+    }
+
+    @Override
+    public int compareTo(SessionId other) {
+        int byNode = Integer.compare(nodeId, other.nodeId);
+        return byNode != 0 ? byNode : Long.compare(counter, other.counter);
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(counter) * 31 + nodeId;
+    }
+
+    @Override
+    public String toString() {
+        return nodeId + "-" + counter;
+    }
+}

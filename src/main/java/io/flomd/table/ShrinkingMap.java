@@ -1,0 +1,64 @@
+package io.flomd.table;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A map that releases memory when entries are removed. {@link java.util.HashMap} never shrinks its table. Not
+ * thread-safe.
+ */
+final class ShrinkingMap<K, V> {
+    /** Maximum size that is not worth shrinking, because the map will probably grow again. */
+    private static final int SMALL = 16;
+
+    private final UnaryOperator<Map<K, V>> copy;
+    private Map<K, V> map;
+    /** Maximum size since the map last shrank. */
+    private int maxSize;
+
+    private ShrinkingMap(Map<K, V> empty, UnaryOperator<Map<K, V>> copy) {
+        this.map = empty;
+        this.copy = copy;
+    }
+
+    ShrinkingMap() {
+        this(new HashMap<>(2), HashMap::new);
+    }
+
+    /** Creates a map that keeps the order of insertion. */
+    static <K, V> ShrinkingMap<K, V> ordered() {
+        return new ShrinkingMap<>(new LinkedHashMap<>(2), LinkedHashMap::new);
+    }
+
+    /** Returns the entries, which must not be changed. */
+    Map<K, V> all() {
+        return map;
+    }
+
+    @Nullable
+    V get(K key) {
+        return map.get(key);
+    }
+
+    void put(K key, V value) {
+        map.put(key, value);
+        maxSize = Math.max(maxSize, map.size());
+    }
+
+    @Nullable
+    V remove(K key) {
+        V removed = map.remove(key);
+        if (maxSize > SMALL && map.size() < maxSize / 4) {
+            map = copy.apply(map);
+            maxSize = map.size();
+        }
+        return removed;
+    }
+
+    boolean isEmpty() {
+        return map.isEmpty();
+    }
+}

@@ -1,0 +1,58 @@
+package io.flomd.table;
+
+import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceType;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Counts of table contents at one moment. Immutable. The table updates its counts with each change, so reading them
+ * takes constant time.
+ *
+ * @param leases number of sessions that are clients' leases
+ * @param bytes estimated heap size of all contents ({@link MemoryEstimate})
+ * @param oldestWaitMicros time of the oldest waiting request, in microseconds since the epoch; {@link Long#MAX_VALUE}
+ *     if there is none
+ */
+public record TableCounts(
+        int sessions, int leases, long bytes, long oldestWaitMicros, Map<ResourceType, OfType> byType) {
+    public TableCounts {
+        Map<ResourceType, OfType> copies = new EnumMap<>(ResourceType.class);
+        byType.forEach((type, counts) -> copies.put(type, counts.copy()));
+        byType = copies;
+    }
+
+    /** Holders and waiters are counted by the code of their mode. */
+    static final class OfType {
+        int resources;
+        final int[] holders = new int[LockMode.count()];
+        final int[] waiters = new int[LockMode.count()];
+
+        private OfType copy() {
+            OfType copy = new OfType();
+            copy.resources = resources;
+            System.arraycopy(holders, 0, copy.holders, 0, holders.length);
+            System.arraycopy(waiters, 0, copy.waiters, 0, waiters.length);
+            return copy;
+        }
+    }
+
+    public int resources(ResourceType type) {
+        return of(byType, type).resources;
+    }
+
+    /** Returns the number of locks with this type and mode; EX for types without modes. */
+    public int holders(ResourceType type, LockMode mode) {
+        return of(byType, type).holders[mode.code()];
+    }
+
+    /** Returns the number of waiting requests, including waits for creation; EX for types without modes. */
+    public int waiters(ResourceType type, LockMode mode) {
+        return of(byType, type).waiters[mode.code()];
+    }
+
+    static OfType of(Map<ResourceType, OfType> byType, ResourceType type) {
+        return Objects.requireNonNull(byType.get(type));
+    }
+}

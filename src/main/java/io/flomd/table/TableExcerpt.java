@@ -1,0 +1,203 @@
+package io.flomd.table;
+
+import io.flomd.resource.ResourceName;
+import io.flomd.table.Session.CreationWait;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A copy of everything in a table that the end of one lock can affect. Commands can be tried on the copy, so a preview
+ * needs no rules of its own. Immutable.
+ */
+public final class TableExcerpt {
+    private final List<byte[]> segments = new ArrayList<>();
+    private final SessionId session;
+    private final long lastNumber;
+    private final int resources;
+    private final long bytes;
+    /** Number of resources that the sources of the copied sessions have created, if that is limited. */
+    private final Map<String, Integer> resourcesBySource = new TreeMap<>();
+
+    private TableExcerpt(LockTable table, Session session, TableSnapshot.Contents contents) {
+        new TableSnapshot(table, contents).forEachRemaining(segments::add);
+        this.session = session.id;
+        this.lastNumber = session.lastNumber;
+        this.resources = table.resources.size();
+        this.bytes = table.bytes();
+        for (Session copied : contents.sessions()) {
+            String source = copied.hasCompounds() ? copied.info.source() : null;
+            if (source != null) {
+                resourcesBySource.put(source, table.resourcesPerSource.of(source));
+            }
+        }
+    }
+
+    /**
+     * Copies a resource, and all that is connected to it through compound requests, parents and children. Does not
+     * change the table.
+     *
+     * @param wholeSession whether to copy the other resources of the session, too
+     * @param max maximum number of resources, holders and waiters, which also bounds the time
+     * @return null if the session does not exist, or if the copy would be larger than the maximum
+     */
+    public static @Nullable TableExcerpt of(
+            LockTable table, SessionId id, ResourceName name, boolean wholeSession, int max) {
+        Session session = table.sessions.get(id);
+        if (session == null) {
+            return null;
+        }
+        Search search = new Search(table, max);
+        search.visit(name);
+        if (wholeSession) {
+            search.expand(session);
+        }
+        return search.run() ? new TableExcerpt(table, session, search.contents()) : null;
+    }
+
+    /** Returns a new table with the copied contents, and with as much room as the original has left. */
+    public LockTable restore() {
+        LockTable copy = LockTable.restore(segments.iterator());
+        LockLimits limits = copy.state.limits;
+        long room = limits.get(TableLimit.RESOURCES) - resources;
+        copy.state.limits = limits.with(TableLimit.RESOURCES, Math.max(1, copy.resources.size() + room));
+        copy.count(bytes - copy.bytes());
+        resourcesBySource.forEach((source, created) -> {
+            for (int i = copy.resourcesPerSource.of(source); i < created; i++) {
+                copy.resourcesPerSource.add(source);
+            }
+        });
+        return copy;
+    }
+
+    /** Returns the command that the session's connection would submit if it were closed. */
+    public LockCommand closing(long nowMicros) {
+        return new LockCommand.CloseSession(session, lastNumber + 1, nowMicros);
+    }
+
+    /** Collects the connected resources and sessions. Not thread-safe. */
+    private static final class Search {
+        private final LockTable table;
+        private final Set<ResourceName> seen = new LinkedHashSet<>();
+        private final Queue<ResourceName> open = new ArrayDeque<>();
+        private final List<Resource> resources = new ArrayList<>();
+        /** Sessions with their attachments to the collected resources. */
+        private final Map<Session, Collection<Attachment>> sessions = new LinkedHashMap<>();
+        /** Sessions of which all resources are collected. */
+        private final Set<SessionId> expanded = new LinkedHashSet<>();
+
+        private final NavigableMap<Long, Families.Family> families = new TreeMap<>();
+        private final NavigableMap<Long, CreationWait> waits = new TreeMap<>();
+        private final int max;
+        private long remaining;
+
+        Search(LockTable table, int max) {
+            this.table = table;
+            this.max = max;
+            this.remaining = max;
+        }
+
+        /** Returns false if there is more than the maximum. */
+        boolean run() {
+            while (remaining >= 0 && !open.isEmpty()) {
+                read(open.remove());
+            }
+            return remaining >= 0;
+        }
+
+        void visit(ResourceName name) {
+            if (seen.add(name.resource())) {
+                open.add(name.resource());
+            }
+        }
+
+        private void read(ResourceName name) {
+            Resource resource = table.resources.get(name);
+            AppendList<CreationWait> awaiting = table.creationWaits.awaited.get(name);
+            remaining -= 1 + (awaiting == null ? 0 : awaiting.size());
+            remaining -= resource == null ? 0 : resource.holders.size() + resource.waiterCount();
+            if (resource != null && remaining >= 0) {
+                resources.add(resource);
+                resource.holders.forEach(this::addHolder);
+                resource.waitersAfter(Long.MIN_VALUE).forEach(this::add);
+            }
+            if (awaiting != null && remaining >= 0) {
+                for (CreationWait wait : awaiting) {
+                    waits.put(wait.arrival, wait);
+                    add(wait.session);
+                }
+            }
+        }
+
+        private void addHolder(Claim holder) {
+            add(holder);
+            Families.Family own = table.families.byParent.get(holder.token);
+            if (own != null) {
+                families.put(holder.token, own);
+                visit(holder.name.under(holder.name, holder.token));
+                // A child that first waits for another lock has no claim under its parent yet.
+                own.childSessions().forEach(this::expand);
+            }
+            Families.Family ofKept = table.families.ofKeptChild(holder);
+            if (ofKept != null) {
+                visit(ofKept.parent.name);
+            }
+        }
+
+        private void add(Claim claim) {
+            Session session = claim.attachment.session;
+            add(session);
+            if (!expanded.contains(session.id)) {
+                Objects.requireNonNull(sessions.get(session)).add(claim.attachment);
+            }
+        }
+
+        private void add(Session session) {
+            if (session.hasCompounds()) {
+                expand(session);
+            } else {
+                sessions.computeIfAbsent(session, added -> new LinkedHashSet<>());
+            }
+        }
+
+        void expand(Session session) {
+            if (!expanded.add(session.id)) {
+                return;
+            } else if (session.locks() > max || open.size() > max) {
+                remaining = -1;
+                return;
+            }
+            sessions.put(session, session.attachments().values());
+            session.attachments().keySet().forEach(this::visit);
+            session.creationWaits().keySet().forEach(this::visit);
+            for (CompoundRequest whole : session.compounds()) {
+                for (CompoundRequest.Part part : whole.parts) {
+                    visit(part.filedName);
+                    visit(part.wanted.resource());
+                }
+            }
+        }
+
+        TableSnapshot.Contents contents() {
+            resources.sort(Comparator.comparingLong(resource -> resource.order));
+            return new TableSnapshot.Contents(
+                    resources,
+                    sessions.keySet(),
+                    session -> Objects.requireNonNull(sessions.get(session)),
+                    families.values(),
+                    waits.values(),
+                    Map.of());
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.flomd.table;
+
+/**
+ * Limits of the lock table. Commands and snapshots contain the values in this order, so it never changes. A new limit
+ * comes last, and its {@link #initial} value stands for the behaviour of releases that do not know it.
+ */
+public enum TableLimit {
+    /** Number of resources. */
+    RESOURCES("max-resources", 1, Integer.MAX_VALUE, 2_000_000),
+    /** Number of waiters for one resource, or for its creation. */
+    WAITERS_PER_RESOURCE("max-waiters-per-resource", 0, Integer.MAX_VALUE, 200_000),
+    /** Number of locks that one session holds or waits for. */
+    LOCKS_PER_SESSION("max-locks-per-session", 1, Integer.MAX_VALUE, 10_000),
+    /**
+     * How often later requests may overtake a waiter; 0 for strict order of arrival, -1 for no limit (as FLoM).
+     * Overtakings do not count while there is no limit.
+     */
+    OVERTAKES("max-overtakes", -1, Integer.MAX_VALUE, 16),
+    /**
+     * Number of elements that a timestamp resource remembers, so that it never issues one twice, if its format can
+     * repeat. After that many, the resource grants no more.
+     */
+    TIMESTAMP_ELEMENTS("max-timestamp-elements", 1, Integer.MAX_VALUE, 100_000),
+    /** Bytes of heap for all resources, holders and waiters, as {@link MemoryEstimate} computes them. */
+    TABLE_BYTES("max-table-bytes", 1, Long.MAX_VALUE, Long.MAX_VALUE),
+    /**
+     * Number of levels in a requested path, because each request visits all of them. Existing locks are not affected.
+     */
+    PATH_LEVELS("max-path-levels", 1, 1_000, 64),
+    /**
+     * Number of resources created from one {@linkplain SessionInfo#source() source}, even if others use them now; 0 for
+     * no limit.
+     */
+    RESOURCES_PER_SOURCE("max-resources-per-source", 0, Integer.MAX_VALUE, 0),
+    /** Number of open leases, and of remembered ended ones; 0 disables leases. */
+    LEASES("max-leases", 0, Integer.MAX_VALUE, 0),
+    /** Number of open leases from one {@linkplain SessionInfo#source() source}; 0 for no limit. */
+    LEASES_PER_SOURCE("max-leases-per-source", 0, Integer.MAX_VALUE, 0);
+
+    private final String key;
+    private final long min;
+    private final long max;
+    private final long initial;
+
+    TableLimit(String key, long min, long max, long initial) {
+        this.key = key;
+        this.min = min;
+        this.max = max;
+        this.initial = initial;
+    }
+
+    /** Returns the last part of the setting's name, which meters use, too. */
+    public String key() {
+        return key;
+    }
+
+    public long min() {
+        return min;
+    }
+
+    public long max() {
+        return max;
+    }
+
+    /** Returns the value of a table that is not configured yet. */
+    public long initial() {
+        return initial;
+    }
+}

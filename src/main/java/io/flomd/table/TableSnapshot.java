@@ -1,0 +1,351 @@
+package io.flomd.table;
+
+import io.flomd.resource.ResourceType;
+import io.flomd.table.Session.CreationWait;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes a table in segments, one by one, so that a full table needs little additional memory. Leaves out counts,
+ * indexes and other data that can be computed.
+ */
+final class TableSnapshot implements Iterator<byte[]> {
+    static final int VERSION = 4;
+    /** Version that is read but not written. It has no table level, and shorter client descriptions. */
+    static final int VERSION_3 = 3;
+
+    static final String TITLE = "flomd lock table";
+
+    static final int RESOURCE = 1;
+    static final int SESSION = 2;
+    static final int ATTACHMENT = 3;
+    static final int HOLDER = 4;
+    static final int WAITER = 5;
+    static final int CREATION_WAIT = 6;
+    static final int END = 7;
+    /** Principal of the previous session; read but not written. */
+    static final int PRINCIPAL = 8;
+    /** Source that created the previous resource. */
+    static final int CREATOR = 9;
+    /** Limit of resources per source; read but not written. */
+    static final int RESOURCES_PER_SOURCE = 10;
+
+    /** The node of the previous session is lost. */
+    static final int LOST = 11;
+
+    /** Monotonic time, if it is known. */
+    static final int MONOTONIC_TIME = 12;
+    /** Lease of the previous session. */
+    static final int LEASE = 13;
+    /** Timeouts of the previous claim, if it has any. */
+    static final int LEASE_REQUEST = 14;
+
+    static final int ENDED_LEASE = 15;
+    /**
+     * Task of the next holder, waiter or wait for creation. Of two in a row, the first is the outermost task that
+     * certainly waits.
+     */
+    static final int TASK = 16;
+    /** Options and present priority of the next holder, waiter or wait for creation, if it has any. */
+    static final int OPTIONS = 17;
+    /** Number of grants to requests with a priority, at the previous resource. */
+    static final int PRIORITY_GRANTS = 18;
+    /** Further elements of the previous holder. */
+    static final int ELEMENTS = 19;
+    /** Compound request of the previous session. Claims with its number are its parts. */
+    static final int COMPOUND = 20;
+    /** Timeouts of the previous compound request, if it has any. */
+    static final int COMPOUND_TIMES = 21;
+    /** Why a request of the previous lease was refused or lost. */
+    static final int END_REASON = 22;
+
+    static final int FAMILY = 23;
+
+    /** A segment ends after the first record that reaches this length. */
+    private static final int SEGMENT_BYTES = 64 * 1024;
+
+    private final LockTable table;
+    private final Contents contents;
+    private final long commandsTaken;
+    private final SnapshotWriter out = new SnapshotWriter();
+    private final Iterator<Resource> resources;
+    private final Iterator<Session> sessions;
+    /** Attachments of the last session. */
+    private Iterator<Attachment> attachments = Collections.emptyIterator();
+
+    /** Compound requests of the last session. */
+    private Iterator<CompoundRequest> compounds = Collections.emptyIterator();
+
+    private final Iterator<Families.Family> families;
+    private final Iterator<Resource> claims;
+    private final Iterator<CreationWait> waits;
+    private final Iterator<Map.Entry<LeaseKey, Long>> endedLeases;
+    private long number;
+    private boolean ended;
+
+    /**
+     * What a snapshot has.
+     *
+     * @param resources in order of creation
+     * @param waits in order of arrival
+     */
+    record Contents(
+            Collection<Resource> resources,
+            Collection<Session> sessions,
+            Function<Session, Collection<Attachment>> attachments,
+            Collection<Families.Family> families,
+            Collection<CreationWait> waits,
+            Map<LeaseKey, Long> endedLeases) {}
+
+    TableSnapshot(LockTable table) {
+        this(
+                table,
+                new Contents(
+                        table.resources.values(),
+                        table.sessions.values(),
+                        session -> session.attachments().values(),
+                        table.families.byParent.values(),
+                        table.creationWaits.all(),
+                        table.leases.ended.all()));
+    }
+
+    TableSnapshot(LockTable table, Contents contents) {
+        this.table = table;
+        this.contents = contents;
+        this.commandsTaken = table.commandsTaken;
+        this.resources = contents.resources.iterator();
+        this.sessions = contents.sessions.iterator();
+        this.claims = contents.resources.iterator();
+        this.families = contents.families.iterator();
+        this.waits = contents.waits.iterator();
+        this.endedLeases = contents.endedLeases.entrySet().iterator();
+    }
+
+    @Override
+    public boolean hasNext() {
+        return !ended;
+    }
+
+    /** @throws IllegalStateException if the table has accepted a command since the snapshot began */
+    @Override
+    public byte[] next() {
+        if (ended) {
+            throw new NoSuchElementException("the snapshot is complete");
+        }
+        if (table.commandsTaken != commandsTaken) {
+            throw new IllegalStateException("the table has changed since the snapshot began");
+        }
+        out.clear();
+        out.writeLong(number);
+        if (number++ == 0) {
+            writeHead();
+        }
+        while (!ended && out.length() < SEGMENT_BYTES) {
+            writeNext();
+        }
+        return Segment.of(out);
+    }
+
+    private void writeHead() {
+        TableState state = table.state;
+        out.writeText(TITLE);
+        out.writeInt(VERSION);
+        out.writeInt(state.level);
+        out.writeLong(state.settingsVersion);
+        out.writeLimits(state.limits);
+        out.writeZone(state.zone);
+        out.writeLong(state.nowMicros);
+        out.writeLong(state.nextToken);
+        out.writeLong(state.nextArrival);
+        out.writeLong(state.nextOrder);
+        out.writeInt(state.lastOpened.size());
+        for (Map.Entry<Integer, Long> opened : state.lastOpened.entrySet()) {
+            out.writeId(new SessionId(opened.getKey(), opened.getValue()));
+        }
+        if (state.monotonicMicros != 0) {
+            out.writeByte(MONOTONIC_TIME);
+            out.writeLong(state.monotonicMicros);
+        }
+    }
+
+    private void writeNext() {
+        if (resources.hasNext()) {
+            writeResource(resources.next());
+        } else if (attachments.hasNext()) {
+            Attachment attachment = attachments.next();
+            out.writeByte(ATTACHMENT);
+            out.writeLong(attachment.resource.order);
+            out.writeBoolean(attachment == attachment.session.lastRequested);
+        } else if (compounds.hasNext()) {
+            writeCompound(compounds.next());
+        } else if (sessions.hasNext()) {
+            writeSession(sessions.next());
+        } else if (claims.hasNext()) {
+            writeClaims(claims.next());
+        } else if (waits.hasNext()) {
+            writeCreationWait(waits.next());
+        } else if (families.hasNext()) {
+            out.writeByte(FAMILY);
+            CompoundRecords.write(families.next(), out);
+        } else if (endedLeases.hasNext()) {
+            Map.Entry<LeaseKey, Long> ending = endedLeases.next();
+            out.writeByte(ENDED_LEASE);
+            out.writeKey(ending.getKey());
+            out.writeLong(ending.getValue());
+        } else {
+            out.writeByte(END);
+            out.writeInt(contents.resources.size());
+            out.writeInt(contents.sessions.size());
+            ended = true;
+        }
+    }
+
+    private void writeResource(Resource resource) {
+        out.writeByte(RESOURCE);
+        out.writeName(resource.name);
+        out.writeLong(resource.order);
+        out.writeInt(resource.lifespanMillis);
+        out.writeLong(resource.idleDeadlineMicros);
+        out.writeLong(resource.deadlineMicros);
+        resource.writeState(out);
+        if (resource.source != null) {
+            out.writeByte(CREATOR);
+            out.writeText(resource.source);
+        }
+        if (resource.priorityGrants != 0) {
+            out.writeByte(PRIORITY_GRANTS);
+            out.writeInt(resource.priorityGrants);
+        }
+    }
+
+    private void writeSession(Session session) {
+        out.writeByte(SESSION);
+        out.writeId(session.id);
+        out.writeInfo(session.info);
+        out.writeLong(session.lastNumber);
+        out.writeBoolean(session.wasDetached);
+        if (table.lostSessions.containsKey(session.id)) {
+            out.writeByte(LOST);
+        }
+        if (session.lease != null) {
+            writeLease(session.lease);
+        }
+        attachments = contents.attachments.apply(session).iterator();
+        compounds = session.compounds().iterator();
+    }
+
+    private void writeCompound(CompoundRequest whole) {
+        out.writeByte(COMPOUND);
+        CompoundRecords.write(whole, out);
+        writeTimes(COMPOUND_TIMES, whole.session, whole.number);
+    }
+
+    private void writeLease(Lease lease) {
+        out.writeByte(LEASE);
+        out.writeBoolean(lease.key != null);
+        if (lease.key != null) {
+            out.writeKey(lease.key);
+        }
+        out.writeLong(lease.ttlMicros);
+        out.writeLong(lease.order);
+        out.writeLong(lease.deadlineMicros);
+        lease.ended.write(out);
+        for (Lease.EndReason reason : lease.endReasons) {
+            out.writeByte(END_REASON);
+            out.writeLong(reason.request());
+            out.writeText(reason.text());
+        }
+    }
+
+    private void writeLeaseRequest(Claim claim) {
+        if (claim.whole() == null) {
+            writeTimes(LEASE_REQUEST, claim.attachment.session, claim.request);
+        }
+    }
+
+    private void writeTimes(int kind, Session session, long number) {
+        Lease.Request request = session.lease == null ? null : session.lease.requests.get(number);
+        if (request != null && request.hasTimes()) {
+            out.writeByte(kind);
+            out.writeTimes(request.times);
+            out.writeLong(request.keptUntilMicros);
+            out.writeLong(request.deadlineMicros);
+        }
+    }
+
+    private void writeClaims(Resource resource) {
+        for (Claim claim : resource.holders) {
+            writeClaim(HOLDER, claim);
+            out.writeLong(claim.token);
+            out.writeLong(claim.grantedMicros);
+            out.writeInt(claim.value);
+            out.writeOptional(claim.element);
+            writeElements(claim.moreValues);
+            writeLeaseRequest(claim);
+        }
+        for (Claim claim : resource.waitersAfter(Long.MIN_VALUE)) {
+            writeClaim(WAITER, claim);
+            out.writeInt(resource.overtakesOf(claim));
+            writeLeaseRequest(claim);
+        }
+    }
+
+    private void writeElements(int[] values) {
+        if (values.length > 0) {
+            out.writeByte(ELEMENTS);
+            out.writeInt(values.length);
+            for (int value : values) {
+                out.writeInt(value);
+            }
+        }
+    }
+
+    private void writeOptions(AcquireOptions options, int priority) {
+        if (priority != 0 || !options.equals(AcquireOptions.NONE)) {
+            out.writeByte(OPTIONS);
+            out.writeOptions(options);
+            out.writeInt(priority);
+        }
+    }
+
+    private void writeTask(@Nullable String task) {
+        if (task != null) {
+            out.writeByte(TASK);
+            out.writeText(task);
+        }
+    }
+
+    private void writeClaim(int kind, Claim claim) {
+        Resource resource = claim.attachment.resource;
+        writeTask(claim.outermostWaiting);
+        writeTask(claim.task);
+        writeOptions(claim.options, claim.priority());
+        out.writeByte(kind);
+        out.writeLong(resource.order);
+        out.writeId(claim.session());
+        out.writeLong(claim.request);
+        if (resource.name.type() == ResourceType.HIERARCHICAL) {
+            out.writeName(claim.name);
+        }
+        out.writeInt(claim.mode.code());
+        out.writeInt(claim.quantity);
+        out.writeLong(claim.sinceMicros);
+        out.writeLong(claim.arrival);
+    }
+
+    private void writeCreationWait(CreationWait wait) {
+        writeTask(wait.request.task());
+        writeOptions(wait.request.options(), 0);
+        out.writeByte(CREATION_WAIT);
+        out.writeId(wait.session.id);
+        out.writeLong(wait.number);
+        out.writeRequest(wait.request);
+        out.writeLong(wait.sinceMicros);
+        out.writeLong(wait.arrival);
+    }
+}

@@ -1,0 +1,38 @@
+package io.flomd.table;
+
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** Settings, time and counters of a table. */
+final class TableState {
+    /** See {@link LockTable#NEWEST_LEVEL}. */
+    int level;
+
+    LockLimits limits;
+    TableZone zone;
+    /** 0 for the settings with which the table was created. */
+    long settingsVersion;
+    /** Latest time of any command. */
+    long nowMicros;
+
+    /** Latest monotonic time of any {@link LockCommand.Tick}, for leases. */
+    long monotonicMicros;
+
+    long nextToken;
+    long nextArrival;
+    long nextOrder;
+
+    /** Highest session counter that each node has opened. */
+    final NavigableMap<Integer, Long> lastOpened = new TreeMap<>();
+
+    TableState(int level, LockLimits limits, TableZone zone, long nextToken) {
+        this.level = level;
+        this.limits = limits;
+        this.zone = zone;
+        this.nextToken = nextToken;
+    }
+
+    void noteOpened(SessionId id) {
+        lastOpened.merge(id.nodeId(), id.counter(), Math::max);
+    }
+}

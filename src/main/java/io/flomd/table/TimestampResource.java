@@ -1,0 +1,257 @@
+package io.flomd.table;
+
+import io.flomd.resource.ResourceName;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A generator of unique times, with a limited number of holders and one grant per bucket of its resolution (FLoM
+ * protocol, timestamp resource).
+ *
+ * <p>The resource never issues an element twice. If its format alone does not ensure this, the local time must have
+ * advanced, too, because it repeats when daylight saving ends. Elements of formats that repeat, such as {@code %S}, are
+ * remembered.
+ */
+final class TimestampResource extends SlotResource {
+    private static final long NEVER = Long.MIN_VALUE;
+    /** Work of a grant that formats one element, or also searches for the next one. */
+    private static final int TEXT_WORK = 4;
+
+    private static final int SEARCH_WORK = 40;
+    /** Number of buckets in which the next new element is searched. */
+    private static final int BUCKETS_AHEAD = 3600;
+
+    /** No allowed format is longer, because its codes have at most three characters each. */
+    private static final int MAX_FORMAT_LENGTH = MAX_ELEMENT_LENGTH + 8 * TimestampFormat.MAX_CODES;
+
+    private final TimestampFormat format;
+    private final long resolutionMicros;
+    private long lastBucket = NEVER;
+    private long lastLocalBucket = NEVER;
+    private final TreeSet<String> issued = new TreeSet<>();
+    /** Fingerprints of issued elements, which make formatting unnecessary in most cases. */
+    private final SortedLongSet fingerprints = new SortedLongSet();
+
+    private boolean exhausted;
+    /** Last formatted element; not part of the state. */
+    private String lastText = "";
+
+    private long lastTextMicros = NEVER;
+    private @Nullable TableZone lastTextZone;
+    /** Number of formatted elements; not part of the state. */
+    int textsMade;
+
+    private final long longestElementBytes;
+    private long rememberedBytes;
+
+    TimestampResource(ResourceName name, long order, int lifespanMillis) {
+        super(name, order, lifespanMillis, name.capacity());
+        this.format = new TimestampFormat(name.body());
+        this.resolutionMicros = format.resolutionMicros();
+        this.longestElementBytes = MemoryEstimate.longestElement(name);
+    }
+
+    static @Nullable Refusal refusalOf(ResourceName name) {
+        if (name.body().length() > MAX_FORMAT_LENGTH) {
+            return Refusal.FORMAT_TOO_LONG;
+        }
+        TimestampFormat format = new TimestampFormat(name.body());
+        if (format.resolutionMicros() == 0) {
+            return Refusal.FORMAT_TOO_COARSE;
+        }
+        return format.isTooLong() ? Refusal.FORMAT_TOO_LONG : null;
+    }
+
+    @Override
+    boolean isPossible(Claim claim) {
+        return !exhausted;
+    }
+
+    @Override
+    int offer(ApplyContext context) {
+        return free() > 0 && isOpen(context) ? 1 : 0;
+    }
+
+    @Override
+    void allocate(Claim claim, ApplyContext context) {
+        long now = context.nowMicros;
+        TableZone zone = context.state.zone;
+        String element = text(now, context.state);
+        claim.element = element;
+        lastBucket = bucket(now);
+        lastLocalBucket = localBucket(now, zone);
+        if (!format.isComplete()) {
+            remember(element);
+            fingerprints.add(format.fingerprint(now, zone));
+            exhausted = isExhausted(context);
+        }
+    }
+
+    /** Whether there is no new element, or no room to remember one. */
+    private boolean isExhausted(ApplyContext context) {
+        return issued.size() >= context.state.limits.get(TableLimit.TIMESTAMP_ELEMENTS)
+                || !comesAgain(context.nowMicros, context.state);
+    }
+
+    /** The limit of remembered elements and the time zone may have changed. */
+    @Override
+    void settingsChanged(ApplyContext context) {
+        exhausted = !issued.isEmpty() && isExhausted(context);
+    }
+
+    private void remember(String element) {
+        if (issued.add(element)) {
+            rememberedBytes += MemoryEstimate.ofRemembered(element.length());
+        }
+    }
+
+    /** Reserves room for the element of each waiter, and for remembering it. */
+    @Override
+    long ownBytes() {
+        return super.ownBytes() + longestElementBytes * (holders.size() + 2L * waiterCount()) + rememberedBytes;
+    }
+
+    @Override
+    boolean grantWaiters(ApplyContext context) {
+        boolean isComplete = super.grantWaiters(context);
+        if (!exhausted) {
+            return isComplete;
+        }
+        List<Claim> refused = new ArrayList<>();
+        for (Claim waiter : waitersAfter(Long.MIN_VALUE)) {
+            if (!context.mayServe(refused.isEmpty())) {
+                break;
+            }
+            refused.add(waiter);
+        }
+        refused.forEach(waiter -> refuseWaiter(waiter, Refusal.IMPOSSIBLE, context));
+        return waiterCount() == 0;
+    }
+
+    @Override
+    long nextServiceMicros(ApplyContext context) {
+        if (waiterCount() == 0 || free() <= 0) {
+            return Long.MAX_VALUE;
+        }
+        long now = context.nowMicros;
+        TableZone zone = context.state.zone;
+        long next = (bucket(now) + 1) * resolutionMicros;
+        long local = zone.localMicros(now);
+        long nextLocal = now + (Math.floorDiv(local, resolutionMicros) + 1) * resolutionMicros - local;
+        long earliest = Math.min(next, nextLocal);
+        if (lastBucket == NEVER) {
+            return earliest;
+        }
+        earliest = Math.max(earliest, (lastBucket + 1) * resolutionMicros);
+        return format.isUniversal() ? earliest : zone.firstAtLocal(earliest, (lastLocalBucket + 1) * resolutionMicros);
+    }
+
+    @Override
+    int serviceWork() {
+        return format.isComplete() ? TEXT_WORK : SEARCH_WORK;
+    }
+
+    @Override
+    boolean isOpen(ApplyContext context) {
+        long now = context.nowMicros;
+        TableZone zone = context.state.zone;
+        return bucket(now) > lastBucket
+                && (format.isUniversal() || localBucket(now, zone) > lastLocalBucket)
+                && (format.isComplete() || isNew(now, context.state));
+    }
+
+    private boolean isNew(long micros, TableState state) {
+        return !fingerprints.contains(format.fingerprint(micros, state.zone)) && !issued.contains(text(micros, state));
+    }
+
+    private boolean comesAgain(long now, TableState state) {
+        for (long ahead = 1; ahead <= BUCKETS_AHEAD; ahead++) {
+            long moment = now + ahead * resolutionMicros;
+            if (isNew(moment, state)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private String text(long micros, TableState state) {
+        if (micros != lastTextMicros || !state.zone.equals(lastTextZone)) {
+            lastText = format.format(micros, state.zone, state.level);
+            lastTextMicros = micros;
+            lastTextZone = state.zone;
+            textsMade++;
+        }
+        return lastText;
+    }
+
+    private long bucket(long micros) {
+        return Math.floorDiv(micros, resolutionMicros);
+    }
+
+    private long localBucket(long micros, TableZone zone) {
+        return Math.floorDiv(zone.localMicros(micros), resolutionMicros);
+    }
+
+    @Override
+    void writeState(SnapshotWriter out) {
+        out.writeLong(lastBucket);
+        out.writeLong(lastLocalBucket);
+        out.writeBoolean(exhausted);
+        out.writeInt(issued.size());
+        for (String element : issued) {
+            out.writeText(element);
+        }
+        out.writeInt(fingerprints.size());
+        for (int i = 0; i < fingerprints.size(); i++) {
+            out.writeLong(fingerprints.get(i));
+        }
+    }
+
+    @Override
+    void readState(SnapshotReader in) {
+        lastBucket = in.readLong();
+        lastLocalBucket = in.readLong();
+        exhausted = in.readBoolean();
+        for (int left = in.readCount(); left > 0; left--) {
+            remember(in.readText());
+        }
+        for (int left = in.readCount(); left > 0; left--) {
+            fingerprints.add(in.readLong());
+        }
+    }
+
+    /** A sorted array of numbers, which takes eight to sixteen bytes for each. Adding one moves all greater ones. */
+    private static final class SortedLongSet {
+        private long[] sorted = new long[4];
+        private int size;
+
+        int size() {
+            return size;
+        }
+
+        boolean contains(long number) {
+            return Arrays.binarySearch(sorted, 0, size, number) >= 0;
+        }
+
+        void add(long number) {
+            int found = Arrays.binarySearch(sorted, 0, size, number);
+            if (found >= 0) {
+                return;
+            }
+            int at = -found - 1;
+            if (size == sorted.length) {
+                sorted = Arrays.copyOf(sorted, 2 * size);
+            }
+            System.arraycopy(sorted, at, sorted, at + 1, size - at);
+            sorted[at] = number;
+            size++;
+        }
+
+        long get(int index) {
+            return sorted[index];
+        }
+    }
+}

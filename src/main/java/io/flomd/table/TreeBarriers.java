@@ -1,0 +1,120 @@
+package io.flomd.table;
+
+import io.flomd.resource.ResourceName;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.NavigableMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds barriers in a tree that wait for locks of one session. Checks these locks only once for each path with
+ * barriers, so it is valid until the tree changes.
+ */
+final class TreeBarriers {
+    private static final long NONE = Long.MAX_VALUE;
+
+    private final HeldPaths held;
+    private final ApplyContext context;
+    /** {@linkplain Claim#order Order} of the first such barrier on each path. */
+    private final ShrinkingMap<PathNode, Long> firstAt = new ShrinkingMap<>();
+
+    TreeBarriers(Attachment holder, ApplyContext context) {
+        this.held = new HeldPaths(holder);
+        this.context = context;
+    }
+
+    /** Returns the order of the first such barrier on, above or below the path, but at most the given one. */
+    long firstAround(PathNode path, long before) {
+        long first = Math.min(before, firstAtOrAbove(path));
+        Deque<PathNode> within = new ArrayDeque<>();
+        for (PathNode node = path; node != null; node = within.poll()) {
+            first = Math.min(first, firstAt(node));
+            for (PathNode child : node.awaitedChildren()) {
+                if (child.firstAwaited() >= first) {
+                    // The remaining children have only later waiters.
+                    break;
+                }
+                if (child.isBlockedBelow(first)) {
+                    within.push(child);
+                }
+            }
+        }
+        return first;
+    }
+
+    /** Returns the order of the first such barrier on or above the path; {@link Long#MAX_VALUE} if there is none. */
+    long firstAtOrAbove(PathNode path) {
+        long first = NONE;
+        for (PathNode node = path; node != null; node = node.parent) {
+            first = Math.min(first, firstAt(node));
+        }
+        return first;
+    }
+
+    private long firstAt(PathNode node) {
+        if (!node.isBarrier()) {
+            return NONE;
+        }
+        Long known = firstAt.get(node);
+        if (known == null) {
+            context.steps++;
+            Claim any = node.queue().first();
+            Claim first = any == null ? null : node.queue().firstBarrier(context, held.compatibleAround(any.name));
+            known = first == null ? NONE : first.order;
+            firstAt.put(node, known);
+        }
+        return known;
+    }
+
+    /**
+     * Finds the modes that are compatible with a session's locks in a tree. Remembers those of each path, so it is
+     * valid only until the locks change.
+     */
+    static final class HeldPaths {
+        private static final int ALL = -1;
+
+        private final NavigableMap<ResourceName, DoublyLinkedList<Claim>> holders;
+        /** Compatible modes by path. */
+        private final ShrinkingMap<ResourceName, Integer> known = new ShrinkingMap<>();
+
+        HeldPaths(Attachment holder) {
+            this.holders = holder.holders.byPath();
+        }
+
+        /**
+         * Returns the modes that are compatible with all locks of the session on, above and below the path, as a bit
+         * set.
+         */
+        int compatibleAround(ResourceName path) {
+            String text = path.bytesAsText();
+            int modes = compatibleWith(path, holders.get(path));
+            for (int end = text.indexOf('/', 1); end >= 0; end = text.indexOf('/', end + 1)) {
+                ResourceName above = ResourceName.ofPath(text.substring(0, end));
+                modes &= compatibleWith(above, holders.get(above));
+            }
+            // The character '0' follows '/', so this range contains all paths below.
+            NavigableMap<ResourceName, DoublyLinkedList<Claim>> below =
+                    holders.subMap(ResourceName.ofPath(text + '/'), true, ResourceName.ofPath(text + '0'), false);
+            for (Map.Entry<ResourceName, DoublyLinkedList<Claim>> entry : below.entrySet()) {
+                modes &= compatibleWith(entry.getKey(), entry.getValue());
+            }
+            return modes;
+        }
+
+        private int compatibleWith(ResourceName path, @Nullable DoublyLinkedList<Claim> onPath) {
+            if (onPath == null) {
+                return ALL;
+            }
+            Integer modes = known.get(path);
+            if (modes == null) {
+                modes = ALL;
+                for (Claim holder : onPath) {
+                    modes &= holder.mode.compatibleModes();
+                }
+                known.put(path, modes);
+            }
+            return modes;
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package io.flomd.table;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Grants requests that name locks of their own task {@linkplain Compound#beside beside them}, which do not block them.
+ * Such a request waits in the ordinary queue. The queue knows nothing of this exception, so each grant also checks the
+ * few waiters here.
+ */
+final class Upgrades {
+    /** Maximum number of earlier waiters that are checked for a barrier. */
+    private static final int MAX_CHECKED = 64;
+
+    /** Waiters by the order of their resource, and by arrival. */
+    private final NavigableMap<Long, NavigableMap<Long, Claim>> waiters = new TreeMap<>();
+
+    /** Whether a request of this task may name the lock as its own. */
+    static boolean isOwn(Claim holder, @Nullable String task) {
+        return task != null && task.equals(holder.task) && holder.name.type().hasModes();
+    }
+
+    /** Returns the held locks of the claim's resource that it names as its own. */
+    static List<Claim> ownLocks(Claim claim) {
+        CompoundRequest whole = claim.whole();
+        if (whole == null || whole.beside().isEmpty()) {
+            return List.of();
+        }
+        List<Claim> own = new ArrayList<>();
+        for (long token : whole.beside()) {
+            Claim holder = claim.attachment.resource.holder(token);
+            if (holder != null && isOwn(holder, claim.task)) {
+                own.add(holder);
+            }
+        }
+        return own;
+    }
+
+    static boolean isUpgrade(Claim claim) {
+        return !ownLocks(claim).isEmpty();
+    }
+
+    /** Whether the claim names own locks, and only those keep it from being granted. */
+    static boolean isGrantable(Claim claim, ApplyContext context) {
+        List<Claim> own = ownLocks(claim);
+        return !own.isEmpty()
+                && claim.attachment.resource.fitsWithout(own, claim)
+                && barrierOf(claim, own, context) == null;
+    }
+
+    /**
+     * Returns the first barrier that the claim must wait for, or null. The claim passes a barrier that its own locks
+     * block, and all waiters after it, because these may wait for that barrier.
+     */
+    static @Nullable Claim barrierOf(Claim claim, List<Claim> own, ApplyContext context) {
+        Resource resource = claim.attachment.resource;
+        int left = MAX_CHECKED;
+        for (Claim waiter : resource.waitersAfter(Long.MIN_VALUE)) {
+            if (left-- == 0 || waiter.order >= claim.order) {
+                break;
+            } else if (waiter.hasPriority() || context.isBarrier(resource.overtakesOf(waiter))) {
+                for (Claim holder : own) {
+                    if (holder.blocks(waiter)) {
+                        return null;
+                    }
+                }
+                if (waiter.name.isSameOrBelow(claim.name) || claim.name.isSameOrBelow(waiter.name)) {
+                    return waiter;
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Whether the claim could not wait, because its resource has as many such waiters as it may. */
+    boolean isFull(Claim claim) {
+        NavigableMap<Long, Claim> ofResource = waiters.get(claim.attachment.resource.order);
+        return ofResource != null && ofResource.size() >= LockTable.MAX_UPGRADES && namesLocks(claim.whole());
+    }
+
+    static boolean namesLocks(@Nullable CompoundRequest whole) {
+        return whole != null && !whole.beside().isEmpty();
+    }
+
+    /** Records a new waiter if its request names locks beside it. */
+    void add(Claim waiter, CompoundRequest whole) {
+        if (namesLocks(whole)) {
+            waiters.computeIfAbsent(waiter.attachment.resource.order, order -> new TreeMap<>())
+                    .put(waiter.arrival, waiter);
+        }
+    }
+
+    void remove(Claim claim) {
+        NavigableMap<Long, Claim> ofResource = waiters.get(claim.attachment.resource.order);
+        if (ofResource != null && ofResource.remove(claim.arrival) != null && ofResource.isEmpty()) {
+            waiters.remove(claim.attachment.resource.order);
+        }
+    }
+
+    /** Returns the first waiter of the resource that {@link #isGrantable}, or null. */
+    @Nullable
+    Claim next(Resource resource, ApplyContext context) {
+        NavigableMap<Long, Claim> ofResource = waiters.isEmpty() ? null : waiters.get(resource.order);
+        Claim first = null;
+        if (ofResource != null) {
+            for (Claim waiter : ofResource.values()) {
+                if ((first == null || waiter.order < first.order) && isGrantable(waiter, context)) {
+                    first = waiter;
+                }
+            }
+        }
+        return first;
+    }
+}

@@ -1,0 +1,81 @@
+package io.flomd.table;
+
+import io.flomd.resource.ResourceName;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects a part of a table. Resources are sorted by the bytes of their names.
+ *
+ * @param part resources, requests that wait for creation, or both
+ * @param name only this resource and requests for its creation, or null; for a path, also those above and below it
+ * @param prefix only resources whose names begin with this text; hierarchical ones are named by their first level
+ * @param session only what this session holds or waits for, or null
+ * @param after position after which the page begins; null for the first page
+ * @param limit maximum size of a page, 1 or more: each resource, holder and waiter counts 1, plus 1 for each
+ *     {@value #NAME_BYTES} bytes of its name
+ */
+public record ViewQuery(
+        Part part,
+        @Nullable ResourceName name,
+        String prefix,
+        @Nullable SessionId session,
+        @Nullable ViewCursor after,
+        int limit) {
+    public static final int NAME_BYTES = 128;
+
+    public enum Part {
+        EVERYTHING,
+        /** Existing resources with their holders and waiters. */
+        RESOURCES,
+        /** Requests that wait for creation. */
+        AWAITED_CREATIONS
+    }
+
+    /** @throws IllegalArgumentException if the limit is less than 1, or both a name and a session are given */
+    public ViewQuery {
+        if (limit < 1) {
+            throw new IllegalArgumentException("the limit of a page is " + limit + ", but must be 1 or more");
+        }
+        if (name != null && session != null) {
+            throw new IllegalArgumentException("a view is of one name or of one session, not of both");
+        }
+    }
+
+    public static ViewQuery all(int limit) {
+        return new ViewQuery(Part.EVERYTHING, null, "", null, null, limit);
+    }
+
+    /** Selects one resource, or one path with those above and below it. */
+    public static ViewQuery ofName(ResourceName name, int limit) {
+        return new ViewQuery(Part.EVERYTHING, name, "", null, null, limit);
+    }
+
+    public static ViewQuery ofPrefix(String prefix, int limit) {
+        return new ViewQuery(Part.EVERYTHING, null, prefix, null, null, limit);
+    }
+
+    public static ViewQuery ofSession(SessionId session, int limit) {
+        return new ViewQuery(Part.EVERYTHING, null, "", session, null, limit);
+    }
+
+    /** Returns this query for one part, from its beginning. */
+    public ViewQuery only(Part wanted) {
+        return new ViewQuery(wanted, name, prefix, session, null, limit);
+    }
+
+    public ViewQuery after(ViewCursor place) {
+        return new ViewQuery(part, name, prefix, session, place, limit);
+    }
+
+    /**
+     * Returns the query for the page after this one, to read all resources and then all requests that wait for
+     * creation; null if there is none.
+     */
+    public @Nullable ViewQuery next(LockPage page) {
+        ViewCursor place = page.next();
+        if (place != null) {
+            return after(place);
+        }
+        return part == Part.RESOURCES ? only(Part.AWAITED_CREATIONS) : null;
+    }
+}

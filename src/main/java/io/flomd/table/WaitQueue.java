@@ -1,0 +1,475 @@
+package io.flomd.table;
+
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Waiters of one resource or path, in {@linkplain Claim#order order}.
+ *
+ * <p>Adding, removing, searching by demand and counting overtakings take logarithmic time. Only adding before others,
+ * which needs a priority, takes linear time, however many are added together. Waiters are in an array. Trees of
+ * summaries find the first waiter whose demand an offer meets, or does not meet. A tree of sums counts how often each
+ * waiter was overtaken. A grant overtakes all earlier waiters, so no waiter has a higher count than the one before it.
+ * Not thread-safe.
+ */
+final class WaitQueue {
+    private static final int INITIAL_CAPACITY = 8;
+    private static final int MIDDLE_INDEX = 1 << 30;
+
+    private final Demand demand;
+    private @Nullable Claim[] waiters = new Claim[INITIAL_CAPACITY];
+    /** Order of the waiter at each slot, kept when the waiter leaves, so that slots stay sorted. */
+    private long[] orders = new long[INITIAL_CAPACITY];
+
+    /**
+     * Binary tree of demands. The second half of the array contains the slots, and each earlier node combines two
+     * others.
+     */
+    private int[] summaries;
+    /** Like {@link #summaries}, but of complements of units. For modes, both are the same array. */
+    private int[] largest;
+    /** Fenwick tree, in which an overtaking is added at the last slot that it affects. */
+    private int[] overtakes = new int[INITIAL_CAPACITY + 1];
+
+    private int overtakesInAll;
+    private int head;
+    private int tail;
+    private int size;
+
+    /** Index of a waiter in slot 0. It changes instead of all indexes when the waiters move together. */
+    private int firstIndex = MIDDLE_INDEX;
+
+    WaitQueue(Demand demand) {
+        this.demand = demand;
+        summaries = emptyTree(INITIAL_CAPACITY);
+        largest = newLargest();
+    }
+
+    int size() {
+        return size;
+    }
+
+    boolean isEmpty() {
+        return size == 0;
+    }
+
+    @Nullable
+    Claim first() {
+        return size == 0 ? null : waiters[head];
+    }
+
+    void forEach(Consumer<Claim> action) {
+        for (int slot = head; slot < tail; slot++) {
+            Claim waiter = waiters[slot];
+            if (waiter != null) {
+                action.accept(waiter);
+            }
+        }
+    }
+
+    Iterable<Claim> after(long order) {
+        return () -> new From(slotAfter(order));
+    }
+
+    /** @param added waiters in order */
+    void add(List<Claim> added, ToIntFunction<Claim> demandOf) {
+        boolean isBeforeOthers = tail > head && orders[tail - 1] > added.get(0).order;
+        if (isBeforeOthers && added.size() == 1 && added.get(0).hasPriority()) {
+            insert(added.get(0));
+        } else if (isBeforeOthers) {
+            int capacity = waiters.length;
+            while (capacity < size + added.size()) {
+                capacity *= 2;
+            }
+            move(capacity, added);
+        }
+        for (Claim waiter : added) {
+            if (!waiter.isWaiting()) {
+                append(waiter);
+            }
+            summarize(slotOf(waiter), demand.summaryOf(demandOf.applyAsInt(waiter)));
+            size++;
+        }
+    }
+
+    private void append(Claim waiter) {
+        if (tail == waiters.length && size > waiters.length / 2) {
+            grow();
+        } else if (tail == waiters.length) {
+            move(waiters.length, List.of());
+        }
+        place(waiter);
+    }
+
+    /** Puts the waiter into the next slot. */
+    private void place(Claim waiter) {
+        place(waiter, tail++);
+    }
+
+    private void place(Claim waiter, int slot) {
+        waiters[slot] = waiter;
+        orders[slot] = waiter.order;
+        waiter.queueIndex = firstIndex + slot;
+    }
+
+    private int slotOf(Claim waiter) {
+        return waiter.queueIndex - firstIndex;
+    }
+
+    /**
+     * Places a waiter with a priority, without its demand. Only earlier waiters move, which usually are few. They have
+     * priorities too, so their counts of overtakings do not matter.
+     */
+    private void insert(Claim waiter) {
+        if (freeSlotBefore(slotAfter(waiter.order)) < 0) {
+            makeRoomInFront();
+        }
+        int slot = slotAfter(waiter.order) - 1;
+        int free = freeSlotBefore(slot + 1);
+        head = Math.min(head, free);
+        for (; free < slot; free++) {
+            place(Objects.requireNonNull(waiters[free + 1]), free);
+            summarize(free, summaries[waiters.length + free + 1]);
+        }
+        place(waiter, slot);
+    }
+
+    /** Returns -1 if there is none. */
+    private int freeSlotBefore(int slot) {
+        int free = slot - 1;
+        while (free >= 0 && waiters[free] != null) {
+            free--;
+        }
+        return free;
+    }
+
+    /** Moves all waiters, of which the first one is in slot 0, towards the end. */
+    private void makeRoomInFront() {
+        int old = waiters.length;
+        if (firstIndex < MIDDLE_INDEX / 2 || (size <= old / 2 && tail > old / 4 * 3)) {
+            move(old, List.of());
+        }
+        @Nullable Claim[] oldWaiters = waiters;
+        long[] oldOrders = orders;
+        int[] oldSummaries = summaries;
+        int[] oldOvertakes = overtakes;
+        int used = tail;
+        int total = overtakesInAll;
+        int capacity = used > old / 4 * 3 ? 2 * old : old;
+        int room = (capacity - used) / 2;
+        PrefixSums.toPlainCounts(oldOvertakes);
+        allocate(capacity);
+        System.arraycopy(oldWaiters, 0, waiters, room, used);
+        System.arraycopy(oldOrders, 0, orders, room, used);
+        System.arraycopy(oldSummaries, old, summaries, capacity + room, used);
+        System.arraycopy(oldOvertakes, 1, overtakes, room + 1, used);
+        head = room;
+        tail = room + used;
+        firstIndex -= room;
+        overtakesInAll = total;
+        PrefixSums.toSums(overtakes);
+        sumUp();
+    }
+
+    void remove(Claim waiter) {
+        int slot = slotOf(waiter);
+        if (slot < head || slot >= tail || waiters[slot] != waiter) {
+            throw new IllegalStateException("claim " + waiter.request + " is not in the queue");
+        }
+        waiters[slot] = null;
+        waiter.queueIndex = -1;
+        summarize(slot, demand.none());
+        size--;
+        if (size == 0) {
+            clear();
+        } else {
+            while (waiters[head] == null) {
+                head++;
+            }
+            if (size < waiters.length / 4 && waiters.length > INITIAL_CAPACITY) {
+                // The arrays shrink with the queue, so that a waiter takes at most four slots.
+                move(waiters.length / 2, List.of());
+            }
+        }
+    }
+
+    /** Returns the modes that waiters need, as a bit set. */
+    int demands() {
+        return summaries[1];
+    }
+
+    /** Returns the first waiter whose demand the offer meets, or null. */
+    @Nullable
+    Claim firstFit(int offer) {
+        return firstWanted(summaries, demand.summaryOf(offer));
+    }
+
+    /** Counts one overtaking for each waiter before this order. */
+    void overtake(long order) {
+        if (size == 0) {
+            return;
+        }
+        int slot = slotAfter(order - 1) - 1;
+        if (slot >= head) {
+            addOvertakes(slot, 1);
+        }
+    }
+
+    /**
+     * Returns how often the waiter was overtaken; 0 if it has a priority. Its count is not used then, and depends on
+     * the order in which waiters got their priority.
+     */
+    int overtakesOf(Claim waiter) {
+        return waiter.hasPriority() ? 0 : overtakesInAll - PrefixSums.before(overtakes, slotOf(waiter));
+    }
+
+    /** Whether the first waiter is a barrier ({@link Resource}). If not, none is. */
+    boolean hasBarrier(ApplyContext context) {
+        return size > 0 && isBarrier(head, context);
+    }
+
+    boolean hasBarrierBefore(long order, ApplyContext context) {
+        return hasBarrier(context) && orders[head] < order;
+    }
+
+    private boolean isBarrier(int slot, ApplyContext context) {
+        return orders[slot] < 0 || context.isBarrier(overtakesInAll - PrefixSums.before(overtakes, slot));
+    }
+
+    /** Returns the last barrier before this order, or null. */
+    @Nullable
+    Claim lastBarrier(ApplyContext context, long order) {
+        int slot = Math.min(slotAfter(order - 1), barrierEnd(context)) - 1;
+        if (slot < head) {
+            return null;
+        }
+        int capacity = waiters.length;
+        int node = capacity + slot;
+        while (summaries[node] == demand.none()) {
+            // Climb to the next subtree on the left, and descend into it. The first waiter is there, or further left.
+            while ((node & 1) == 0) {
+                node /= 2;
+            }
+            node--;
+        }
+        while (node < capacity) {
+            node = summaries[2 * node + 1] == demand.none() ? 2 * node : 2 * node + 1;
+        }
+        return waiters[node - capacity];
+    }
+
+    /** Returns the first barrier whose demand the offer does not meet, or null. */
+    @Nullable
+    Claim firstBarrier(ApplyContext context, int offer) {
+        Claim first = firstWanted(largest, demand.beyond(offer));
+        return first != null && isBarrier(slotOf(first), context) ? first : null;
+    }
+
+    /** Returns the slot after the last barrier. Barriers come first, because counts never grow towards the end. */
+    private int barrierEnd(ApplyContext context) {
+        int low = head;
+        int high = tail;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (isBarrier(middle, context)) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    /** Sets how often the last waiter was overtaken. Used while a snapshot is restored, first waiter first. */
+    void restoreOvertakesOfLast(int count) {
+        int slot = tail - 1;
+        // An overtaking at this slot also counts for earlier waiters, which have theirs already.
+        addOvertakes(slot, count);
+        if (slot > 0) {
+            addOvertakes(slot - 1, -count);
+        }
+    }
+
+    private void clear() {
+        if (waiters.length > INITIAL_CAPACITY) {
+            allocate(INITIAL_CAPACITY);
+        } else {
+            Arrays.fill(overtakes, 0);
+            overtakesInAll = 0;
+            head = 0;
+            tail = 0;
+        }
+    }
+
+    /** Waiters keep their slots, so that none of them is touched. */
+    private void grow() {
+        int capacity = waiters.length;
+        int[] oldSummaries = summaries;
+        waiters = Arrays.copyOf(waiters, 2 * capacity);
+        orders = Arrays.copyOf(orders, 2 * capacity);
+        overtakes = Arrays.copyOf(overtakes, 2 * capacity + 1);
+        overtakes[2 * capacity] = overtakesInAll;
+        summaries = emptyTree(2 * capacity);
+        largest = newLargest();
+        System.arraycopy(oldSummaries, capacity, summaries, 2 * capacity, capacity);
+        sumUp();
+    }
+
+    /**
+     * Moves the waiters to the start of new arrays, in linear time.
+     *
+     * @param added others in order, which are placed among them without their demands
+     */
+    private void move(int capacity, List<Claim> added) {
+        @Nullable Claim[] oldWaiters = waiters;
+        int[] oldSummaries = summaries;
+        int[] oldOvertakes = overtakes;
+        int oldHead = head;
+        int oldTail = tail;
+        PrefixSums.toPlainCounts(oldOvertakes);
+        allocate(capacity);
+        firstIndex = MIDDLE_INDEX;
+        Deque<Claim> others = new ArrayDeque<>(added);
+        for (int slot = oldHead; slot < oldTail; slot++) {
+            Claim waiter = oldWaiters[slot];
+            if (waiter != null) {
+                while (!others.isEmpty() && others.getFirst().order < waiter.order) {
+                    place(others.remove());
+                }
+                summaries[capacity + tail] = oldSummaries[oldWaiters.length + slot];
+                place(waiter);
+            }
+            // Counts at the slot of a removed waiter still apply to earlier ones.
+            overtakes[tail] += oldOvertakes[slot + 1];
+        }
+        others.forEach(this::place);
+        for (int place = 1; place <= tail; place++) {
+            overtakesInAll += overtakes[place];
+        }
+        PrefixSums.toSums(overtakes);
+        sumUp();
+    }
+
+    private void allocate(int capacity) {
+        waiters = new Claim[capacity];
+        orders = new long[capacity];
+        summaries = emptyTree(capacity);
+        largest = newLargest();
+        overtakes = new int[capacity + 1];
+        overtakesInAll = 0;
+        head = 0;
+        tail = 0;
+    }
+
+    private int[] emptyTree(int capacity) {
+        int[] tree = new int[2 * capacity];
+        Arrays.fill(tree, demand.none());
+        return tree;
+    }
+
+    private int[] newLargest() {
+        return demand == Demand.UNITS ? emptyTree(waiters.length) : summaries;
+    }
+
+    /** Computes both trees from their slots. */
+    private void sumUp() {
+        int capacity = waiters.length;
+        if (largest != summaries) {
+            for (int node = capacity + head; node < capacity + tail; node++) {
+                largest[node] = complement(summaries[node]);
+            }
+        }
+        for (int node = capacity - 1; node > 0; node--) {
+            summaries[node] = demand.combine(summaries[2 * node], summaries[2 * node + 1]);
+            largest[node] = demand.combine(largest[2 * node], largest[2 * node + 1]);
+        }
+    }
+
+    private void summarize(int slot, int summary) {
+        set(summaries, slot, summary);
+        if (largest != summaries) {
+            set(largest, slot, complement(summary));
+        }
+    }
+
+    private int complement(int summary) {
+        return summary == demand.none() ? summary : ~summary;
+    }
+
+    private void set(int[] tree, int slot, int summary) {
+        int node = waiters.length + slot;
+        tree[node] = summary;
+        while (node > 1) {
+            node /= 2;
+            int combined = demand.combine(tree[2 * node], tree[2 * node + 1]);
+            if (tree[node] == combined) {
+                return;
+            }
+            tree[node] = combined;
+        }
+    }
+
+    private @Nullable Claim firstWanted(int[] tree, int wanted) {
+        if (!demand.matches(tree[1], wanted)) {
+            return null;
+        }
+        int node = 1;
+        while (node < waiters.length) {
+            node = demand.matches(tree[2 * node], wanted) ? 2 * node : 2 * node + 1;
+        }
+        return waiters[node - waiters.length];
+    }
+
+    /** Returns the first slot with a greater order, or the end. */
+    private int slotAfter(long order) {
+        int low = head;
+        int high = tail;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (orders[middle] > order) {
+                high = middle;
+            } else {
+                low = middle + 1;
+            }
+        }
+        return low;
+    }
+
+    private void addOvertakes(int slot, int count) {
+        overtakesInAll += count;
+        PrefixSums.add(overtakes, slot, count);
+    }
+
+    private final class From implements Iterator<Claim> {
+        private int slot;
+
+        From(int slot) {
+            this.slot = slot;
+        }
+
+        @Override
+        public boolean hasNext() {
+            while (slot < tail && waiters[slot] == null) {
+                slot++;
+            }
+            return slot < tail;
+        }
+
+        @Override
+        public Claim next() {
+            Claim waiter = hasNext() ? waiters[slot++] : null;
+            if (waiter == null) {
+                throw new NoSuchElementException();
+            }
+            return waiter;
+        }
+    }
+}

@@ -1,0 +1,171 @@
+package io.flomd.table;
+
+import io.flomd.resource.ResourceName;
+import io.flomd.testing.SessionCommands;
+import io.flomd.testing.TestLimits;
+import io.flomd.testing.Wish;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Clients of one lock table, each with one request, for tests that read like examples. */
+final class Clients {
+    static final long SECOND = 1_000_000;
+
+    private final List<LockEffect> effects = new ArrayList<>();
+    private final SessionCommands commands = new SessionCommands();
+    private LockTable table;
+    private long count;
+    private long monotonicMicros;
+
+    Clients() {
+        this(LockTable.NEWEST_LEVEL);
+    }
+
+    Clients(int level) {
+        LockLimits limits = TestLimits.of(10_000, 10_000).with(TableLimit.LEASES, 10_000);
+        table = new LockTable(level, limits, TableZone.UTC, 1);
+    }
+
+    /** A connection, or a lease if there is a key. */
+    final class Client {
+        final SessionId id;
+        private final @Nullable LeaseKey key;
+        private final AcquireRequest request;
+
+        private Client(SessionId id, @Nullable LeaseKey key, AcquireRequest request) {
+            this.id = id;
+            this.key = key;
+            this.request = request;
+        }
+
+        LeaseKey key() {
+            return Objects.requireNonNull(key, "the client has no lease");
+        }
+
+        /** Returns what the client was told last about its first request. */
+        String state() {
+            String state = "";
+            for (LockEffect effect : effects()) {
+                if (effect instanceof LockEffect.Granted || effect instanceof LockEffect.AllGranted) {
+                    state = "holds";
+                } else if (effect instanceof LockEffect.Enqueued) {
+                    state = "waits";
+                } else if (effect instanceof LockEffect.Refused refused) {
+                    state = "refused " + refused.refusal();
+                } else if (effect instanceof LockEffect.Lost lost) {
+                    state = "lost " + lost.loss();
+                } else if (effect instanceof LockEffect.Revoked) {
+                    state = "lost REVOKED";
+                } else if (effect instanceof LockEffect.Expired) {
+                    state = "expired";
+                } else if (effect instanceof LockEffect.WaitEnded) {
+                    state = "withdrawn";
+                }
+            }
+            return state;
+        }
+
+        /** Returns all effects that were addressed to the client. */
+        List<LockEffect> effects() {
+            return effects.stream()
+                    .filter(effect -> effect.addressed() != null && id.equals(effect.session()))
+                    .toList();
+        }
+
+        /** Returns the locks that the table has for the client, including provisional ones, by filed name. */
+        List<LockView.Holder> locks() {
+            return holders().filter(holder -> holder.session().equals(id)).toList();
+        }
+
+        long token() {
+            return locks().get(0).token();
+        }
+
+        /** Sends another request; a lease repeats the number of its first one. */
+        List<LockEffect> ask(Wish wish) {
+            return ask(1, wish);
+        }
+
+        List<LockEffect> ask(long number, Wish wish) {
+            return apply(
+                    key == null
+                            ? commands.acquire(id, 0, wish.request())
+                            : new LeaseCommand.Acquire(key, number, 0, wish.request(), LockTimes.NONE));
+        }
+
+        void release() {
+            apply(
+                    key == null
+                            ? commands.release(id, 0, request.resource(), false)
+                            : new LeaseCommand.Release(key, 1, 0, false));
+        }
+
+        void close() {
+            apply(key == null ? commands.close(id, 0) : new LeaseCommand.End(key, 0));
+        }
+
+        /** Revokes the lock with this filed name as an operator. */
+        void revoke(String name) {
+            apply(new LockCommand.RevokeLock(id, ResourceName.of(name), 1, 0, "an operator"));
+        }
+
+        /** Searches for a deadlock in which the client waits for this name. */
+        void endDeadlock(String name) {
+            apply(new LockCommand.EndDeadlock(id, ResourceName.of(name), 1, 0));
+        }
+    }
+
+    Client connect(Wish wish) {
+        Client client = new Client(new SessionId(0, ++count), null, wish.request());
+        apply(SessionCommands.open(client.id, 0));
+        client.ask(wish);
+        return client;
+    }
+
+    Client lease(Wish wish) {
+        return lease(wish, LockTimes.NONE);
+    }
+
+    Client lease(Wish wish, LockTimes times) {
+        LeaseKey key = new LeaseKey(++count << 5, count);
+        apply(new LeaseCommand.Open(key, 0, new SessionInfo("test", "client " + count, null, 0), 3_600 * SECOND));
+        apply(new LeaseCommand.Acquire(key, 1, 0, wish.request(), times));
+        return new Client(key.session(), key, wish.request());
+    }
+
+    /** Applies the command and the ticks that continue it. Returns the effects of the command alone. */
+    List<LockEffect> apply(LockCommand command) {
+        List<LockEffect> own = table.apply(command);
+        effects.addAll(own);
+        while (table.hasOverdueWork()) {
+            effects.addAll(table.apply(new LockCommand.Tick(0, monotonicMicros, true)));
+        }
+        return own;
+    }
+
+    void passSeconds(int seconds) {
+        monotonicMicros += seconds * SECOND;
+        apply(new LockCommand.Tick(0, monotonicMicros, true));
+    }
+
+    /** Continues with a table that is restored from a snapshot. */
+    void failOver() {
+        table = WholeTable.restore(WholeTable.snapshot(table));
+    }
+
+    LockTable table() {
+        return table;
+    }
+
+    /** Returns the filed names of all locks. */
+    List<String> locked() {
+        return holders().map(holder -> holder.name().text()).toList();
+    }
+
+    private Stream<LockView.Holder> holders() {
+        return WholeTable.view(table).resources().stream().flatMap(resource -> resource.holders().stream());
+    }
+}

@@ -1,0 +1,187 @@
+package io.flomd.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.flomd.testing.CompoundInvariants;
+import io.flomd.testing.CompoundTraces;
+import io.flomd.testing.Seeds;
+import io.flomd.testing.Trace;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** Properties of random traces with all options, which are checked without the reference table. */
+class CompoundPropertiesTest {
+    private static final int TRACES = 300;
+
+    @Test
+    void invariantsHoldAndARestoredTableBehavesLikeTheOriginal() {
+        Seeds.check(TRACES, CompoundTraces::withDeadlocks, CompoundPropertiesTest::checkWithReplica);
+    }
+
+    @Test
+    void invariantsHoldWhenTheTableLevelRisesWhileRequestsWait() {
+        Seeds.check(TRACES / 3, CompoundTraces::withDeadlocks, trace -> {
+            List<LockCommand> steps = new ArrayList<>(trace.steps());
+            steps.add(steps.size() / 2, new LockCommand.RaiseLevel(LockTable.LEVEL_4, 0));
+            checkWithReplica(
+                    new Trace(trace.limits(), trace.zone(), trace.firstToken(), steps),
+                    new LockTable(LockTable.LEVEL_3, trace.limits(), TableZone.UTC, trace.firstToken()));
+        });
+    }
+
+    /** The other tests would prove little if their traces never reached these cases. */
+    @Test
+    void theTracesReachTheRareCases() {
+        Set<String> cases = new TreeSet<>();
+        for (int seed = 0; seed < TRACES; seed++) {
+            Trace trace = CompoundTraces.withDeadlocks(new Random(7_919L * seed));
+            LockTable table = trace.newTable();
+            trace.commands().forEach(command -> table.apply(command).forEach(effect -> cases.add(caseOf(effect))));
+        }
+
+        assertThat(cases)
+                .contains(
+                        "DEADLOCK",
+                        "REPLACED",
+                        "PARENT_ENDED",
+                        "WAITS_FOR_ITSELF",
+                        "TABLE_FULL",
+                        "TIMED_OUT",
+                        "RETIRED")
+                .contains("lost REVOKED", "lost PARENT_ENDED", "part WaitEnded", "part Expired")
+                .contains("Downgraded", "AwaitsCreation", "kept for children", "kept child on its own name");
+    }
+
+    private static String caseOf(LockEffect effect) {
+        if (effect instanceof LockEffect.Refused refused) {
+            return refused.refusal().name();
+        } else if (effect instanceof LockEffect.Lost lost) {
+            return "lost " + lost.loss();
+        } else if (effect instanceof LockEffect.OfPart part) {
+            return "part " + part.effect().getClass().getSimpleName();
+        } else if (effect instanceof LockEffect.Kept kept && kept.leftMicros() == 0) {
+            return "kept for children";
+        } else if (effect instanceof LockEffect.Granted granted
+                && granted.session().isKept()) {
+            return "kept child on its own name";
+        }
+        return effect.getClass().getSimpleName();
+    }
+
+    /** Restores a second table before every third command, and compares it with the first one after each. */
+    static void checkWithReplica(Trace trace) {
+        checkWithReplica(trace, trace.newTable());
+    }
+
+    private static void checkWithReplica(Trace trace, LockTable table) {
+        LockTable replica = table;
+        CompoundInvariants invariants = new CompoundInvariants();
+        List<LockCommand> commands = new ArrayList<>(trace.commands());
+        commands.addAll(trace.closing());
+        for (int i = 0; i < commands.size(); i++) {
+            LockCommand command = commands.get(i);
+            replica = i % 3 == 0 ? WholeTable.restore(WholeTable.snapshot(table)) : replica;
+            List<LockEffect> effects = table.apply(command);
+            invariants.check(command, effects, WholeTable.view(table), table.hasOverdueWork());
+            assertEquals(effects, replica.apply(command), () -> "effects of " + command);
+            assertEquals(table.fingerprint(), replica.fingerprint(), () -> "fingerprint after " + command);
+            assertArrayEquals(
+                    WholeTable.snapshot(table), WholeTable.snapshot(replica), () -> "snapshot after " + command);
+        }
+        // Each kept parent and kept child may need a day of its own.
+        for (int day = 1; day < 1_000 && (table.bytes() > 0 || table.hasOverdueWork()); day++) {
+            long micros = 86_400_000_000L;
+            table.apply(new LockCommand.Tick(table.nowMicros() + micros, table.state.monotonicMicros + micros, true));
+        }
+        assertTrue(table.isIdle(), () -> "the table is not empty: " + WholeTable.view(table));
+        assertEquals(0, table.bytes(), "bytes are left");
+    }
+
+    /** The request would not have been granted, even if all locks of tasks that do not wait had ended. */
+    @Test
+    void onlyRequestsThatCannotBeGrantedAreRefusedAsDeadlocks() {
+        Seeds.check(TRACES, CompoundTraces::withDeadlocks, trace -> {
+            LockTable table = trace.newTable();
+            CompoundInvariants invariants = new CompoundInvariants();
+            for (LockCommand command : trace.commands()) {
+                byte[] before = command instanceof LockCommand.EndDeadlock ? WholeTable.snapshot(table) : new byte[0];
+                List<LockEffect> effects = table.apply(command);
+                for (LockEffect effect : effects) {
+                    if (effect instanceof LockEffect.Refused refused && refused.refusal() == Refusal.DEADLOCK) {
+                        assertStuck(WholeTable.restore(before), refused, invariants);
+                    }
+                }
+                invariants.check(command, effects, WholeTable.view(table), table.hasOverdueWork());
+            }
+        });
+    }
+
+    private static void assertStuck(LockTable table, LockEffect.Refused victim, CompoundInvariants invariants) {
+        List<String> waitingTasks = waiters(table).stream()
+                .map(waiter -> invariants.taskOf(waiter.session(), waiter.request()) + ":")
+                .toList();
+        for (LockView.Holder holder : holders(table)) {
+            String task = invariants.taskOf(holder.session(), holder.request());
+            boolean isStuck = task != null && waitingTasks.stream().anyMatch(waiting -> waiting.startsWith(task + ":"));
+            // Revoking a parent would also end its children, whose tasks may wait.
+            if (invariants.isGranted(holder) && !isStuck && table.families.childrenOf(holder.token()) == 0) {
+                assertThat(table.apply(revoke(holder)))
+                        .noneMatch(effect -> isGrantOf(effect, victim.session(), victim.request()));
+            }
+        }
+    }
+
+    private static boolean isGrantOf(LockEffect effect, SessionId session, long request) {
+        return session.equals(effect.session())
+                && ((effect instanceof LockEffect.Granted one && one.request() == request)
+                        || (effect instanceof LockEffect.AllGranted all && all.request() == request));
+    }
+
+    /** Provisional parts, which no client can release, never block each other for good. */
+    @Test
+    void everyRequestEndsIfClientsReleaseTheirLocksAndDeadlocksAreEnded() {
+        Seeds.check(TRACES, CompoundTraces::withDeadlocks, trace -> {
+            LockTable table = trace.newTable();
+            CompoundInvariants invariants = new CompoundInvariants();
+            Consumer<LockCommand> apply = command ->
+                    invariants.check(command, table.apply(command), WholeTable.view(table), table.hasOverdueWork());
+            trace.commands().forEach(apply);
+            for (int round = 0; round < 200 && !waiters(table).isEmpty(); round++) {
+                holders(table).stream().filter(invariants::isGranted).forEach(holder -> apply.accept(revoke(holder)));
+                for (LockView.Waiter waiter : WholeTable.view(table).awaitingCreation()) {
+                    apply.accept(
+                            new LockCommand.RevokeLock(waiter.session(), waiter.name(), waiter.request(), 0, "end"));
+                }
+                for (LockView.Waiter waiter : waiters(table)) {
+                    apply.accept(new LockCommand.EndDeadlock(waiter.session(), waiter.name(), waiter.request(), 0));
+                }
+                apply.accept(new LockCommand.Tick(table.nowMicros() + 1_000_000));
+            }
+            assertThat(waiters(table)).isEmpty();
+        });
+    }
+
+    private static LockCommand revoke(LockView.Holder holder) {
+        return new LockCommand.RevokeLock(holder.session(), holder.name(), holder.request(), 0, "end");
+    }
+
+    private static List<LockView.Holder> holders(LockTable table) {
+        return WholeTable.view(table).resources().stream()
+                .flatMap(resource -> resource.holders().stream())
+                .toList();
+    }
+
+    private static List<LockView.Waiter> waiters(LockTable table) {
+        return WholeTable.view(table).resources().stream()
+                .flatMap(resource -> resource.waiters().stream())
+                .toList();
+    }
+}

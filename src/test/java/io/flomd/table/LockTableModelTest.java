@@ -1,0 +1,195 @@
+package io.flomd.table;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.flomd.resource.ResourceType;
+import io.flomd.testing.CompoundTraces;
+import io.flomd.testing.LeaseTraces;
+import io.flomd.testing.LockInvariants;
+import io.flomd.testing.ReferenceLockTable;
+import io.flomd.testing.Seeds;
+import io.flomd.testing.Trace;
+import io.flomd.testing.Traces;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** After each command of random traces, the table agrees with the slow reference table, and its invariants hold. */
+class LockTableModelTest {
+    private static final int MIXED_TRACES = 1_000;
+    private static final int TRACES_WITH_LEASES = 250;
+    private static final int TRACES_PER_TYPE = 250;
+    private static final int CROWDED_TRACES = 100;
+    private static final int TRACES_WITH_OPTIONS = 120;
+    private static final int COMPOUND_TRACES = 500;
+    private static final int TRACES_OF_MANY = 1;
+    private static final int TRACES_ANYWHERE = 700;
+
+    @Test
+    void agreesWithTheReferenceOnMixedTraces() {
+        Seeds.check(MIXED_TRACES, Traces::mixed, LockTableModelTest::agreesWithReference);
+    }
+
+    /** {@code -Dseeds=100000} runs sixteen million commands. */
+    @Test
+    void agreesWithTheReferenceOnTracesWithLeases() {
+        Seeds.check(TRACES_WITH_LEASES, LeaseTraces::mixed, LockTableModelTest::agreesWithReference);
+    }
+
+    @Test
+    void agreesWithTheReferenceWhenTheClusterIsRecovered() {
+        Seeds.check(TRACES_WITH_LEASES, LeaseTraces::withRecoveries, LockTableModelTest::agreesWithReference);
+    }
+
+    @Test
+    void agreesWithTheReferenceWhenNodesAreLost() {
+        Seeds.check(TRACES_PER_TYPE, Traces::mixed, trace -> {
+            LockTable table = trace.newTable();
+            ReferenceLockTable reference = trace.newReference();
+            LockInvariants invariants = new LockInvariants(trace.limits(), trace.zone());
+            int count = 0;
+            for (LockCommand command : trace.commands()) {
+                applyToBoth(command, table, reference, invariants);
+                if (++count % 7 == 0) {
+                    int node = count % 2;
+                    long last = table.lastSessionOf(node) - count % 3;
+                    applyToBoth(new LockCommand.LoseNode(node, last, 0), table, reference, invariants);
+                }
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(ResourceType.class)
+    void agreesWithTheReferenceOnTracesOfOneType(ResourceType type) {
+        Seeds.check(TRACES_PER_TYPE, random -> Traces.of(type, random), LockTableModelTest::agreesWithReference);
+    }
+
+    @Test
+    void agreesWithTheReferenceOnCrowdedTraces() {
+        Seeds.check(CROWDED_TRACES, Traces::crowded, LockTableModelTest::agreesWithReference);
+    }
+
+    @Test
+    void agreesWithTheReferenceOnTracesWithOptions() {
+        Seeds.check(TRACES_WITH_OPTIONS, LeaseTraces::withOptions, trace -> {
+            LockTable table = trace.newTable();
+            ReferenceLockTable reference = trace.newReference();
+            for (LockCommand command : trace.commands()) {
+                assertEquals(reference.apply(command), table.apply(command), () -> "effects of " + command);
+                assertEquals(reference.view(), WholeTable.view(table), () -> "view after " + command);
+            }
+            trace.closing().forEach(table::apply);
+            assertEquals(0, table.bytes(), "bytes are left");
+        });
+    }
+
+    @Test
+    void agreesWithTheReferenceOnCompoundRequests() {
+        Seeds.check(COMPOUND_TRACES, CompoundTraces::of, trace -> {
+            LockTable table = trace.newTable();
+            ReferenceLockTable reference = trace.newReference();
+            List<LockCommand> commands = new ArrayList<>(trace.commands());
+            commands.addAll(trace.closing());
+            for (LockCommand command : commands) {
+                List<LockEffect> effects = table.apply(command).stream()
+                        .map(LockTableModelTest::withoutExplanation)
+                        .toList();
+                assertEquals(reference.apply(command), effects, () -> "effects of " + command);
+                assertEquals(reference.view(), WholeTable.view(table), () -> "view after " + command);
+                assertEquals(
+                        reference.nextDeadlineMicros(), table.nextDeadlineMicros(), () -> "deadline after " + command);
+                for (LeaseKey key : table.leaseKeys(null, Integer.MAX_VALUE)) {
+                    assertEquals(reference.lease(key), table.lease(key), () -> "lease after " + command);
+                }
+            }
+        });
+    }
+
+    /** The reference does not explain why a lock does not cover a request. */
+    private static LockEffect withoutExplanation(LockEffect effect) {
+        return effect instanceof LockEffect.Refused refused && refused.refusal() == Refusal.NOT_COVERED
+                ? new LockEffect.Refused(
+                        refused.session(),
+                        refused.request(),
+                        refused.resource(),
+                        refused.mode(),
+                        refused.refusal(),
+                        refused.immediate())
+                : effect;
+    }
+
+    @Test
+    void agreesWithTheReferenceOnTracesOfManyDeadlines() {
+        Seeds.check(TRACES_OF_MANY, Traces::many, LockTableModelTest::agreesWithReference);
+    }
+
+    @Test
+    void agreesWithTheReferenceOnTracesFromManySources() {
+        AtomicLong refused = new AtomicLong();
+        Seeds.check(TRACES_PER_TYPE, Traces::ofSources, trace -> {
+            LockTable table = trace.newTable();
+            trace.commands()
+                    .forEach(command -> refused.addAndGet(table.apply(command).stream()
+                            .filter(effect -> effect instanceof LockEffect.Refused refusal
+                                    && refusal.refusal() == Refusal.TOO_MANY_RESOURCES_OF_SOURCE)
+                            .count()));
+            agreesWithReference(trace);
+        });
+        assertTrue(refused.get() > 0, "no source had too many resources");
+    }
+
+    /** {@code -Dseeds=45000} runs two million commands. */
+    @Test
+    void agreesWithTheReferenceInAllTimeZonesWithinSmallLimits() {
+        AtomicLong commands = new AtomicLong();
+        Set<ZoneId> zones = new HashSet<>();
+        Seeds.check(TRACES_ANYWHERE, Traces::anywhere, trace -> {
+            zones.add(trace.zone());
+            commands.addAndGet(trace.size());
+            agreesWithReference(trace);
+        });
+        System.out.printf(
+                "model: %,d commands in %d time zones by Java %s%n", commands.get(), zones.size(), Runtime.version());
+    }
+
+    private static void agreesWithReference(Trace trace) {
+        LockTable table = trace.newTable();
+        ReferenceLockTable reference = trace.newReference();
+        LockInvariants invariants = new LockInvariants(trace.limits(), trace.zone());
+        for (LockCommand command : trace.commands()) {
+            applyToBoth(command, table, reference, invariants);
+        }
+        for (LockCommand command : trace.closing()) {
+            applyToBoth(command, table, reference, invariants);
+        }
+        LockInvariants.checkEmpty(WholeTable.view(table));
+        assertEquals(0, table.bytes(), "bytes are left");
+        assertEquals(Long.MAX_VALUE, table.nextDeadlineMicros(), "a deadline is left");
+    }
+
+    private static void applyToBoth(
+            LockCommand command, LockTable table, ReferenceLockTable reference, LockInvariants invariants) {
+        List<LockEffect> expected = reference.apply(command);
+        List<LockEffect> effects = table.apply(command);
+        LockView view = WholeTable.view(table);
+        assertEquals(expected, effects, () -> "effects of " + command);
+        assertEquals(reference.view(), view, () -> "view after " + command);
+        assertEquals(reference.nextDeadlineMicros(), table.nextDeadlineMicros(), () -> "deadline after " + command);
+        assertEquals(
+                reference.nextLeaseDeadlineMicros(),
+                table.nextLeaseDeadlineMicros(),
+                () -> "deadline of leases after " + command);
+        if (command instanceof LeaseCommand given) {
+            assertEquals(reference.lease(given.key()), table.lease(given.key()), () -> "lease after " + command);
+        }
+        invariants.check(command, effects, view, name -> DueResources.isDue(table, name));
+    }
+}

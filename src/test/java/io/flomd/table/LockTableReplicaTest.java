@@ -1,0 +1,104 @@
+package io.flomd.table;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.flomd.resource.ResourceType;
+import io.flomd.testing.LeaseTraces;
+import io.flomd.testing.Seeds;
+import io.flomd.testing.Trace;
+import io.flomd.testing.Traces;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Tables with the same commands are equal to the last byte, even if one of them was restored from a snapshot. */
+class LockTableReplicaTest {
+    private static final int MIXED_TRACES = 400;
+    private static final int TRACES_WITH_LEASES = 100;
+    private static final int TRACES_WITH_OPTIONS = 60;
+    private static final int TRACES_PER_TYPE = 100;
+    private static final int CROWDED_TRACES = 50;
+    private static final int TRACES_OF_MANY = 1;
+    private static final int TRACES_ANYWHERE = 150;
+
+    @Test
+    void aRestoredTableGoesOnAsTheOriginalOnMixedTraces() {
+        Seeds.check(MIXED_TRACES, Traces::mixed, LockTableReplicaTest::survivesRestoring);
+    }
+
+    @Test
+    void aRestoredTableGoesOnAsTheOriginalOnTracesWithLeases() {
+        Seeds.check(TRACES_WITH_LEASES, LeaseTraces::mixed, LockTableReplicaTest::survivesRestoring);
+    }
+
+    @Test
+    void aRestoredTableBehavesLikeTheOriginalAfterARecovery() {
+        Seeds.check(TRACES_WITH_LEASES, LeaseTraces::withRecoveries, LockTableReplicaTest::survivesRestoring);
+    }
+
+    @Test
+    void aRestoredTableGoesOnAsTheOriginalOnTracesWithOptions() {
+        Seeds.check(TRACES_WITH_OPTIONS, LeaseTraces::withOptions, LockTableReplicaTest::survivesRestoring);
+    }
+
+    @ParameterizedTest
+    @EnumSource(ResourceType.class)
+    void aRestoredTableGoesOnAsTheOriginalOnTracesOfOneType(ResourceType type) {
+        Seeds.check(TRACES_PER_TYPE, random -> Traces.of(type, random), LockTableReplicaTest::survivesRestoring);
+    }
+
+    @Test
+    void aRestoredTableGoesOnAsTheOriginalOnCrowdedTraces() {
+        Seeds.check(CROWDED_TRACES, Traces::crowded, LockTableReplicaTest::survivesRestoring);
+    }
+
+    @Test
+    void aRestoredTableGoesOnAsTheOriginalOnTracesOfManyDeadlines() {
+        Seeds.check(TRACES_OF_MANY, Traces::many, LockTableReplicaTest::survivesRestoring);
+    }
+
+    @Test
+    void aRestoredTableGoesOnAsTheOriginalInAllTimeZones() {
+        Seeds.check(TRACES_ANYWHERE, Traces::anywhere, LockTableReplicaTest::survivesRestoring);
+    }
+
+    /**
+     * Restores the second table before some commands. The commands select them, so that a shortened trace fails as
+     * well.
+     */
+    private static void survivesRestoring(Trace trace) {
+        LockTable original = trace.newTable();
+        LockTable replica = trace.newTable();
+        for (LockCommand command : trace.commands()) {
+            if (command.nowMicros() % 4 == 0) {
+                replica = restored(replica);
+            }
+            assertSame(original, replica, command);
+        }
+        replica = restored(replica);
+        for (LockCommand command : trace.closing()) {
+            assertSame(original, replica, command);
+        }
+    }
+
+    private static void assertSame(LockTable original, LockTable replica, LockCommand command) {
+        assertEquals(original.apply(command), replica.apply(command), () -> "effects of " + command);
+        assertEquals(original.nextDeadlineMicros(), replica.nextDeadlineMicros(), () -> "deadline after " + command);
+        assertEquals(
+                original.nextLeaseDeadlineMicros(),
+                replica.nextLeaseDeadlineMicros(),
+                () -> "deadline of leases after " + command);
+        assertEquals(original.bytes(), replica.bytes(), () -> "bytes after " + command);
+        assertArrayEquals(
+                WholeTable.snapshot(original), WholeTable.snapshot(replica), () -> "snapshot after " + command);
+    }
+
+    private static LockTable restored(LockTable table) {
+        byte[] snapshot = WholeTable.snapshot(table);
+        LockTable restored = WholeTable.restore(snapshot);
+        assertEquals(WholeTable.view(table), WholeTable.view(restored), "view of the restored table");
+        assertArrayEquals(snapshot, WholeTable.snapshot(restored), "snapshot of the restored table");
+        return restored;
+    }
+}

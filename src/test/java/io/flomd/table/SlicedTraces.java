@@ -1,0 +1,72 @@
+package io.flomd.table;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.flomd.testing.CompoundTraces;
+import io.flomd.testing.LeaseTraces;
+import io.flomd.testing.LockInvariants;
+import io.flomd.testing.Seeds;
+import io.flomd.testing.Trace;
+import io.flomd.testing.Traces;
+
+/**
+ * Random traces for a table that does little work per command, so that the next ones must continue it. If a waiter can
+ * be granted, a deadline must be due. A second table is sometimes restored from a snapshot, and must do the same.
+ */
+public final class SlicedTraces implements Runnable {
+    private static final int TRACES = 600;
+    private static final int MAX_TICKS = 10_000;
+
+    @Override
+    public void run() {
+        Seeds.check(TRACES, Traces::mixed, SlicedTraces::check);
+        Seeds.check(TRACES, LeaseTraces::mixed, SlicedTraces::check);
+        Seeds.check(TRACES / 10, Traces::crowded, SlicedTraces::check);
+        Seeds.check(TRACES / 4, CompoundTraces::withDeadlocks, CompoundPropertiesTest::checkWithReplica);
+    }
+
+    private static void check(Trace trace) {
+        LockTable table = trace.newTable();
+        LockTable replica = trace.newTable();
+        LockInvariants invariants = new LockInvariants(trace.limits(), trace.zone());
+        int count = 0;
+        for (LockCommand command : trace.commands()) {
+            if (command.nowMicros() % 3 == 0) {
+                byte[] snapshot = WholeTable.snapshot(replica);
+                assertArrayEquals(WholeTable.snapshot(table), snapshot, () -> "the restored table before " + command);
+                replica = WholeTable.restore(snapshot);
+            }
+            apply(command, table, replica, invariants);
+            if (++count % 9 == 0) {
+                int node = count % 2;
+                long last = table.lastSessionOf(node) - count % 3;
+                apply(new LockCommand.LoseNode(node, last, command.nowMicros()), table, replica, invariants);
+            }
+            if (count % 5 == 0) {
+                catchUp(command.nowMicros(), table, replica, invariants);
+            }
+        }
+        for (LockCommand command : trace.closing()) {
+            apply(command, table, replica, invariants);
+            catchUp(command.nowMicros(), table, replica, invariants);
+        }
+        LockInvariants.checkEmpty(WholeTable.view(table));
+    }
+
+    private static void apply(LockCommand command, LockTable table, LockTable replica, LockInvariants invariants) {
+        var effects = table.apply(command);
+        invariants.check(command, effects, WholeTable.view(table), name -> DueResources.isDue(table, name));
+        assertEquals(effects, replica.apply(command), () -> "effects of the restored table at " + command);
+    }
+
+    /** Continues until nothing is due. Then no waiter may be left that can be granted. */
+    private static void catchUp(long nowMicros, LockTable table, LockTable replica, LockInvariants invariants) {
+        for (int ticks = 0; table.hasOverdueWork(); ticks++) {
+            if (ticks == MAX_TICKS) {
+                throw new AssertionError("there is no end of what is due: " + WholeTable.view(table));
+            }
+            apply(new LockCommand.Tick(nowMicros, 0, true), table, replica, invariants);
+        }
+    }
+}

@@ -1,0 +1,483 @@
+package io.flomd.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flomd.observability.LockTableMeters;
+import io.flomd.observability.Meters;
+import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceName;
+import io.flomd.table.EndedRequests.SkippedNumbers;
+import io.flomd.testing.TestLimits;
+import io.flomd.testing.UsedHeap;
+import io.flomd.testing.Wish;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Scanner;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * For tables full of one kind of content, {@link MemoryEstimate} is at least the measured heap size, and not many times
+ * as much.
+ */
+class TableHeapTest {
+    /** Sessions that share the locks. Their own memory is not measured, because it belongs to their connections. */
+    private static final int SESSIONS = 50;
+
+    private static final Map<Kind, Size> SIZES = new EnumMap<>(Kind.class);
+
+    private final LockTable table = new LockTable(
+            TestLimits.of(
+                            Integer.MAX_VALUE,
+                            Integer.MAX_VALUE,
+                            Integer.MAX_VALUE,
+                            1,
+                            Integer.MAX_VALUE,
+                            Long.MAX_VALUE,
+                            (int) TableLimit.PATH_LEVELS.max())
+                    .with(TableLimit.LEASES, Integer.MAX_VALUE),
+            TableZone.UTC,
+            1);
+    private final Meters registered = new Meters(new SimpleMeterRegistry());
+    private final LockTableMeters meters = new LockTableMeters(registered);
+    private final Map<Integer, Long> numbers = new TreeMap<>();
+    private long monotonicMicros;
+    private long nowMicros = 1_000_000_000_000L;
+
+    /** Contents of a table. */
+    enum Kind {
+        SHORT_NAMES(30_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.lock(i, "r" + i);
+            }
+        },
+        LONG_NAMES(3_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.lock(i, "r".repeat(3_000) + i);
+            }
+        },
+        NUMBERS(30_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.lock(i, "r" + i + "[5]");
+            }
+        },
+        /** Each session stays attached to the last resource. */
+        USED_RESOURCES(30_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.lock(i, "r" + i);
+                test.unlock(i, "r" + i, false);
+            }
+        },
+        UNUSED_RESOURCES(30_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.lock(i, "r" + i);
+                if (i == 29_999) {
+                    for (int session = 0; session < SESSIONS; session++) {
+                        test.apply(new LockCommand.RevokeSession(id(session), test.nowMicros, "gone"));
+                    }
+                }
+            }
+        },
+        ONE_LINE(40_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.lock(i, "r");
+            }
+        },
+        /** A long queue that all but a few sessions leave. */
+        ONE_LINE_THAT_WAS_LONG(40_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.lock(i, "r");
+                if (i == 39_999) {
+                    for (int session = 1; session < SESSIONS - 4; session++) {
+                        test.apply(new LockCommand.RevokeSession(id(session), test.nowMicros, "gone"));
+                    }
+                }
+            }
+        },
+        MANY_LINES(20_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.lock(i, "r" + i / 2);
+            }
+        },
+        TASKS_IN_LINE(10_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.acquire(i, "r", LockMode.EX, true, "outer" + i + ":inner" + i + ":thread" + i);
+            }
+        },
+        READERS(40_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.acquire(i, "r", LockMode.PR, true);
+            }
+        },
+        AWAITED_CREATIONS(20_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.acquire(i, "r" + i, LockMode.EX, false);
+            }
+        },
+        SETS(200) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.lock(i, "s" + i + ".a".repeat(1_900));
+            }
+        },
+        WIDE_TREE(20_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.lock(i, "/a/b" + i);
+            }
+        },
+        MANY_TREES(15_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.lock(i, "/a" + i);
+            }
+        },
+        DEEP_TREES(50) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.lock(i, "/a" + i + "/b".repeat(999));
+            }
+        },
+        /** Each path level has a waiter at the overtaking limit. */
+        EXHAUSTED_TREES(2_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                int tree = i / 200;
+                if (i % 200 == 0) {
+                    test.acquire(0, "/a" + tree + "/b".repeat(200), LockMode.PR, true);
+                }
+                test.lock(1 + i % (SESSIONS - 1), "/a" + tree + "/b".repeat(199 - i % 200));
+                if (i % 200 == 199) {
+                    test.acquire(0, "/a" + tree + "/b".repeat(200), LockMode.PR, true);
+                }
+            }
+        },
+        /** Trees in which one of many paths is left. */
+        TREES_THAT_WERE_WIDE(100_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.acquire(0, "/a" + i / 10_000 + "/b" + i, LockMode.PR, true);
+                if (i % 10_000 > 0) {
+                    test.unlock(0, "/a" + i / 10_000 + "/b" + i, false);
+                }
+                if (i % 10_000 == 9_999) {
+                    test.crowd(i / 10_000, 10_000);
+                }
+            }
+        },
+        /** Paths on which one of many locks is left. */
+        PATHS_THAT_WERE_CROWDED(100_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.acquire(0, "/a" + i / 10_000, LockMode.PR, true);
+                if (i % 10_000 == 9_999) {
+                    for (int left = 1; left < 10_000; left++) {
+                        test.unlock(0, "/a" + i / 10_000, false);
+                    }
+                }
+            }
+        },
+        /** Sessions in which one of many waits for creation is left. */
+        WAITS_THAT_WERE_MANY(100_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                int session = i / 4_000;
+                test.acquire(session, "r" + i, LockMode.EX, false);
+                if (i % 4_000 == 3_999) {
+                    for (int gone = i - 3_999; gone < i; gone++) {
+                        test.unlock(session, "r" + gone, false);
+                    }
+                }
+            }
+        },
+        SEQUENCES(20_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.lock(i, "_S_s" + i / 1_000 + "[1000000]");
+            }
+        },
+        ROLLED_BACK_NUMBERS(40_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.lock(i, "_S_s[1000000]");
+                if (i == 39_999) {
+                    for (int session = 1; session < SESSIONS; session++) {
+                        test.apply(new LockCommand.RevokeSession(id(session), test.nowMicros, "gone"));
+                    }
+                }
+            }
+        },
+        REMEMBERED_TIMES(20_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.nowMicros += 1_000_001;
+                test.lock(i, "_t_%S#ffffff[1]");
+                test.unlock(i, "_t_%S#ffffff[1]", false);
+            }
+        },
+        LONG_FORMATS(500) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.lock(i, "_t_t" + i + "a%S".repeat(60) + "[1]");
+            }
+        },
+        EMPTY_LEASES(20_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.open(i);
+            }
+        },
+        LEASES_WITH_A_LOCK(10_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.open(i);
+                test.lease(i, 1, "r" + i, 0);
+            }
+        },
+        LEASES_WITH_MANY_LOCKS(30_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                if (i % 100 == 0) {
+                    test.open(i / 100);
+                }
+                test.lease(i / 100, i % 100 + 1, "r" + i, 3_600_000_000L);
+            }
+        },
+        LEASES_IN_LINE(20_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                if (i % 100 == 0) {
+                    test.open(i / 100);
+                }
+                test.lease(i / 100, i % 100 + 1, "r" + i / 10_000, 0);
+            }
+        },
+        LEASES_WITH_ENDED_REQUESTS(5_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.open(i);
+                for (int number = 1; number <= EndedRequests.REMEMBERED; number++) {
+                    test.apply(new LeaseCommand.Release(key(i), number, test.nowMicros, false));
+                }
+            }
+        },
+        /** Every second number is never used. */
+        LEASES_WITH_SKIPPED_NUMBERS(3_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.open(i);
+                for (int number = 1; number <= EndedRequests.REMEMBERED + SkippedNumbers.MAX_RANGES; number++) {
+                    test.apply(new LeaseCommand.Release(key(i), 2L * number, test.nowMicros, false));
+                }
+            }
+        },
+        /** The locks are kept, each until another time. */
+        LEASES_WITH_KEPT_REQUESTS(3_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.open(i);
+                for (int number = 1; number <= EndedRequests.REMEMBERED; number++) {
+                    test.lease(i, number, "r", 1 + number);
+                    test.apply(new LeaseCommand.Release(key(i), number, test.nowMicros, false));
+                    test.monotonicMicros += 1_000;
+                    test.apply(new LockCommand.Tick(test.nowMicros, test.monotonicMicros, true));
+                }
+            }
+        },
+        /** The leases have released their locks, each of which is kept until another time. */
+        KEPT_LOCKS(20_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                if (i % 100 == 0) {
+                    test.open(i / 100);
+                }
+                test.lease(i / 100, i % 100 + 1, "r" + i, 3_600_000_000L + i);
+                test.apply(new LeaseCommand.Release(key(i / 100), i % 100 + 1, test.nowMicros, false));
+            }
+        },
+        GROUPS_IN_LINES(20_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.ask(i, Wish.of("r" + i / 10).group("g" + i));
+            }
+        },
+        /** Each request of a group holds one lock provisionally, and waits for the second of three. */
+        COMPOUND_REQUESTS(10_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.ask(
+                        i == 0 ? 0 : 1 + i % (SESSIONS - 1),
+                        i == 0
+                                ? Wish.of("b")
+                                : Wish.of("a PR", "b", "c" + i)
+                                        .group("group" + i)
+                                        .task("task" + i));
+            }
+        },
+        /** Each lock has one child. Its token is the next odd number. */
+        FAMILIES(5_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.ask(i, Wish.of("r" + i));
+                test.ask(i + 1, Wish.of("r" + i).under(2L * i + 1));
+            }
+        },
+        ENDED_LEASES(40_000) {
+            @Override
+            void add(TableHeapTest test, int i) {
+                test.open(i);
+                test.apply(new LeaseCommand.End(key(i), test.nowMicros));
+            }
+        };
+
+        private final int count;
+
+        Kind(int count) {
+            this.count = count;
+        }
+
+        abstract void add(TableHeapTest test, int i);
+    }
+
+    /** Bytes of a table: the estimate, and the measured heap size. */
+    private record Size(long reckoned, long taken) {}
+
+    /** Measures all kinds in a separate process, where no other test allocates memory. */
+    @BeforeAll
+    static void measure() throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx1g",
+                        "-XX:+UseSerialGC",
+                        // Without this, a collection leaves some garbage.
+                        "-XX:MarkSweepAlwaysCompactCount=1",
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        TableHeapTest.class.getName())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        try (Scanner said = new Scanner(process.getInputStream(), StandardCharsets.UTF_8)) {
+            while (said.hasNext()) {
+                SIZES.put(Kind.valueOf(said.next()), new Size(said.nextLong(), said.nextLong()));
+            }
+        }
+        assertThat(process.waitFor()).isZero();
+    }
+
+    /** Prints the sizes of a table of each kind. */
+    public static void main(String[] arguments) {
+        for (Kind kind : Kind.values()) {
+            // The first table loads classes.
+            new TableHeapTest().fill(kind);
+            Size size = new TableHeapTest().fill(kind);
+            System.out.println(kind + " " + size.reckoned + " " + size.taken);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Kind.class)
+    void whatIsReckonedIsNotLessThanWhatTheHeapSays(Kind kind) {
+        Size size = SIZES.get(kind);
+        System.out.println(kind + " " + size);
+        assertThat(size.taken).as("measured bytes").isLessThanOrEqualTo(size.reckoned);
+        assertThat(size.reckoned).as("reckoned bytes").isLessThan(5 * size.taken);
+    }
+
+    private Size fill(Kind kind) {
+        for (int session = 0; session < SESSIONS; session++) {
+            apply(new LockCommand.OpenSession(id(session), nowMicros, new SessionInfo("tcp", "192.0.2.1:1", null, 0)));
+        }
+        long before = UsedHeap.bytes();
+        for (int i = 0; i < kind.count; i++) {
+            kind.add(this, i);
+        }
+        long taken = UsedHeap.bytes() - before;
+        return new Size(table.bytes(), taken);
+    }
+
+    /** Another session waits on many paths of the tree and leaves again. */
+    private void crowd(int tree, int count) {
+        acquire(0, "/a" + tree, LockMode.PR, true);
+        for (int i = 0; i < count; i++) {
+            acquire(1, "/a" + tree + "/c" + i, LockMode.EX, true);
+        }
+        for (int i = 0; i < count; i++) {
+            unlock(1, "/a" + tree + "/c" + i, false);
+        }
+    }
+
+    private void lock(int i, String name) {
+        acquire(i, name, LockMode.EX, true);
+    }
+
+    private void acquire(int i, String name, LockMode mode, boolean mayCreate) {
+        acquire(i, name, mode, mayCreate, null);
+    }
+
+    private void acquire(int i, String name, LockMode mode, boolean mayCreate, @Nullable String task) {
+        apply(new LockCommand.Acquire(
+                id(i % SESSIONS),
+                number(i),
+                nowMicros,
+                new AcquireRequest(ResourceName.of(name), mode, 1, true, mayCreate, 3_600_000).ofTask(task)));
+    }
+
+    private void ask(int i, Wish wish) {
+        apply(new LockCommand.Acquire(id(i % SESSIONS), number(i), nowMicros, wish.request()));
+    }
+
+    private void unlock(int i, String name, boolean rollback) {
+        apply(new LockCommand.Release(id(i % SESSIONS), number(i), nowMicros, ResourceName.of(name), rollback));
+    }
+
+    private void open(int i) {
+        SessionInfo client = new SessionInfo("http", "192.0.2.1:" + i, null, null, "anna@web1 job[" + i + "]", 0);
+        apply(new LeaseCommand.Open(key(i), nowMicros, client, 3_600_000_000_000L));
+    }
+
+    private void lease(int i, long number, String name, long keepMicros) {
+        apply(new LeaseCommand.Acquire(
+                key(i),
+                number,
+                nowMicros,
+                new AcquireRequest(ResourceName.of(name), LockMode.EX, 1, true, true, 3_600_000),
+                new LockTimes(0, 0, keepMicros)));
+    }
+
+    private static LeaseKey key(int lease) {
+        return new LeaseKey((long) lease << 5, lease);
+    }
+
+    private long number(int i) {
+        return numbers.merge(i % SESSIONS, 1L, Long::sum);
+    }
+
+    private void apply(LockCommand command) {
+        List<LockEffect> effects = table.apply(command);
+        meters.onApplied(command, effects);
+    }
+
+    private static SessionId id(int session) {
+        return new SessionId(0, session + 1);
+    }
+}

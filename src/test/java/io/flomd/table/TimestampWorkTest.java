@@ -1,0 +1,94 @@
+package io.flomd.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceName;
+import io.flomd.testing.SessionCommands;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Counts the work for a timestamp request: parts of its format, and formatted texts. */
+class TimestampWorkTest {
+    /** The element, a possible next one, and a few that look like an issued one although their fingerprint differs. */
+    private static final int MAX_TEXTS = 5;
+
+    private static final SessionId A = new SessionId(0, 1);
+    private static final long SECOND = 1_000_000;
+    private static final long HOUR = 3600 * SECOND;
+
+    private final LockTable table = new LockTable(LockLimits.INITIAL, zone("A", "A"), 1);
+    private final SessionCommands commands = new SessionCommands();
+
+    @Test
+    void aFormatIsParsedUpToTheFirstCodeThatIsTooMany() {
+        TimestampFormat format = new TimestampFormat("x%S".repeat(100_000));
+        assertThat(format.isTooLong()).isTrue();
+        assertThat(format.parts.size()).isEqualTo(2 * (TimestampFormat.MAX_CODES + 1));
+    }
+
+    /** Formats that print the same for nearly all checked times, or repeat soon. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "%%H%C",
+                "%%H%I%C",
+                "%%H%G",
+                "%%H%p%Z",
+                "%H",
+                "%H%a",
+                "%I%p%C%Z",
+                "%%S%M",
+                "%M",
+                "%S%C",
+                "%%M%a%Z%z",
+                "%%H%B%A%U"
+            })
+    void aRequestMakesFewTextsHoweverManyMomentsLookTheSame(String start) {
+        String format = start + "%C".repeat(TimestampFormat.MAX_CODES - start.length() / 2);
+        ResourceName name = ResourceName.of("_t_" + format + "[1000]");
+        table.apply(SessionCommands.open(A, 0));
+        int before = 0;
+        // More than a day, beyond the change of the offset.
+        for (long now = 0; now < 40 * HOUR; now += 1800 * SECOND) {
+            AcquireRequest request = new AcquireRequest(name, LockMode.EX, 0, false, true, 0);
+            table.apply(commands.acquire(A, now, request));
+            int texts = ((TimestampResource) table.resources.get(name)).textsMade;
+            assertThat(texts - before).as("texts for the request at %d", now).isLessThanOrEqualTo(MAX_TEXTS);
+            before = texts;
+        }
+        assertThat(before).isPositive();
+    }
+
+    @Test
+    void anotherZoneMakesNoMoreTexts() {
+        ResourceName name = ResourceName.of("_t_%M[1000]");
+        table.apply(SessionCommands.open(A, 0));
+        AcquireRequest request = new AcquireRequest(name, LockMode.EX, 0, false, true, 0);
+        for (int minute = 0; minute < 59; minute++) {
+            table.apply(commands.acquire(A, 60 * minute * SECOND, request));
+        }
+        table.apply(new LockCommand.Configure(1, 0, LockLimits.INITIAL, zone("B", "C")));
+        TimestampResource resource = (TimestampResource) table.resources.get(name);
+        int before = resource.textsMade;
+        // The last of sixty elements.
+        assertThat(table.apply(commands.acquire(A, 60 * 59 * SECOND, request)))
+                .singleElement()
+                .isInstanceOf(LockEffect.Granted.class);
+        assertThat(resource.textsMade - before).isLessThanOrEqualTo(MAX_TEXTS);
+        assertThat(table.apply(commands.acquire(A, 60 * 60 * SECOND, request)))
+                .singleElement()
+                .hasFieldOrPropertyWithValue("refusal", Refusal.IMPOSSIBLE);
+    }
+
+    /** Clocks go back after 30 hours. */
+    private static TableZone zone(String before, String after) {
+        return new TableZone(
+                before + after,
+                List.of(
+                        new TableZone.Period(Long.MIN_VALUE, 7200, before),
+                        new TableZone.Period(30 * 3600, 3600, after)));
+    }
+}
