@@ -64,18 +64,10 @@
     <!-- Each test is short: the second compiler would take more of the processor than it saves. With one compiler Java keeps room for 48 MB of compiled code, and
          all tests in one process need more. Large pages, which only Linux has, save a twentieth of the time. Long runs do without this: -Dflomd.test.jvm= -->
     <flomd.test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</flomd.test.jvm>
-    <!-- Tests that need root or Debian packages carry the JUnit tag "system" and run with -Psystem only. -->
     <flomd.unit.skip>false</flomd.unit.skip>
+    <!-- Tests tagged "slow" run with -Pthorough. Tests tagged "system" need root or Debian packages, and run with -Psystem. -->
     <flomd.test.groups/>
-    <flomd.test.excludedGroups>system</flomd.test.excludedGroups>
-    <!-- Left to .ci/run and to the profile "thorough": they run other tests once more under other conditions, measure, run the commands of the
-         pages, or start, break and end whole services and clusters. One that is named by -Dtest or -Dit.test always runs. -->
-    <flomd.test.later>
-      **/ClusterRecoveryTest.*, **/DamagedNodeTest.*, **/ImmediateCommitAppenderTest.*, **/EndedConnectionsTest.*, **/IoUringTest.*, **/LateSeedsTest.*, **/MemberClocksTest.*,
-      **/MembershipManagerTest.*, **/PlantedBugsTest.*, **/RemovedNodeTest.*, **/SettingEndsTest.*, **/StaleConnectionMonitorTest.*,
-      **/TableHeapTest.*, **/ValueFormsTest.*, **/BrokenServerIT.*, **/DocsIT.*, **/FewDescriptorsIT.*, **/FlomArchiveIT.*, **/FlomdScriptsIT.*, **/KilledFlomIT.*, **/KilledNodeIT.*,
-      **/RefusedNodeIT.*, **/StartedServerIT.*, **/StopSignalsIT.*, **/UnreadOutputIT.*
-    </flomd.test.later>
+    <flomd.test.excludedGroups>system | slow</flomd.test.excludedGroups>
     <!-- Random tests run so few of their seeds: every fourth. -->
     <flomd.test.seeds.divisor>4</flomd.test.seeds.divisor>
   </properties>
@@ -317,10 +309,6 @@
           <skip>${flomd.unit.skip}</skip>
           <groups>${flomd.test.groups}</groups>
           <excludedGroups>${flomd.test.excludedGroups}</excludedGroups>
-          <excludes>
-            <exclude>**/*$*</exclude>
-            <exclude>${flomd.test.later}</exclude>
-          </excludes>
           <!-- Tests wait for sockets, disks and elections half of their time: four at a time use two processors. -->
           <forkCount>4</forkCount>
           <!-- Mixes the packages, because all processes would otherwise wait for elections at the same time. -->
@@ -356,10 +344,6 @@
           </systemPropertyVariables>
           <groups>${flomd.test.groups}</groups>
           <excludedGroups>${flomd.test.excludedGroups}</excludedGroups>
-          <excludes>
-            <exclude>**/*$*</exclude>
-            <exclude>${flomd.test.later}</exclude>
-          </excludes>
           <!-- Each waits for processes of its own a good part of its time. -->
           <forkCount>3</forkCount>
           <argLine>${flomd.test.jvm}</argLine>
@@ -945,8 +929,32 @@
       <!-- All tests that need a JDK and Maven only, and all their seeds. -->
       <id>thorough</id>
       <properties>
-        <flomd.test.later/>
+        <flomd.test.excludedGroups>system</flomd.test.excludedGroups>
         <flomd.test.seeds.divisor>1</flomd.test.seeds.divisor>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A test that is selected with -Dtest runs even if it is slow. -->
+      <id>selected-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <flomd.test.excludedGroups>system</flomd.test.excludedGroups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A test that is selected with -Dit.test runs even if it is slow. -->
+      <id>selected-integration-test</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <flomd.test.excludedGroups>system</flomd.test.excludedGroups>
       </properties>
     </profile>
     <profile>

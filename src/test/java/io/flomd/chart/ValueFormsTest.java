@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.json.JsonMapper;
@@ -11,6 +12,7 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * No form of a value makes the templates fail: the objects are YAML, or the chart refuses the value in its own words.
  */
+@Tag("slow")
 class ValueFormsTest {
     static List<ChartValue> values() {
         return ChartValue.all();

@@ -13,12 +13,14 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The class archive of the {@code flom} script: it is used if it fits, and one that does not is left alone without a
  * word.
  */
+@Tag("slow")
 class FlomArchiveIT extends FlomScriptFixture {
     private static final CommandRun RAN = new CommandRun(0, "ran\n", "");
 

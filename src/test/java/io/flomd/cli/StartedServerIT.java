@@ -13,10 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers that the command starts when none answers, also after one was killed. */
+@Tag("slow")
 class StartedServerIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

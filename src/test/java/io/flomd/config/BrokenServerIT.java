@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Real servers with faults from {@link PlantedFaults}: they end with a reason, or continue if the fault is harmless.
  */
+@Tag("slow")
 class BrokenServerIT {
     private static final Duration START_LIMIT = Duration.ofSeconds(90);
     private static final int EXIT_LIMIT_SECONDS = 5;

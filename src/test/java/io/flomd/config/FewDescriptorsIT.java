@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process that may open few files, and more clients than that. */
+@Tag("slow")
 class FewDescriptorsIT {
     private static final int DESCRIPTORS = 512;
     private static final int CLIENTS = 600;

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A node of a cluster that cannot use its disk any more: parts of the log have begun by then, and must not keep the
  * process.
  */
+@Tag("slow")
 class RefusedNodeIT {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 

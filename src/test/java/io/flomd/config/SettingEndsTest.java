@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.springframework.context.ConfigurableApplicationContext;
  * The service serves locks with every setting at both ends of its range, or refuses to start and says in a line why.
  */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class SettingEndsTest {
     private static final Pattern RANGE = Pattern.compile("(?:auto, or )?(-?\\d\\w*) to (\\d\\w*)");
     private static final String CLUSTER = "flom.cluster";

@@ -8,11 +8,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The packaged service ends in order, with status 0, when a signal asks it to. */
+@Tag("slow")
 class StopSignalsIT {
     private static final Duration LIMIT = Duration.ofSeconds(120);
 

@@ -13,10 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A real server whose standard output is a pipe without a reader. */
+@Tag("slow")
 class UnreadOutputIT {
     /** More than a pipe takes, however it is read ahead. */
     private static final int BAD_MESSAGES = 1000;

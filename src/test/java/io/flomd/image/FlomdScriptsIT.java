@@ -15,12 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The scripts of the service, as they are installed: the jar taken apart, the scripts in the folder bin beside it. */
+@Tag("slow")
 class FlomdScriptsIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final Path SCRIPTS = Path.of("src", "main", "scripts");

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** One node continues alone after the majority was lost, or from a backup. */
 @MostlyWaits
+@Tag("slow")
 class ClusterRecoveryTest {
 
     private static final List<String> ALL = List.of("n1", "n2", "n3");

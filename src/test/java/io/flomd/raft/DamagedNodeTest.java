@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.ratis.util.MD5FileUtil;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.springframework.util.FileSystemUtils;
 
 /** Nodes start with disks that were changed while they were stopped. */
 @MostlyWaits
+@Tag("slow")
 class DamagedNodeTest {
     private static final int HEADER_BYTES = 8;
     private static final int SUM_BYTES = 4;

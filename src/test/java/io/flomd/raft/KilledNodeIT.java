@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills a node repeatedly while it writes several snapshots per second. {@code -Dkills} sets how often. */
+@Tag("slow")
 class KilledNodeIT {
     private static final int KILLS = Integer.getInteger("kills", 4);
     private static final Duration LIMIT = Duration.ofMinutes(5);

@@ -7,10 +7,12 @@ import io.flomd.testing.MostlyWaits;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @MostlyWaits
+@Tag("slow")
 class MemberClocksTest {
     private static final long DAY = 86_400_000_000L;
 

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The settings define who forms a cluster. Afterwards the log defines its members. */
 @MostlyWaits
+@Tag("slow")
 class MembershipManagerTest {
     private static final String EXISTS = "the cluster exists, and the disk of this node is empty";
 

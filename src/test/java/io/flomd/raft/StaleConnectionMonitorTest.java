@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.testing.MostlyWaits;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Connections are lost silently, as when a host loses its power or the network fails for long. */
 @MostlyWaits
+@Tag("slow")
 class StaleConnectionMonitorTest {
     @TempDir
     private Path root;

@@ -24,6 +24,7 @@ import java.util.Collections;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Clients that leave at each stage of a connection, in each way. {@code -Dclients=1000} tries more, and
  * {@code -Dseed=7} repeats a run.
  */
+@Tag("slow")
 class EndedConnectionsTest {
     private static final int CLIENTS = Integer.getInteger("clients", 100);
     private static final long SEED = Long.getLong("seed", System.nanoTime());

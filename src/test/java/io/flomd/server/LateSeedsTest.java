@@ -3,6 +3,7 @@ package io.flomd.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.testing.TestsAgain;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>{@code -Dlate.seeds=1000} runs that many seeds from {@code -Dlate.first=0} on; {@code -Dlate=7} runs a single one.
  */
+@Tag("slow")
 class LateSeedsTest {
     private static final int SEEDS = 1;
     /** System property from which {@link TestServer} reads the seed. */

@@ -3,6 +3,7 @@ package io.flomd.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.cluster.TableReplica;
+import io.flomd.testing.GoldenFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A log that is kept makes the same tables on every release of the JDK, and of flomd: a checksum stands behind every
- * few entries. {@code -Dgolden.rewrite=true} makes another log, which is a new version of the table's behaviour: nodes
+ * few entries. {@code -Dgolden=write} makes another log, which is a new version of the table's behaviour: nodes
  * of both versions would differ.
  */
 class ClusterLogGoldenTest {
@@ -25,9 +26,10 @@ class ClusterLogGoldenTest {
 
     @Test
     void everyNodeMakesTheSameTableOfTheLog() throws IOException {
-        if (Boolean.getBoolean("golden.rewrite")) {
-            rewrite();
-        }
+        GoldenFiles.checkRecording(ClusterLogGoldenTest::replay, ClusterLogGoldenTest::rewrite);
+    }
+
+    private static void replay() throws IOException {
         TableReplica table = new TableReplica((command, effects) -> {});
         int sums = 0;
         for (String line : Files.readAllLines(FILE, StandardCharsets.US_ASCII)) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.engine.ZoneTables;
 import io.flomd.testing.CompoundTraces;
+import io.flomd.testing.GoldenFiles;
 import io.flomd.testing.LeaseTraces;
 import io.flomd.testing.Trace;
 import io.flomd.testing.Traces;
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Recorded commands have the same effects, and lead to the same snapshot, on every JDK and every release of flomd, as
- * long as the table has the level of the recording. Their hashes are stored with them. {@code -Dgolden.rewrite=true}
+ * long as the table has the level of the recording. Their hashes are stored with them. {@code -Dgolden=write}
  * writes new traces and hashes, which means a new version of the table's behaviour.
  */
 class GoldenTraceTest {
@@ -36,9 +37,11 @@ class GoldenTraceTest {
     @CsvSource({"traces, 12, 2", "lease-traces, 6, 2", "level-3-traces, 6, 3", "level-4-traces, 8, 4"})
     void theTableDoesWhatItAlwaysDid(String name, int traces, int level) throws IOException {
         Path file = FOLDER.resolve(name + ".txt");
-        if (Boolean.getBoolean("golden.rewrite")) {
-            rewrite(file, traces, level, seed -> generate(name, seed));
-        }
+        GoldenFiles.checkRecording(
+                () -> replay(file, traces, level), () -> rewrite(file, traces, level, seed -> generate(name, seed)));
+    }
+
+    private static void replay(Path file, int traces, int level) throws IOException {
         int hashes = 0;
         List<LockCommand> commands = new ArrayList<>();
         for (String line : Files.readAllLines(file, StandardCharsets.US_ASCII)) {

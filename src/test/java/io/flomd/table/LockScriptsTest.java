@@ -6,6 +6,7 @@ import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.testing.SessionCommands;
 import io.flomd.testing.TestLimits;
+import io.flomd.testing.GoldenFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Scripts with commands and their effects, one for each type of resource. {@code -Dscripts.rewrite=true} writes the
+ * Scripts with commands and their effects, one for each type of resource. {@code -Dgolden=write} writes the
  * effects again, for a reader to compare.
  *
  * <p>Lines of a script: {@code 1 opens}, {@code 1 locks a PR}, with {@code x3} for a quantity and the options
@@ -65,10 +66,7 @@ class LockScriptsTest {
                 table.apply(command(line.split(" ", -1))).forEach(effect -> played.add("    " + words(effect)));
             }
         }
-        if (Boolean.getBoolean("scripts.rewrite")) {
-            Files.write(file, played);
-        }
-        assertThat(String.join("\n", played)).isEqualTo(String.join("\n", expected));
+        GoldenFiles.check(file, String.join("\n", played) + "\n");
     }
 
     private LockCommand command(String[] words) {

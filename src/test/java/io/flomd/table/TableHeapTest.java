@@ -21,6 +21,7 @@ import java.util.Scanner;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * For tables full of one kind of content, {@link MemoryEstimate} is at least the measured heap size, and not many times
  * as much.
  */
+@Tag("slow")
 class TableHeapTest {
     /** Sessions that share the locks. Their own memory is not measured, because it belongs to their connections. */
     private static final int SESSIONS = 50;
