@@ -38,7 +38,6 @@ ARG REVISION=unknown
 LABEL org.opencontainers.image.title="flomd" \
       org.opencontainers.image.description="A distributed lock manager that speaks the FLoM wire protocol" \
       org.opencontainers.image.licenses="Apache-2.0" \
-      org.opencontainers.image.source="https://github.com/flomd/flomd" \
       org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.revision="${REVISION}"
 

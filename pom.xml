@@ -22,16 +22,20 @@
     </license>
   </licenses>
 
+  <!-- Without these, the project would inherit the addresses of Spring Boot. -->
+  <url>${flomd.url}</url>
   <scm>
-    <url>https://github.com/flomd/flomd</url>
-    <connection>scm:git:https://github.com/flomd/flomd.git</connection>
+    <url>${flomd.url}</url>
   </scm>
-  <url>https://github.com/flomd/flomd</url>
 
   <properties>
     <java.version>17</java.version>
     <!-- The time that is written into everything that is built, so that equal source gives equal bytes; a release sets it. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+    <!-- Placeholders for what Maven Central and Debian require. Whoever publishes flomd sets them: see src/docs/development/releasing.md. -->
+    <flomd.url>https://example.com/flomd</flomd.url>
+    <flomd.maintainer.name>Unnamed maintainer</flomd.maintainer.name>
+    <flomd.maintainer.email>maintainer@example.com</flomd.maintainer.email>
     <!-- The commit that is built, for source without .git: -Dflomd.commit=… -->
     <flomd.commit>unknown</flomd.commit>
     <!-- The newest 4.2 release whose native transports are on Maven Central. -->

@@ -2,10 +2,6 @@ apiVersion: v2
 name: flomd
 description: A distributed lock manager that speaks the FLoM protocol, found by name or by multicast
 type: application
-home: https://github.com/flomd/flomd
-icon: https://raw.githubusercontent.com/flomd/flomd/main/src/main/resources/static/console/icon.svg
-sources:
-  - https://github.com/flomd/flomd
 # Both are the version of the project; a test holds them to it.
 version: 0.1.0-SNAPSHOT
 appVersion: 0.1.0-SNAPSHOT

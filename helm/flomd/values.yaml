@@ -248,8 +248,8 @@ prometheusRule:
   labels: {}
   # -- Labels of every alert.
   alertLabels: {}
-  # -- Folder with a page for each alert. The link to a page ends with the alert's name and .md. Empty for no links.
-  runbookUrl: https://github.com/flomd/flomd/blob/main/src/docs/runbooks
+  # -- URL at which you publish the folder src/docs/runbooks. Each alert then links to ALERT.md below it. If it is empty, alerts have no links.
+  runbookUrl: ""
   # -- Matchers of this release's series; empty for those of its ServiceMonitor, namespace and job.
   selector: ""
   thresholds:

@@ -189,6 +189,7 @@
       <fileset dir="${basedir}/src/build" includes="*-pom.xml"/>
       <filterset>
         <filter token="version" value="${project.version}"/>
+        <filter token="url" value="${flomd.url}"/>
         <filter token="spring-boot" value="${spring-boot.version}"/>
       </filterset>
     </copy>
@@ -240,6 +241,7 @@
         <filterset>
           <filter token="package" value="@{name}"/>
           <filter token="version" value="${project.version}"/>
+          <filter token="maintainer" value="${flomd.maintainer.name} &lt;${flomd.maintainer.email}&gt;"/>
           <filter token="date" value="${changelog.date}"/>
         </filterset>
       </copy>

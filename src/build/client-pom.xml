@@ -8,7 +8,7 @@
   <version>@version@</version>
   <name>flomd client</name>
   <description>Java client of flomd and of other lock servers that speak the FLoM protocol; it needs the JDK only</description>
-  <url>https://github.com/flomd/flomd</url>
+  <url>@url@</url>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -16,6 +16,6 @@
     </license>
   </licenses>
   <scm>
-    <url>https://github.com/flomd/flomd</url>
+    <url>@url@</url>
   </scm>
 </project>

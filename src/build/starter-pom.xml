@@ -8,7 +8,7 @@
   <version>@version@</version>
   <name>flomd starter</name>
   <description>Locks of flomd for Spring Boot: LockRegistry, ShedLock, leader election, @Locked</description>
-  <url>https://github.com/flomd/flomd</url>
+  <url>@url@</url>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -16,7 +16,7 @@
     </license>
   </licenses>
   <scm>
-    <url>https://github.com/flomd/flomd</url>
+    <url>@url@</url>
   </scm>
   <dependencies>
     <dependency>

@@ -8,7 +8,7 @@
   <version>@version@</version>
   <name>flomd test</name>
   <description>A lock service in the JVM of a test, for applications with the starter of flomd</description>
-  <url>https://github.com/flomd/flomd</url>
+  <url>@url@</url>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -16,7 +16,7 @@
     </license>
   </licenses>
   <scm>
-    <url>https://github.com/flomd/flomd</url>
+    <url>@url@</url>
   </scm>
   <dependencies>
     <dependency>

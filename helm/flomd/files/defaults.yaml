@@ -97,7 +97,7 @@ serviceMonitor.metricRelabelings: []
 prometheusRule.enabled: false
 prometheusRule.labels: {}
 prometheusRule.alertLabels: {}
-prometheusRule.runbookUrl: https://github.com/flomd/flomd/blob/main/src/docs/runbooks
+prometheusRule.runbookUrl: ''
 prometheusRule.selector: ''
 prometheusRule.thresholds.limits: 0.8
 prometheusRule.thresholds.waitSeconds: 600

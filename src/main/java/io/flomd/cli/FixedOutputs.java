@@ -13,7 +13,6 @@ final class FixedOutputs {
             Package name: flomd; package version: %s; protocol level: 3
             Commit: %c
             TLS supported protocol(s): TLSv1.2 TLSv1.3
-            Project: https://github.com/flomd/flomd
             Documentation: see src/docs/flom.md""";
 
     private static final String UNKNOWN = "unknown";

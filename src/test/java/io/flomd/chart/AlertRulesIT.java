@@ -32,7 +32,7 @@ class AlertRulesIT {
     @EnumSource
     void theyFireWhenTheyShouldAndOnlyThen(Alerts alerts) throws Exception {
         // Where an alert leads is the business of RunbooksTest, and would be in every case.
-        write("rules.yaml", Yamls.dump(alerts.file()).replaceAll("\n *runbook_url: .*", ""));
+        write("rules.yaml", Yamls.dump(alerts.file()));
         Files.copy(alerts.cases(), directory.resolve("cases.yaml"));
         assertThat(promtool("test", "rules", "cases.yaml")).contains("SUCCESS");
     }

@@ -54,29 +54,20 @@ class RunbooksTest {
     }
 
     @Test
-    void anAlertLeadsToItsPage() {
+    void alertsHaveNoLinksByDefault() {
         assertThat(alerts())
-                .allSatisfy(alert -> assertThat(alert.getAnnotations())
-                        .containsOnlyKeys("summary", "description", "runbook_url")
-                        .containsEntry(
-                                "runbook_url",
-                                "https://github.com/flomd/flomd/blob/main/src/docs/runbooks/" + alert.getAlert()
-                                        + ".md"));
-        assertThat(runbookOf("runbookUrl: https://wiki.example.com/flomd/"))
-                .isEqualTo("https://wiki.example.com/flomd/FlomdDown.md");
-        assertThat(runbookOf("runbookUrl: ''")).isNull();
+                .allSatisfy(alert -> assertThat(alert.getAnnotations()).containsOnlyKeys("summary", "description"));
     }
 
-    private static String runbookOf(String value) {
-        return Chart.renderValues("prometheusRule: {enabled: true, " + value + "}")
-                .one(PrometheusRule.class)
-                .getSpec()
-                .getGroups()
-                .get(0)
-                .getRules()
-                .get(0)
-                .getAnnotations()
-                .get("runbook_url");
+    @ParameterizedTest
+    @ValueSource(strings = {"host-network", "host-network-cluster"})
+    void eachAlertLinksToItsPageWhenRunbookUrlIsSet(String mode) {
+        String values = "\nprometheusRule: {enabled: true, runbookUrl: 'https://wiki.example.com/flomd/'}\n";
+        PrometheusRule rules = Chart.renderValues(Chart.values(mode) + values).one(PrometheusRule.class);
+        assertThat(rules.getSpec().getGroups().get(0).getRules())
+                .isNotEmpty()
+                .allSatisfy(alert -> assertThat(alert.getAnnotations())
+                        .containsEntry("runbook_url", "https://wiki.example.com/flomd/" + alert.getAlert() + ".md"));
     }
 
     /** Each command is for something that the installation has, whatever its kind. */

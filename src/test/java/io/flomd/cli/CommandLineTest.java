@@ -290,7 +290,7 @@ class CommandLineTest {
     void printsVersionHelpAndMachineId() {
         CommandRun version = CommandRun.of("-v", "--signal-list");
         assertThat(version.exitStatus()).isZero();
-        assertThat(version.out().lines()).hasSize(8 + 8);
+        assertThat(version.out().lines()).hasSize(7 + 8);
         assertThat(version.out()).contains("package version: ").containsPattern("\nCommit: ([0-9a-f]{40}|unknown)\n");
         CommandRun help = CommandRun.of("-h", "-v");
         assertThat(help.exitStatus()).isZero();

@@ -73,7 +73,7 @@ class FlomProcessIT {
         assertThat(run).isEqualTo(new CommandRun(5, "to stdout\n", "to stderr\n"));
         assertThat(flom("--", "sh", "-c", "kill -9 $$").await().exitStatus()).isEqualTo(137);
         assertThat(flom("--", "/nonexistent").await().exitStatus()).isEqualTo(97);
-        assertThat(flom("--version").await().out()).contains("package version: 0.");
+        assertThat(flom("--version").await().out()).containsPattern("package version: \\d");
     }
 
     @ParameterizedTest

@@ -86,7 +86,6 @@ class ImageIT {
         JsonNode labels = config.at("/Labels");
         assertThat(labels.get("org.opencontainers.image.revision").asString()).isEqualTo(REVISION);
         assertThat(labels.get("org.opencontainers.image.version").asString()).isNotBlank();
-        assertThat(labels.get("org.opencontainers.image.source").asString()).startsWith("https://");
         assertThat(labels.get("org.opencontainers.image.licenses").asString()).isEqualTo("Apache-2.0");
     }
 

@@ -29,7 +29,8 @@ import org.commonmark.parser.Parser;
 final class ManualPage extends AbstractVisitor {
     private static final Parser PARSER =
             Parser.builder().extensions(List.of(TablesExtension.create())).build();
-    private static final String END = "\n.SH SEE ALSO\nhttps://github.com/flomd/flomd/tree/main/src/docs\n";
+    private static final String END =
+            "\n.SH SEE ALSO\nThe manual of flomd, in the folder src/docs of its source code.\n";
 
     private final StringBuilder out = new StringBuilder();
     private String name = "";
