@@ -1,5 +1,15 @@
 package io.flomd.conformance;
 
+import static io.flomd.testing.Answers.BUSY;
+import static io.flomd.testing.Answers.CANNOT_WAIT;
+import static io.flomd.testing.Answers.ENQUEUED;
+import static io.flomd.testing.Answers.ENQUEUED_LATER;
+import static io.flomd.testing.Answers.GRANTED;
+import static io.flomd.testing.Answers.GRANTED_LATER;
+import static io.flomd.testing.Answers.IMPOSSIBLE;
+import static io.flomd.testing.Answers.IMPOSSIBLE_LATER;
+import static io.flomd.testing.Answers.INVALID_NAME;
+import static io.flomd.testing.Answers.WAITING_FOR_CREATION;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -22,13 +32,13 @@ class ConversationRulesTest extends ServerUnderTest {
         Peer holder = peer();
         Peer offender = peer();
         Peer waiter = peer();
-        assertThat(holder.lock("kept")).isEqualTo("16/0");
-        assertThat(offender.lock("lost")).isEqualTo("16/0");
-        assertThat(waiter.lock("lost")).isEqualTo("16/1");
+        assertThat(holder.lock("kept")).isEqualTo(GRANTED);
+        assertThat(offender.lock("lost")).isEqualTo(GRANTED);
+        assertThat(waiter.lock("lost")).isEqualTo(ENQUEUED);
         assertThat(offender.say("<nonsense></msg>")).isEqualTo(Peer.END);
-        assertThat(waiter.next()).isEqualTo("24/0");
+        assertThat(waiter.next()).isEqualTo(GRANTED_LATER);
         holder.requireNoNews();
-        assertThat(peer().tryLock("kept")).isEqualTo("16/4");
+        assertThat(peer().tryLock("kept")).isEqualTo(BUSY);
     }
 
     @Test
@@ -49,11 +59,11 @@ class ConversationRulesTest extends ServerUnderTest {
         Peer waiter = peer();
         Peer other = peer();
         holder.lock("w");
-        assertThat(waiter.lock("w")).isEqualTo("16/1");
+        assertThat(waiter.lock("w")).isEqualTo(ENQUEUED);
         other.tryLock("w");
         waiter.requireNoNews();
         holder.release("w");
-        assertThat(waiter.next()).isEqualTo("24/0");
+        assertThat(waiter.next()).isEqualTo(GRANTED_LATER);
         waiter.requireNoNews();
     }
 
@@ -62,20 +72,20 @@ class ConversationRulesTest extends ServerUnderTest {
     void newsAfterAWaitForCreationHaveStep24EachTime() {
         Peer waiter = peer();
         Peer creator = peer();
-        assertThat(waiter.ask("made", "mode=5 wait=1 create=0")).isEqualTo("16/2");
-        assertThat(creator.lock("made")).isEqualTo("16/0");
-        assertThat(waiter.next()).isEqualTo("24/1");
+        assertThat(waiter.ask("made", "mode=5 wait=1 create=0")).isEqualTo(WAITING_FOR_CREATION);
+        assertThat(creator.lock("made")).isEqualTo(GRANTED);
+        assertThat(waiter.next()).isEqualTo(ENQUEUED_LATER);
         creator.release("made");
-        assertThat(waiter.next()).isEqualTo("24/0");
+        assertThat(waiter.next()).isEqualTo(GRANTED_LATER);
     }
 
     @Test
     @Rule("LK-205")
     void aWaiterIsRefusedAtStep32() {
         Peer waiter = peer();
-        assertThat(waiter.ask("late[3]", "wait=1 quantity=4 create=0")).isEqualTo("16/2");
-        assertThat(peer().ask("late[3]", "wait=1 quantity=1 create=1")).isEqualTo("16/0");
-        assertThat(waiter.next()).isEqualTo("32/6");
+        assertThat(waiter.ask("late[3]", "wait=1 quantity=4 create=0")).isEqualTo(WAITING_FOR_CREATION);
+        assertThat(peer().ask("late[3]", "wait=1 quantity=1 create=1")).isEqualTo(GRANTED);
+        assertThat(waiter.next()).isEqualTo(IMPOSSIBLE_LATER);
     }
 
     @Test
@@ -84,7 +94,7 @@ class ConversationRulesTest extends ServerUnderTest {
         Peer peer = peer();
         peer.lock("u");
         peer.release("u");
-        assertThat(peer().tryLock("u")).isEqualTo("16/0");
+        assertThat(peer().tryLock("u")).isEqualTo(GRANTED);
         peer.requireNoNews();
     }
 
@@ -94,10 +104,10 @@ class ConversationRulesTest extends ServerUnderTest {
         Peer holder = peer();
         Peer waiter = peer();
         holder.lock("half");
-        assertThat(waiter.lock("half")).isEqualTo("16/1");
+        assertThat(waiter.lock("half")).isEqualTo(ENQUEUED);
         holder.client.tryHalfClose();
         assertThat(holder.next()).isEqualTo(Peer.END);
-        assertThat(waiter.next()).isEqualTo("24/0");
+        assertThat(waiter.next()).isEqualTo(GRANTED_LATER);
     }
 
     @Test
@@ -106,9 +116,9 @@ class ConversationRulesTest extends ServerUnderTest {
         Peer holder = peer();
         Peer waiter = peer();
         holder.lock("reset");
-        assertThat(waiter.lock("reset")).isEqualTo("16/1");
+        assertThat(waiter.lock("reset")).isEqualTo(ENQUEUED);
         holder.client.reset();
-        assertThat(waiter.next()).isEqualTo("24/0");
+        assertThat(waiter.next()).isEqualTo(GRANTED_LATER);
     }
 
     @Test
@@ -117,13 +127,13 @@ class ConversationRulesTest extends ServerUnderTest {
         Peer other = peer();
         for (int round = 0; round < 50; round++) {
             Peer holder = peer();
-            assertThat(holder.lock("order")).isEqualTo("16/0");
+            assertThat(holder.lock("order")).isEqualTo(GRANTED);
             if (round % 2 == 0) {
                 holder.leave();
             } else {
                 assertThat(holder.say("</msg>")).isEqualTo(Peer.END);
             }
-            assertThat(other.tryLock("order")).isEqualTo("16/0");
+            assertThat(other.tryLock("order")).isEqualTo(GRANTED);
             other.release("order");
         }
     }
@@ -139,7 +149,7 @@ class ConversationRulesTest extends ServerUnderTest {
             assertThat(peer.next()).startsWith("16/");
             assertThat(peer.next()).isEqualTo(Peer.END);
             Peer other = peer();
-            assertThat(other.tryLock("ignored")).isEqualTo("16/0");
+            assertThat(other.tryLock("ignored")).isEqualTo(GRANTED);
             other.leave();
         }
     }
@@ -150,12 +160,12 @@ class ConversationRulesTest extends ServerUnderTest {
         Peer holder = peer();
         holder.lock("open");
         Peer peer = peer();
-        assertThat(peer.tryLock("open")).isEqualTo("16/4");
-        assertThat(peer.ask("pool[1]", "quantity=2 create=1")).isEqualTo("16/6");
-        assertThat(peer.lock("no-name")).isEqualTo("16/-14");
-        assertThat(peer.ask("missing", "mode=5")).isEqualTo("16/5");
-        assertThat(peer.lock("_t_%d[1]")).isEqualTo("16/-14");
-        assertThat(peer.lock("free")).isEqualTo("16/0");
+        assertThat(peer.tryLock("open")).isEqualTo(BUSY);
+        assertThat(peer.ask("pool[1]", "quantity=2 create=1")).isEqualTo(IMPOSSIBLE);
+        assertThat(peer.lock("no-name")).isEqualTo(INVALID_NAME);
+        assertThat(peer.ask("missing", "mode=5")).isEqualTo(CANNOT_WAIT);
+        assertThat(peer.lock("_t_%d[1]")).isEqualTo(INVALID_NAME);
+        assertThat(peer.lock("free")).isEqualTo(GRANTED);
     }
 
     @Test
@@ -167,7 +177,7 @@ class ConversationRulesTest extends ServerUnderTest {
             peer.lock("mine");
             assertThat(peer.say(Peer.unlock(name, false))).isEqualTo(Peer.END);
             Peer next = peer();
-            assertThat(next.tryLock("mine")).isEqualTo("16/0");
+            assertThat(next.tryLock("mine")).isEqualTo(GRANTED);
             next.leave();
         }
         assertThat(server().violations()).hasSize(3).containsOnly("offence WRONG_UNLOCK");
@@ -179,11 +189,11 @@ class ConversationRulesTest extends ServerUnderTest {
         Peer holder = peer();
         Peer waiter = peer();
         holder.lock("w213");
-        assertThat(waiter.lock("w213")).isEqualTo("16/1");
+        assertThat(waiter.lock("w213")).isEqualTo(ENQUEUED);
         waiter.release("w213");
         holder.release("w213");
         waiter.requireNoNews();
-        assertThat(peer().tryLock("w213")).isEqualTo("16/0");
+        assertThat(peer().tryLock("w213")).isEqualTo(GRANTED);
     }
 
     @Test
@@ -196,7 +206,7 @@ class ConversationRulesTest extends ServerUnderTest {
         // Nor is it a violation if the connection has turned to something else since.
         peer.lock("other");
         peer.release("twice");
-        assertThat(peer().tryLock("other")).isEqualTo("16/4");
+        assertThat(peer().tryLock("other")).isEqualTo(BUSY);
         assertThat(server().violations()).isEmpty();
     }
 
@@ -204,9 +214,9 @@ class ConversationRulesTest extends ServerUnderTest {
     @Rule("LK-215")
     void anUnlockEndsAWaitForCreation() {
         Peer waiter = peer();
-        assertThat(waiter.ask("never", "mode=5 wait=1")).isEqualTo("16/2");
+        assertThat(waiter.ask("never", "mode=5 wait=1")).isEqualTo(WAITING_FOR_CREATION);
         waiter.release("never");
-        assertThat(peer().lock("never")).isEqualTo("16/0");
+        assertThat(peer().lock("never")).isEqualTo(GRANTED);
         waiter.requireNoNews();
     }
 
@@ -214,10 +224,10 @@ class ConversationRulesTest extends ServerUnderTest {
     @Rule("LK-216")
     void aSecondRequestReplacesAWaitForTheCreationOfTheSameName() {
         Peer waiter = peer();
-        assertThat(waiter.ask("replaced", "mode=5 wait=1")).isEqualTo("16/2");
-        assertThat(waiter.ask("replaced", "mode=0 wait=1")).isEqualTo("16/2");
-        assertThat(peer().lock("replaced")).isEqualTo("16/0");
-        assertThat(waiter.next()).isEqualTo("24/0");
+        assertThat(waiter.ask("replaced", "mode=5 wait=1")).isEqualTo(WAITING_FOR_CREATION);
+        assertThat(waiter.ask("replaced", "mode=0 wait=1")).isEqualTo(WAITING_FOR_CREATION);
+        assertThat(peer().lock("replaced")).isEqualTo(GRANTED);
+        assertThat(waiter.next()).isEqualTo(GRANTED_LATER);
         waiter.requireNoNews();
     }
 
@@ -251,7 +261,7 @@ class ConversationRulesTest extends ServerUnderTest {
             peer.client.send(Peer.message(4, 8, ""));
             assertThat(peer.client.receive()).isEqualTo(answer);
         }
-        assertThat(peer.lock("d")).isEqualTo("16/0");
+        assertThat(peer.lock("d")).isEqualTo(GRANTED);
         assertThat(peer.say(Peer.message(4, 8, ""))).isEqualTo(Peer.END);
     }
 
@@ -270,7 +280,7 @@ class ConversationRulesTest extends ServerUnderTest {
         Peer holder = peer(server);
         Peer waiter = peer(server);
         holder.lock("cut");
-        assertThat(waiter.lock("cut")).isEqualTo("16/1");
+        assertThat(waiter.lock("cut")).isEqualTo(ENQUEUED);
         peer(server).client.send(Peer.shutdown(true));
         assertThat(holder.next()).isEqualTo(Peer.END);
     }

@@ -1,5 +1,13 @@
 package io.flomd.conformance;
 
+import static io.flomd.testing.Answers.BUSY;
+import static io.flomd.testing.Answers.CANNOT_WAIT;
+import static io.flomd.testing.Answers.ENQUEUED;
+import static io.flomd.testing.Answers.ENQUEUED_LATER;
+import static io.flomd.testing.Answers.GRANTED;
+import static io.flomd.testing.Answers.GRANTED_LATER;
+import static io.flomd.testing.Answers.INVALID_NAME;
+import static io.flomd.testing.Answers.WAITING_FOR_CREATION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.server.TestClient;
@@ -15,9 +23,9 @@ class HierarchyRulesTest extends ServerUnderTest {
     @Rule("LK-701")
     void pathsWithTheSameFirstLevelAreOneResource() {
         Peer peer = peer();
-        assertThat(peer.lock("/a701/x")).isEqualTo("16/0");
-        assertThat(peer.ask("/a701/y", "mode=5 create=0")).isEqualTo("16/0");
-        assertThat(peer().ask("/b701/x", "mode=5 create=0")).isEqualTo("16/5");
+        assertThat(peer.lock("/a701/x")).isEqualTo(GRANTED);
+        assertThat(peer.ask("/a701/y", "mode=5 create=0")).isEqualTo(GRANTED);
+        assertThat(peer().ask("/b701/x", "mode=5 create=0")).isEqualTo(CANNOT_WAIT);
     }
 
     @Test
@@ -25,11 +33,11 @@ class HierarchyRulesTest extends ServerUnderTest {
     void aLockConflictsOnItsPathItsAncestorsAndItsDescendants() {
         peer().ask("/h/b/c", "mode=5 create=1");
         for (String path : new String[] {"/h", "/h/b", "/h/b/c", "/h/b/c/d", "/h/b/c/d/e"}) {
-            assertThat(peer().ask(path, "mode=1")).as(path).isEqualTo("16/4");
-            assertThat(peer().ask(path, "mode=0")).as(path).isEqualTo("16/0");
+            assertThat(peer().ask(path, "mode=1")).as(path).isEqualTo(BUSY);
+            assertThat(peer().ask(path, "mode=0")).as(path).isEqualTo(GRANTED);
         }
         for (String path : new String[] {"/h/c", "/h/b/d", "/h/b/cc", "/h/x/c"}) {
-            assertThat(peer().ask(path, "mode=5")).as(path).isEqualTo("16/0");
+            assertThat(peer().ask(path, "mode=5")).as(path).isEqualTo(GRANTED);
         }
     }
 
@@ -37,10 +45,10 @@ class HierarchyRulesTest extends ServerUnderTest {
     @Rule("LK-703")
     void theMatrixOfSimpleResourcesHoldsAtEveryDistance() {
         peer().ask("/m/b", "mode=3 create=1");
-        assertThat(peer().ask("/m", "mode=2")).isEqualTo("16/4");
-        assertThat(peer().ask("/m/b/c", "mode=4")).isEqualTo("16/4");
-        assertThat(peer().ask("/m", "mode=3")).isEqualTo("16/0");
-        assertThat(peer().ask("/m/b/c", "mode=1")).isEqualTo("16/0");
+        assertThat(peer().ask("/m", "mode=2")).isEqualTo(BUSY);
+        assertThat(peer().ask("/m/b/c", "mode=4")).isEqualTo(BUSY);
+        assertThat(peer().ask("/m", "mode=3")).isEqualTo(GRANTED);
+        assertThat(peer().ask("/m/b/c", "mode=1")).isEqualTo(GRANTED);
     }
 
     @Test
@@ -50,10 +58,10 @@ class HierarchyRulesTest extends ServerUnderTest {
         holder.lock("/u/b");
         for (String other : new String[] {"/u", "/u/b/c", "/u/x"}) {
             holder.release(other);
-            assertThat(peer().tryLock("/u/b")).as(other).isEqualTo("16/4");
+            assertThat(peer().tryLock("/u/b")).as(other).isEqualTo(BUSY);
         }
         holder.release("/u/b");
-        assertThat(peer().tryLock("/u/b")).isEqualTo("16/0");
+        assertThat(peer().tryLock("/u/b")).isEqualTo(GRANTED);
         assertThat(server().violations()).isEmpty();
     }
 
@@ -67,7 +75,7 @@ class HierarchyRulesTest extends ServerUnderTest {
         holder.lock("/e/c");
         creator.release("/e/a");
         holder.leave();
-        assertThat(peer().tryLock("/e")).isEqualTo("16/0");
+        assertThat(peer().tryLock("/e")).isEqualTo(GRANTED);
     }
 
     @Test
@@ -75,11 +83,11 @@ class HierarchyRulesTest extends ServerUnderTest {
     void aRequestWaitsForTheCreationOfItsFirstLevel() {
         Peer waiter = peer();
         Peer blocked = peer();
-        assertThat(waiter.ask("/w/x", "mode=5 wait=1")).isEqualTo("16/2");
-        assertThat(blocked.ask("/w/y/z", "mode=5 wait=1")).isEqualTo("16/2");
-        assertThat(peer().lock("/w/y")).isEqualTo("16/0");
-        assertThat(waiter.next()).isEqualTo("24/0");
-        assertThat(blocked.next()).isEqualTo("24/1");
+        assertThat(waiter.ask("/w/x", "mode=5 wait=1")).isEqualTo(WAITING_FOR_CREATION);
+        assertThat(blocked.ask("/w/y/z", "mode=5 wait=1")).isEqualTo(WAITING_FOR_CREATION);
+        assertThat(peer().lock("/w/y")).isEqualTo(GRANTED);
+        assertThat(waiter.next()).isEqualTo(GRANTED_LATER);
+        assertThat(blocked.next()).isEqualTo(ENQUEUED_LATER);
     }
 
     @Test
@@ -88,10 +96,10 @@ class HierarchyRulesTest extends ServerUnderTest {
         String message = Peer.request("NAME", Peer.EX);
         // The bytes "/", ff, fe: not UTF-8.
         assertThat(peer().say(message.replace(TestClient.base64("NAME"), "L//+")))
-                .isEqualTo("16/0");
-        assertThat(peer().lock("/.[1] \u00e9/#")).isEqualTo("16/0");
+                .isEqualTo(GRANTED);
+        assertThat(peer().lock("/.[1] \u00e9/#")).isEqualTo(GRANTED);
         for (String name : new String[] {"/a//b", "/a\\b", "/a\nb", "/a\0b"}) {
-            assertThat(peer().lock(name)).as(name).isEqualTo("16/-14");
+            assertThat(peer().lock(name)).as(name).isEqualTo(INVALID_NAME);
         }
     }
 
@@ -100,29 +108,29 @@ class HierarchyRulesTest extends ServerUnderTest {
     void onlyGrantsOnRelatedPathsCountAsOvertaking() {
         peer().ask("/o/a", PR);
         Peer writer = peer();
-        assertThat(writer.lock("/o/a")).isEqualTo("16/1");
+        assertThat(writer.lock("/o/a")).isEqualTo(ENQUEUED);
         for (int i = 0; i < LockLimits.INITIAL.get(TableLimit.OVERTAKES); i++) {
-            assertThat(peer().ask("/o/b", PR)).isEqualTo("16/0");
+            assertThat(peer().ask("/o/b", PR)).isEqualTo(GRANTED);
         }
         for (int i = 0; i < LockLimits.INITIAL.get(TableLimit.OVERTAKES); i++) {
-            assertThat(peer().ask(i % 2 == 0 ? "/o" : "/o/a/c", PR)).isEqualTo("16/0");
+            assertThat(peer().ask(i % 2 == 0 ? "/o" : "/o/a/c", PR)).isEqualTo(GRANTED);
         }
-        assertThat(peer().ask("/o/a", PR)).isEqualTo("16/1");
-        assertThat(peer().ask("/o/b", PR)).isEqualTo("16/0");
+        assertThat(peer().ask("/o/a", PR)).isEqualTo(ENQUEUED);
+        assertThat(peer().ask("/o/b", PR)).isEqualTo(GRANTED);
     }
 
     @Test
     @Rule("LK-709")
     void aPathHasAtMost64Levels() {
-        assertThat(peer().lock("/l709".repeat(64))).isEqualTo("16/0");
+        assertThat(peer().lock("/l709".repeat(64))).isEqualTo(GRANTED);
         Peer peer = peer();
-        assertThat(peer.lock("other")).isEqualTo("16/0");
-        assertThat(peer.lock("/l709".repeat(65))).isEqualTo("16/-14");
-        assertThat(peer.lock("/l709".repeat(64) + "/")).isEqualTo("16/-14");
-        assertThat(peer.tryLock("/l709")).isEqualTo("16/4");
+        assertThat(peer.lock("other")).isEqualTo(GRANTED);
+        assertThat(peer.lock("/l709".repeat(65))).isEqualTo(INVALID_NAME);
+        assertThat(peer.lock("/l709".repeat(64) + "/")).isEqualTo(INVALID_NAME);
+        assertThat(peer.tryLock("/l709")).isEqualTo(BUSY);
         // As a first request it is the last of its connection, as any other that is no name.
         Peer first = peer();
-        assertThat(first.lock("/l709".repeat(65))).isEqualTo("16/-14");
+        assertThat(first.lock("/l709".repeat(65))).isEqualTo(INVALID_NAME);
         assertThat(first.next()).isEqualTo(Peer.END);
     }
 }

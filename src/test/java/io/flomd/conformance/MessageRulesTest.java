@@ -1,5 +1,9 @@
 package io.flomd.conformance;
 
+import static io.flomd.testing.Answers.BUSY;
+import static io.flomd.testing.Answers.CANNOT_WAIT;
+import static io.flomd.testing.Answers.ENQUEUED;
+import static io.flomd.testing.Answers.GRANTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.server.TestClient;
@@ -23,9 +27,9 @@ class MessageRulesTest extends ServerUnderTest {
                 + Peer.unlock("a", false)
                 + Peer.request("b", Peer.EX)
                 + Peer.request("a", Peer.EX));
-        assertThat(peer.next()).isEqualTo("16/0");
-        assertThat(peer.next()).isEqualTo("16/0");
-        assertThat(peer.next()).isEqualTo("16/0");
+        assertThat(peer.next()).isEqualTo(GRANTED);
+        assertThat(peer.next()).isEqualTo(GRANTED);
+        assertThat(peer.next()).isEqualTo(GRANTED);
     }
 
     @Test
@@ -35,7 +39,7 @@ class MessageRulesTest extends ServerUnderTest {
         for (byte b : Peer.request("pieces", Peer.EX).getBytes(StandardCharsets.UTF_8)) {
             peer.client.send(new byte[] {b});
         }
-        assertThat(peer.next()).isEqualTo("16/0");
+        assertThat(peer.next()).isEqualTo(GRANTED);
     }
 
     @Test
@@ -43,8 +47,8 @@ class MessageRulesTest extends ServerUnderTest {
     void whiteSpaceBetweenMessagesIsIgnored() {
         Peer peer = peer();
         assertThat(peer.say(" \r\n\t" + Peer.request("a", "mode=0 create=1") + "\n \t\r\n"))
-                .isEqualTo("16/0");
-        assertThat(peer.ask("a", "mode=0")).isEqualTo("16/0");
+                .isEqualTo(GRANTED);
+        assertThat(peer.ask("a", "mode=0")).isEqualTo(GRANTED);
     }
 
     @Test
@@ -131,8 +135,8 @@ class MessageRulesTest extends ServerUnderTest {
         accepted(START + "<resource name=\"YQ==\" mode=\"  +0x\" create=\"1abc\" lifespan=\"none\"/></msg>");
         Peer holder = peer();
         assertThat(holder.say(START + "<resource name=\"c3RydG9s\" mode=\" 5 \" create=\"+1\"/></msg>"))
-                .isEqualTo("16/0");
-        assertThat(peer().ask("strtol", "mode=1 wait=no")).isEqualTo("16/4");
+                .isEqualTo(GRANTED);
+        assertThat(peer().ask("strtol", "mode=1 wait=no")).isEqualTo(BUSY);
     }
 
     @Test
@@ -175,32 +179,32 @@ class MessageRulesTest extends ServerUnderTest {
     @Test
     @Rule("LK-117")
     void whatIsAbsentIsZero() {
-        assertThat(peer().ask("absentCreate", "mode=5")).isEqualTo("16/5");
+        assertThat(peer().ask("absentCreate", "mode=5")).isEqualTo(CANNOT_WAIT);
         Peer holder = peer();
-        assertThat(holder.lock("absentMode")).isEqualTo("16/0");
-        assertThat(peer().ask("absentMode", "")).isEqualTo("16/0");
-        assertThat(peer().ask("absentMode", "mode=5")).isEqualTo("16/4");
-        assertThat(peer().ask("absentQuantity[0]", "create=1")).isEqualTo("16/0");
+        assertThat(holder.lock("absentMode")).isEqualTo(GRANTED);
+        assertThat(peer().ask("absentMode", "")).isEqualTo(GRANTED);
+        assertThat(peer().ask("absentMode", "mode=5")).isEqualTo(BUSY);
+        assertThat(peer().ask("absentQuantity[0]", "create=1")).isEqualTo(GRANTED);
     }
 
     @Test
     @Rule("LK-118")
     void aFlagIsTrueUnlessItIsZero() {
-        assertThat(peer().ask("flag", "mode=5 create=7")).isEqualTo("16/0");
+        assertThat(peer().ask("flag", "mode=5 create=7")).isEqualTo(GRANTED);
         Peer holder = peer();
-        assertThat(holder.ask("flagWait", "mode=5 create=-1")).isEqualTo("16/0");
-        assertThat(peer().ask("flagWait", "mode=5 wait=2")).isEqualTo("16/1");
-        assertThat(peer().ask("flagWait", "mode=5 wait=0")).isEqualTo("16/4");
+        assertThat(holder.ask("flagWait", "mode=5 create=-1")).isEqualTo(GRANTED);
+        assertThat(peer().ask("flagWait", "mode=5 wait=2")).isEqualTo(ENQUEUED);
+        assertThat(peer().ask("flagWait", "mode=5 wait=0")).isEqualTo(BUSY);
     }
 
     @Test
     @Rule("LK-119")
     void namesAreReadAsByTheOriginalsBase64() {
         Peer holder = peer();
-        assertThat(holder.lock("base")).isEqualTo("16/0");
+        assertThat(holder.lock("base")).isEqualTo(GRANTED);
         for (String encoded : new String[] {"YmFzZQ==", "YmFzZQ", "Ym!Fz ZQ=="}) {
             assertThat(peer().say(START + "<resource name=\"" + encoded + "\" mode=\"5\"/></msg>"))
-                    .isEqualTo("16/4");
+                    .isEqualTo(BUSY);
         }
     }
 
@@ -232,7 +236,7 @@ class MessageRulesTest extends ServerUnderTest {
         accepted(START + "<session/><resource name=\"YQ==\" mode=\"0\" create=\"1\"/></msg>");
         Peer peer = peer();
         assertThat(peer.say(START + BODY.replace("\"x\"", "\"machine &amp; 7\"") + "</msg>"))
-                .isEqualTo("16/0");
+                .isEqualTo(GRANTED);
         assertThat(server().engine
                         .view(ViewQuery.all(Integer.MAX_VALUE))
                         .sessions()
@@ -242,7 +246,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     private void accepted(String message) {
         try (Peer peer = new Peer(server().address())) {
-            assertThat(peer.say(message)).as(message).isEqualTo("16/0");
+            assertThat(peer.say(message)).as(message).isEqualTo(GRANTED);
         }
     }
 

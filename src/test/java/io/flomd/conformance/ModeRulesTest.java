@@ -1,5 +1,7 @@
 package io.flomd.conformance;
 
+import static io.flomd.testing.Answers.BUSY;
+import static io.flomd.testing.Answers.GRANTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
@@ -17,10 +19,10 @@ class ModeRulesTest extends ServerUnderTest {
                 String name = "m" + held + "x" + asked;
                 Peer holder = peer();
                 Peer other = peer();
-                assertThat(holder.ask(name, "create=1 mode=" + held)).isEqualTo("16/0");
+                assertThat(holder.ask(name, "create=1 mode=" + held)).isEqualTo(GRANTED);
                 assertThat(other.ask(name, "mode=" + asked))
                         .as("%s held, %s asked for", held, asked)
-                        .isEqualTo(MATRIX[held].charAt(asked) == 'y' ? "16/0" : "16/4");
+                        .isEqualTo(MATRIX[held].charAt(asked) == 'y' ? GRANTED : BUSY);
                 holder.close();
                 other.close();
             }
@@ -32,10 +34,10 @@ class ModeRulesTest extends ServerUnderTest {
     void aRequestMustBeCompatibleWithEveryHolder() {
         peer().ask("every", "mode=1 create=1");
         Peer writer = peer();
-        assertThat(writer.ask("every", "mode=2")).isEqualTo("16/0");
-        assertThat(peer().ask("every", "mode=3")).isEqualTo("16/4");
+        assertThat(writer.ask("every", "mode=2")).isEqualTo(GRANTED);
+        assertThat(peer().ask("every", "mode=3")).isEqualTo(BUSY);
         writer.release("every");
-        assertThat(peer().ask("every", "mode=3")).isEqualTo("16/0");
+        assertThat(peer().ask("every", "mode=3")).isEqualTo(GRANTED);
     }
 
     @Test
@@ -43,9 +45,9 @@ class ModeRulesTest extends ServerUnderTest {
     void aHeldLockIsNotConverted() {
         Peer peer = peer();
         peer.ask("convert", "mode=3 create=1");
-        assertThat(peer.ask("convert", "mode=5 wait=1")).isEqualTo("16/4");
-        assertThat(peer.ask("convert", "mode=1")).isEqualTo("16/0");
-        assertThat(peer().ask("convert", "mode=3")).isEqualTo("16/0");
+        assertThat(peer.ask("convert", "mode=5 wait=1")).isEqualTo(BUSY);
+        assertThat(peer.ask("convert", "mode=1")).isEqualTo(GRANTED);
+        assertThat(peer().ask("convert", "mode=3")).isEqualTo(GRANTED);
     }
 
     @Test
@@ -56,7 +58,7 @@ class ModeRulesTest extends ServerUnderTest {
             assertThat(peer().ask("/unknown", "create=1 mode=" + mode)).isEqualTo(Peer.END);
         }
         assertThat(server().violations()).hasSize(4).containsOnly("offence BAD_VALUE");
-        assertThat(peer().ask("pool[1]", "create=1 quantity=1 mode=6")).isEqualTo("16/0");
+        assertThat(peer().ask("pool[1]", "create=1 quantity=1 mode=6")).isEqualTo(GRANTED);
     }
 
     @Test

@@ -1,5 +1,8 @@
 package io.flomd.conformance;
 
+import static io.flomd.testing.Answers.CANNOT_WAIT;
+import static io.flomd.testing.Answers.GRANTED;
+import static io.flomd.testing.Answers.INVALID_NAME;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.resource.ResourceName;
@@ -55,7 +58,7 @@ class NameRulesTest extends ServerUnderTest {
             assertThat(ResourceName.ofBytes(name.getBytes(StandardCharsets.UTF_8)))
                     .as(name)
                     .isNull();
-            assertThat(peer().lock(name)).as(name).isEqualTo("16/-14");
+            assertThat(peer().lock(name)).as(name).isEqualTo(INVALID_NAME);
         }
     }
 
@@ -65,8 +68,8 @@ class NameRulesTest extends ServerUnderTest {
         String[] different = {"x[5]", "x[05]", "X[5]", "x", "x.y", "y.x", "_s_x[1]", "_S_x[1]", "/x", "/X"};
         Peer holder = peer();
         for (String name : different) {
-            assertThat(peer().ask(name, "mode=5 quantity=1")).as(name).isEqualTo("16/5");
-            assertThat(holder.lock(name)).as(name).startsWith("16/0");
+            assertThat(peer().ask(name, "mode=5 quantity=1")).as(name).isEqualTo(CANNOT_WAIT);
+            assertThat(holder.lock(name)).as(name).startsWith(GRANTED);
         }
     }
 
@@ -74,23 +77,23 @@ class NameRulesTest extends ServerUnderTest {
     @Rule("LK-303")
     void theWholeNameMustMatch() {
         for (String name : new String[] {"a\nb", "a\n!!", "/a\n", "a\n", "\na"}) {
-            assertThat(peer().lock(name)).as(name).isEqualTo("16/-14");
+            assertThat(peer().lock(name)).as(name).isEqualTo(INVALID_NAME);
         }
     }
 
     @Test
     @Rule("LK-304")
     void aNameWithANulIsNoName() {
-        assertThat(peer().lock("a\0")).isEqualTo("16/-14");
-        assertThat(peer().lock("/a\0b")).isEqualTo("16/-14");
+        assertThat(peer().lock("a\0")).isEqualTo(INVALID_NAME);
+        assertThat(peer().lock("/a\0b")).isEqualTo(INVALID_NAME);
     }
 
     @Test
     @Rule("LK-305")
     void aNumberInBracketsHas31Bits() {
-        assertThat(peer().lock("n[2147483647]")).isEqualTo("16/0");
-        assertThat(peer().lock("n[2147483648]")).isEqualTo("16/-14");
-        assertThat(peer().lock("_s_n[4294967297]")).isEqualTo("16/-14");
+        assertThat(peer().lock("n[2147483647]")).isEqualTo(GRANTED);
+        assertThat(peer().lock("n[2147483648]")).isEqualTo(INVALID_NAME);
+        assertThat(peer().lock("_s_n[4294967297]")).isEqualTo(INVALID_NAME);
     }
 
     private static ResourceType type(String name) {

@@ -1,5 +1,11 @@
 package io.flomd.conformance;
 
+import static io.flomd.testing.Answers.BUSY;
+import static io.flomd.testing.Answers.CANNOT_WAIT;
+import static io.flomd.testing.Answers.ENQUEUED;
+import static io.flomd.testing.Answers.GRANTED;
+import static io.flomd.testing.Answers.GRANTED_LATER;
+import static io.flomd.testing.Answers.IMPOSSIBLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
@@ -9,26 +15,26 @@ class NumericRulesTest extends ServerUnderTest {
     @Test
     @Rule("LK-501")
     void unitsAreGrantedAsLongAsThereAreEnough() {
-        assertThat(peer().ask("a[5]", "create=1 quantity=3")).isEqualTo("16/0");
-        assertThat(peer().ask("a[5]", "quantity=3")).isEqualTo("16/4");
-        assertThat(peer().ask("a[5]", "quantity=2")).isEqualTo("16/0");
-        assertThat(peer().ask("a[5]", "quantity=1 wait=1")).isEqualTo("16/1");
+        assertThat(peer().ask("a[5]", "create=1 quantity=3")).isEqualTo(GRANTED);
+        assertThat(peer().ask("a[5]", "quantity=3")).isEqualTo(BUSY);
+        assertThat(peer().ask("a[5]", "quantity=2")).isEqualTo(GRANTED);
+        assertThat(peer().ask("a[5]", "quantity=1 wait=1")).isEqualTo(ENQUEUED);
     }
 
     @Test
     @Rule("LK-502")
     void moreThanTheTotalIsRefusedAtOnceAndStillCreatesTheResource() {
-        assertThat(peer().ask("b[5]", "wait=1 create=1 quantity=6")).isEqualTo("16/6");
-        assertThat(peer().ask("b[5]", "quantity=5")).isEqualTo("16/0");
-        assertThat(peer().ask("zero[0]", "wait=1 create=1 quantity=1")).isEqualTo("16/6");
+        assertThat(peer().ask("b[5]", "wait=1 create=1 quantity=6")).isEqualTo(IMPOSSIBLE);
+        assertThat(peer().ask("b[5]", "quantity=5")).isEqualTo(GRANTED);
+        assertThat(peer().ask("zero[0]", "wait=1 create=1 quantity=1")).isEqualTo(IMPOSSIBLE);
     }
 
     @Test
     @Rule("LK-503")
     void aQuantityOfZeroIsGrantedAndTakesNothing() {
-        assertThat(peer().ask("c[1]", "create=1 quantity=1")).isEqualTo("16/0");
-        assertThat(peer().ask("c[1]", "quantity=0")).isEqualTo("16/0");
-        assertThat(peer().ask("c[1]", "")).isEqualTo("16/0");
+        assertThat(peer().ask("c[1]", "create=1 quantity=1")).isEqualTo(GRANTED);
+        assertThat(peer().ask("c[1]", "quantity=0")).isEqualTo(GRANTED);
+        assertThat(peer().ask("c[1]", "")).isEqualTo(GRANTED);
     }
 
     @Test
@@ -36,7 +42,7 @@ class NumericRulesTest extends ServerUnderTest {
     void aNegativeQuantityEndsTheConnection() {
         assertThat(peer().ask("d[1]", "create=1 quantity=-1")).isEqualTo(Peer.END);
         assertThat(server().violations()).containsExactly("offence BAD_VALUE");
-        assertThat(peer().ask("d[1]", "quantity=1")).isEqualTo("16/5");
+        assertThat(peer().ask("d[1]", "quantity=1")).isEqualTo(CANNOT_WAIT);
     }
 
     @Test
@@ -46,11 +52,11 @@ class NumericRulesTest extends ServerUnderTest {
         Peer large = peer();
         Peer middle = peer();
         holder.ask("e[5]", "create=1 quantity=3");
-        assertThat(large.ask("e[5]", "wait=1 quantity=5")).isEqualTo("16/1");
-        assertThat(middle.ask("e[5]", "wait=1 quantity=3")).isEqualTo("16/1");
-        assertThat(peer().ask("e[5]", "quantity=1")).isEqualTo("16/0");
+        assertThat(large.ask("e[5]", "wait=1 quantity=5")).isEqualTo(ENQUEUED);
+        assertThat(middle.ask("e[5]", "wait=1 quantity=3")).isEqualTo(ENQUEUED);
+        assertThat(peer().ask("e[5]", "quantity=1")).isEqualTo(GRANTED);
         holder.release("e[5]");
-        assertThat(middle.next()).isEqualTo("24/0");
+        assertThat(middle.next()).isEqualTo(GRANTED_LATER);
         large.requireNoNews();
     }
 
@@ -60,14 +66,14 @@ class NumericRulesTest extends ServerUnderTest {
         Peer holder = peer();
         holder.ask("f[5]", "create=1 quantity=4");
         holder.release("f[5]");
-        assertThat(peer().ask("f[5]", "quantity=5")).isEqualTo("16/0");
+        assertThat(peer().ask("f[5]", "quantity=5")).isEqualTo(GRANTED);
     }
 
     @Test
     @Rule("LK-507")
     void theModeIsNotLookedAt() {
-        assertThat(peer().ask("g[2]", "create=1 quantity=1 mode=5")).isEqualTo("16/0");
-        assertThat(peer().ask("g[2]", "quantity=1 mode=5")).isEqualTo("16/0");
-        assertThat(peer().ask("g[2]", "quantity=1 mode=0")).isEqualTo("16/4");
+        assertThat(peer().ask("g[2]", "create=1 quantity=1 mode=5")).isEqualTo(GRANTED);
+        assertThat(peer().ask("g[2]", "quantity=1 mode=5")).isEqualTo(GRANTED);
+        assertThat(peer().ask("g[2]", "quantity=1 mode=0")).isEqualTo(BUSY);
     }
 }

@@ -1,5 +1,14 @@
 package io.flomd.conformance;
 
+import static io.flomd.testing.Answers.BUSY;
+import static io.flomd.testing.Answers.BUSY_LATER;
+import static io.flomd.testing.Answers.ENQUEUED;
+import static io.flomd.testing.Answers.GRANTED;
+import static io.flomd.testing.Answers.GRANTED_LATER;
+import static io.flomd.testing.Answers.IMPOSSIBLE;
+import static io.flomd.testing.Answers.INVALID_NAME;
+import static io.flomd.testing.Answers.INVALID_OPTION;
+import static io.flomd.testing.Answers.OK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.engine.EngineDecorator;
@@ -27,7 +36,7 @@ class OptionRulesTest extends ServerUnderTest {
     /** A client that keeps its connection after a refusal, because it has a lock. */
     private Peer user(TestServer server) {
         Peer peer = peer(server);
-        assertThat(peer.lock("own" + peer.hashCode())).isEqualTo("16/0");
+        assertThat(peer.lock("own" + peer.hashCode())).isEqualTo(GRANTED);
         return peer;
     }
 
@@ -39,27 +48,27 @@ class OptionRulesTest extends ServerUnderTest {
     @Rule("LK-361")
     void optionsAreBehindANameWithAPlus() {
         Peer peer = user(server());
-        assertThat(peer.ask("+a361", Peer.EX)).isEqualTo("16/-14");
+        assertThat(peer.ask("+a361", Peer.EX)).isEqualTo(INVALID_NAME);
         assertThat(peer.ask("+a361", Peer.EX + " priority=9 group=g reason=why"))
-                .isEqualTo("16/0");
-        assertThat(peer().tryLock("a361")).isEqualTo("16/4");
-        assertThat(peer.ask("b361", Peer.EX + " priority=none")).isEqualTo("16/0");
+                .isEqualTo(GRANTED);
+        assertThat(peer().tryLock("a361")).isEqualTo(BUSY);
+        assertThat(peer.ask("b361", Peer.EX + " priority=none")).isEqualTo(GRANTED);
         for (String wrong : new String[] {"priority=10", "priority=-1", "priority=x", "group=", "element=a"}) {
-            assertThat(peer.ask("+c361", Peer.EX + " " + wrong)).as(wrong).isEqualTo("16/-14 bad-value");
+            assertThat(peer.ask("+c361", Peer.EX + " " + wrong)).as(wrong).isEqualTo(INVALID_NAME + " bad-value");
         }
         assertThat(send(peer, "+c361", "mode=5 priority=99999999999"))
                 .contains("reason=\"priority=99999999999 is not allowed, allowed is 0 to 9\"");
-        assertThat(peer.ask("+c361", "mode=6 priority=1")).isEqualTo("16/-14 bad-value");
-        assertThat(peer.ask("+c361", "mode=5 quantity=-1 priority=1")).isEqualTo("16/-14 bad-value");
+        assertThat(peer.ask("+c361", "mode=6 priority=1")).isEqualTo(INVALID_NAME + " bad-value");
+        assertThat(peer.ask("+c361", "mode=5 quantity=-1 priority=1")).isEqualTo(INVALID_NAME + " bad-value");
         assertThat(peer.ask("+c361", "mode=5 create=1 priority=1 group=" + "g".repeat(101)))
-                .isEqualTo("16/-14 bad-value");
+                .isEqualTo(INVALID_NAME + " bad-value");
         assertThat(peer.ask("+c361", "mode=5 create=1 priority=1 group=" + "g".repeat(100)))
-                .isEqualTo("16/0");
-        assertThat(peer().ask("+c361", "priority=10")).isEqualTo("16/-14 bad-value");
+                .isEqualTo(GRANTED);
+        assertThat(peer().ask("+c361", "priority=10")).isEqualTo(INVALID_NAME + " bad-value");
 
-        assertThat(peer.say(Peer.lease(LEASE, "ttl=60000"))).isEqualTo("16/0 opened");
-        assertThat(peer.ask("+d361", LEASE_REQUEST + "1 priority=10")).isEqualTo("16/-5 bad-value 1");
-        assertThat(peer.ask("+d361", LEASE_REQUEST + "2 priority=9")).isEqualTo("16/0 held 2");
+        assertThat(peer.say(Peer.lease(LEASE, "ttl=60000"))).isEqualTo(OK + " opened");
+        assertThat(peer.ask("+d361", LEASE_REQUEST + "1 priority=10")).isEqualTo(INVALID_OPTION + " bad-value 1");
+        assertThat(peer.ask("+d361", LEASE_REQUEST + "2 priority=9")).isEqualTo(GRANTED + " held 2");
     }
 
     @Test
@@ -67,27 +76,27 @@ class OptionRulesTest extends ServerUnderTest {
     void aClusterThatIsBeingUpgradedRefusesOptionsAndSaysWhy() {
         TestServer server = closeAfterTest(new TestServer(Upgraded::new));
         Peer peer = user(server);
-        assertThat(peer.lock("a362")).isEqualTo("16/0");
+        assertThat(peer.lock("a362")).isEqualTo(GRANTED);
         assertThat(send(peer, "+b362", Peer.EX + " priority=1"))
                 .contains("<answer rc=\"-14\" state=\"refused\" reason=\"an upgrade is under way");
-        assertThat(peer.ask("+b362", Peer.EX + " priority=0")).isEqualTo("16/0");
-        assertThat(peer(server).tryLock("a362")).isEqualTo("16/4");
+        assertThat(peer.ask("+b362", Peer.EX + " priority=0")).isEqualTo(GRANTED);
+        assertThat(peer(server).tryLock("a362")).isEqualTo(BUSY);
     }
 
     @Test
     @Rule("LK-363")
     void theHighestPriorityIsNext() {
         Peer holder = peer();
-        assertThat(holder.lock("a363")).isEqualTo("16/0");
+        assertThat(holder.lock("a363")).isEqualTo(GRANTED);
         Peer early = peer();
-        assertThat(early.lock("a363")).isEqualTo("16/1");
+        assertThat(early.lock("a363")).isEqualTo(ENQUEUED);
         Peer urgent = peer();
-        assertThat(urgent.ask("+a363", Peer.EX + " priority=1")).isEqualTo("16/1");
+        assertThat(urgent.ask("+a363", Peer.EX + " priority=1")).isEqualTo(ENQUEUED);
         assertThat(send(early, "?a363", "mode=5")).contains(" position=\"2\"");
         holder.leave();
-        assertThat(urgent.next()).isEqualTo("24/0");
+        assertThat(urgent.next()).isEqualTo(GRANTED_LATER);
         urgent.leave();
-        assertThat(early.next()).isEqualTo("24/0");
+        assertThat(early.next()).isEqualTo(GRANTED_LATER);
     }
 
     @Test
@@ -97,26 +106,26 @@ class OptionRulesTest extends ServerUnderTest {
         assertThat(send(holder, "+a365", Peer.EX + PROCESS + " reason=migration"))
                 .contains("rc=\"0\"");
         Peer old = peer();
-        assertThat(old.ask("+a365", Peer.EX + " group=deploy")).isEqualTo("16/1");
+        assertThat(old.ask("+a365", Peer.EX + " group=deploy")).isEqualTo(ENQUEUED);
         Peer leased = peer();
         leased.say(Peer.lease(LEASE, "ttl=60000"));
         Peer other = peer();
-        assertThat(other.ask("+a365", Peer.EX + " group=other")).isEqualTo("16/1");
-        assertThat(leased.ask("+a365", LEASE_REQUEST + "5 group=deploy")).isEqualTo("16/1 waiting 5");
-        assertThat(old.next()).isEqualTo("32/4 replaced");
+        assertThat(other.ask("+a365", Peer.EX + " group=other")).isEqualTo(ENQUEUED);
+        assertThat(leased.ask("+a365", LEASE_REQUEST + "5 group=deploy")).isEqualTo(ENQUEUED + " waiting 5");
+        assertThat(old.next()).isEqualTo(BUSY_LATER + " replaced");
         assertThat(old.lastNews().reason()).startsWith("replaced by 127.0.0.1:");
         assertThat(send(peer(), "+a365", Peer.EX + " process=ben group=deploy reason=v2"))
                 .contains("<answer rc=\"1\" holder=\"anna@web1/job[7] (migration)\"");
-        assertThat(leased.next()).isEqualTo("32/4 replaced 5");
+        assertThat(leased.next()).isEqualTo(BUSY_LATER + " replaced 5");
         assertThat(leased.lastNews().reason()).isEqualTo("replaced by ben (v2)");
-        assertThat(leased.ask("+a365", LEASE_REQUEST + "5 group=deploy")).isEqualTo("16/4 replaced 5");
+        assertThat(leased.ask("+a365", LEASE_REQUEST + "5 group=deploy")).isEqualTo(BUSY + " replaced 5");
         Peer late = peer();
-        assertThat(late.ask("+a365", Peer.EX + " group=deploy waited=60000")).isEqualTo("16/1");
-        assertThat(late.next()).isEqualTo("32/4 replaced");
+        assertThat(late.ask("+a365", Peer.EX + " group=deploy waited=60000")).isEqualTo(ENQUEUED);
+        assertThat(late.next()).isEqualTo(BUSY_LATER + " replaced");
         assertThat(late.lastNews().reason()).isEqualTo("replaced by ben (v2)");
         assertThat(send(old, "?a365", "mode=5")).contains("holder=\"anna@web1/job[7] (migration)\"");
         holder.leave();
-        assertThat(other.next()).isEqualTo("24/0");
+        assertThat(other.next()).isEqualTo(GRANTED_LATER);
     }
 
     @Test
@@ -124,29 +133,29 @@ class OptionRulesTest extends ServerUnderTest {
     void aRequestGetsSeveralElementsOrACertainOne() {
         Peer peer = peer();
         assertThat(peer.ask("+a367.b.c", "wait=1 quantity=2 create=1 priority=0"))
-                .isEqualTo("16/0 a367 b");
-        assertThat(peer().ask("+a367.b.c", "wait=1 element=b")).isEqualTo("16/1");
-        assertThat(peer().ask("+a367.b.c", "wait=1 element=d")).isEqualTo("16/6 refused");
-        assertThat(peer().ask("+a367.b.c", "wait=1 quantity=4 priority=0")).isEqualTo("16/6 refused");
-        assertThat(peer().ask("a367.b.c", "wait=1 quantity=4")).as("as in FLoM").isEqualTo("16/0 c");
+                .isEqualTo(GRANTED + " a367 b");
+        assertThat(peer().ask("+a367.b.c", "wait=1 element=b")).isEqualTo(ENQUEUED);
+        assertThat(peer().ask("+a367.b.c", "wait=1 element=d")).isEqualTo(IMPOSSIBLE + " refused");
+        assertThat(peer().ask("+a367.b.c", "wait=1 quantity=4 priority=0")).isEqualTo(IMPOSSIBLE + " refused");
+        assertThat(peer().ask("a367.b.c", "wait=1 quantity=4")).as("as in FLoM").isEqualTo(GRANTED + " c");
     }
 
     @Test
     @Rule("LK-364")
     void whoWaitsMayAskForItsPosition() {
         Peer holder = peer();
-        assertThat(holder.lock("a364")).isEqualTo("16/0");
+        assertThat(holder.lock("a364")).isEqualTo(GRANTED);
         Peer first = peer();
-        assertThat(first.lock("a364")).isEqualTo("16/1");
+        assertThat(first.lock("a364")).isEqualTo(ENQUEUED);
         Peer second = peer();
         second.client.send(Peer.request("a364", Peer.EX) + Peer.request("?a364", "mode=5"));
-        assertThat(second.next()).isEqualTo("16/1");
+        assertThat(second.next()).isEqualTo(ENQUEUED);
         assertThat(second.client.receive()).endsWith(" position=\"2\"/></msg>");
         assertThat(send(first, "?a364", "mode=5")).endsWith(" position=\"1\"/></msg>");
         assertThat(send(holder, "?a364", "mode=5")).doesNotContain("position");
         Peer leased = peer();
         leased.say(Peer.lease(LEASE, "ttl=60000"));
-        assertThat(leased.ask("a364", LEASE_REQUEST + "3")).isEqualTo("16/1 waiting 3");
+        assertThat(leased.ask("a364", LEASE_REQUEST + "3")).isEqualTo(ENQUEUED + " waiting 3");
         assertThat(send(leased, "?a364", "mode=5")).endsWith(" position=\"3\"/></msg>");
         first.leave();
         assertThat(send(second, "?a364", "mode=5")).endsWith(" position=\"1\"/></msg>");

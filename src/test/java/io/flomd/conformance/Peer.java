@@ -1,5 +1,7 @@
 package io.flomd.conformance;
 
+import static io.flomd.testing.Answers.GRANTED;
+
 import io.flomd.server.TestClient;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.LeaseReplyAttributes;
@@ -97,7 +99,7 @@ final class Peer implements AutoCloseable {
     /** Fails if the server has sent anything that was not read yet, or has closed. */
     void requireNoNews() {
         String answer = ask("NoNews", "mode=0 create=1");
-        if (!answer.equals("16/0")) {
+        if (!answer.equals(GRANTED)) {
             throw new AssertionError("expected no news but got " + answer);
         }
     }

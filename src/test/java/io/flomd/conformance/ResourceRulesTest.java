@@ -1,5 +1,11 @@
 package io.flomd.conformance;
 
+import static io.flomd.testing.Answers.BUSY;
+import static io.flomd.testing.Answers.CANNOT_WAIT;
+import static io.flomd.testing.Answers.ENQUEUED;
+import static io.flomd.testing.Answers.GRANTED;
+import static io.flomd.testing.Answers.GRANTED_LATER;
+import static io.flomd.testing.Answers.WAITING_FOR_CREATION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.server.TestServer;
@@ -15,14 +21,14 @@ class ResourceRulesTest extends ServerUnderTest {
     @Test
     @Rule("LK-311")
     void aRequestThatMayCreateBringsTheResourceIntoBeing() {
-        assertThat(peer().ask("c311", "mode=0 create=1")).isEqualTo("16/0");
-        assertThat(peer().ask("c311", "mode=5 create=0")).isEqualTo("16/0");
+        assertThat(peer().ask("c311", "mode=0 create=1")).isEqualTo(GRANTED);
+        assertThat(peer().ask("c311", "mode=5 create=0")).isEqualTo(GRANTED);
     }
 
     @Test
     @Rule("LK-312")
     void aRequestThatMayNeitherCreateNorWaitIsRefused() {
-        assertThat(peer().ask("c312", "mode=5 create=0 wait=0")).isEqualTo("16/5");
+        assertThat(peer().ask("c312", "mode=5 create=0 wait=0")).isEqualTo(CANNOT_WAIT);
     }
 
     @Test
@@ -30,11 +36,11 @@ class ResourceRulesTest extends ServerUnderTest {
     void waitsForCreationAreDecidedInOrderOfArrivalAfterTheCreator() {
         List<Peer> waiters = List.of(peer(), peer(), peer(), peer());
         for (Peer waiter : waiters) {
-            assertThat(waiter.ask("_s_c313[9]", "wait=1")).isEqualTo("16/2");
+            assertThat(waiter.ask("_s_c313[9]", "wait=1")).isEqualTo(WAITING_FOR_CREATION);
         }
-        assertThat(peer().lock("_s_c313[9]")).isEqualTo("16/0 1");
+        assertThat(peer().lock("_s_c313[9]")).isEqualTo(GRANTED + " 1");
         for (int i = 0; i < waiters.size(); i++) {
-            assertThat(waiters.get(i).next()).isEqualTo("24/0 " + (i + 2));
+            assertThat(waiters.get(i).next()).isEqualTo(GRANTED_LATER + " " + (i + 2));
         }
     }
 
@@ -42,15 +48,15 @@ class ResourceRulesTest extends ServerUnderTest {
     @Rule("LK-314")
     void anUnusedResourceLivesForItsLifespanAndOneSecond() {
         Peer peer = peer();
-        assertThat(peer.ask("_s_l314[1]", "create=1 lifespan=3000")).isEqualTo("16/0 1");
+        assertThat(peer.ask("_s_l314[1]", "create=1 lifespan=3000")).isEqualTo(GRANTED + " 1");
         peer.leave();
         pass(4 * SECOND - 1);
         peer = peer();
-        assertThat(peer.ask("_s_l314[1]", "create=0")).isEqualTo("16/0 2");
+        assertThat(peer.ask("_s_l314[1]", "create=0")).isEqualTo(GRANTED + " 2");
         peer.leave();
         pass(4 * SECOND);
-        assertThat(peer().ask("_s_l314[1]", "create=0")).isEqualTo("16/5");
-        assertThat(peer().ask("_s_l314[1]", "create=1")).isEqualTo("16/0 1");
+        assertThat(peer().ask("_s_l314[1]", "create=0")).isEqualTo(CANNOT_WAIT);
+        assertThat(peer().ask("_s_l314[1]", "create=1")).isEqualTo(GRANTED + " 1");
     }
 
     @Test
@@ -63,10 +69,10 @@ class ResourceRulesTest extends ServerUnderTest {
             peer.leave();
             pass(2 * SECOND - 1);
             peer = peer();
-            assertThat(peer.ask(name, "mode=5")).isEqualTo("16/0");
+            assertThat(peer.ask(name, "mode=5")).isEqualTo(GRANTED);
             peer.leave();
             pass(2 * SECOND);
-            assertThat(peer().ask(name, "mode=5")).isEqualTo("16/5");
+            assertThat(peer().ask(name, "mode=5")).isEqualTo(CANNOT_WAIT);
         }
     }
 
@@ -80,7 +86,7 @@ class ResourceRulesTest extends ServerUnderTest {
         creator.leave();
         later.leave();
         pass(2 * SECOND);
-        assertThat(peer().ask("l316", "mode=5")).isEqualTo("16/5");
+        assertThat(peer().ask("l316", "mode=5")).isEqualTo(CANNOT_WAIT);
     }
 
     @Test
@@ -90,34 +96,34 @@ class ResourceRulesTest extends ServerUnderTest {
         Peer other = peer();
         peer.lock("held317");
         other.lock("asked317");
-        assertThat(peer.tryLock("asked317")).isEqualTo("16/4");
+        assertThat(peer.tryLock("asked317")).isEqualTo(BUSY);
         other.leave();
         pass(3600 * SECOND);
         Peer witness = peer();
-        assertThat(witness.ask("held317", "mode=5 create=0")).isEqualTo("16/4");
-        assertThat(witness.ask("asked317", "mode=5 create=0")).isEqualTo("16/0");
+        assertThat(witness.ask("held317", "mode=5 create=0")).isEqualTo(BUSY);
+        assertThat(witness.ask("asked317", "mode=5 create=0")).isEqualTo(GRANTED);
         witness.leave();
         // This asks for something else, too.
         peer.release("held317");
         pass(2 * SECOND);
-        assertThat(peer().ask("held317", "mode=5 create=0")).isEqualTo("16/5");
-        assertThat(peer().ask("asked317", "mode=5 create=0")).isEqualTo("16/5");
+        assertThat(peer().ask("held317", "mode=5 create=0")).isEqualTo(CANNOT_WAIT);
+        assertThat(peer().ask("asked317", "mode=5 create=0")).isEqualTo(CANNOT_WAIT);
     }
 
     @Test
     @Rule("LK-318")
     void aRequestThatFitsIsGrantedThoughOthersWait() {
         peer().ask("q318", "mode=3 create=1");
-        assertThat(peer().lock("q318")).isEqualTo("16/1");
-        assertThat(peer().ask("q318", "mode=3 wait=0")).isEqualTo("16/0");
+        assertThat(peer().lock("q318")).isEqualTo(ENQUEUED);
+        assertThat(peer().ask("q318", "mode=3 wait=0")).isEqualTo(GRANTED);
     }
 
     @Test
     @Rule("LK-319")
     void aRequestThatDoesNotFitWaitsOrIsRefused() {
         peer().lock("q319");
-        assertThat(peer().lock("q319")).isEqualTo("16/1");
-        assertThat(peer().tryLock("q319")).isEqualTo("16/4");
+        assertThat(peer().lock("q319")).isEqualTo(ENQUEUED);
+        assertThat(peer().tryLock("q319")).isEqualTo(BUSY);
     }
 
     @Test
@@ -128,12 +134,12 @@ class ResourceRulesTest extends ServerUnderTest {
         Peer writer = peer();
         Peer last = peer();
         holder.lock("q320");
-        assertThat(reader.ask("q320", CR)).isEqualTo("16/1");
-        assertThat(writer.lock("q320")).isEqualTo("16/1");
-        assertThat(last.ask("q320", CR)).isEqualTo("16/1");
+        assertThat(reader.ask("q320", CR)).isEqualTo(ENQUEUED);
+        assertThat(writer.lock("q320")).isEqualTo(ENQUEUED);
+        assertThat(last.ask("q320", CR)).isEqualTo(ENQUEUED);
         holder.release("q320");
-        assertThat(reader.next()).isEqualTo("24/0");
-        assertThat(last.next()).isEqualTo("24/0");
+        assertThat(reader.next()).isEqualTo(GRANTED_LATER);
+        assertThat(last.next()).isEqualTo(GRANTED_LATER);
         writer.requireNoNews();
     }
 
@@ -154,7 +160,7 @@ class ResourceRulesTest extends ServerUnderTest {
         peer(unbounded).lock("q322");
         for (int i = 0; i < 100; i++) {
             Peer next = peer(unbounded);
-            assertThat(next.ask("q322", CR)).isEqualTo("16/0");
+            assertThat(next.ask("q322", CR)).isEqualTo(GRANTED);
             next.leave();
         }
     }
@@ -166,10 +172,10 @@ class ResourceRulesTest extends ServerUnderTest {
         peer(strict).ask("q323", CR);
         Peer writer = peer(strict);
         Peer reader = peer(strict);
-        assertThat(writer.lock("q323")).isEqualTo("16/1");
-        assertThat(reader.ask("q323", CR)).isEqualTo("16/1");
+        assertThat(writer.lock("q323")).isEqualTo(ENQUEUED);
+        assertThat(reader.ask("q323", CR)).isEqualTo(ENQUEUED);
         writer.leave();
-        assertThat(reader.next()).isEqualTo("24/0");
+        assertThat(reader.next()).isEqualTo(GRANTED_LATER);
     }
 
     @Test
@@ -179,29 +185,29 @@ class ResourceRulesTest extends ServerUnderTest {
         Peer two = peer();
         one.lock("d324");
         two.lock("e324");
-        assertThat(one.lock("e324")).isEqualTo("16/1");
-        assertThat(two.lock("d324")).isEqualTo("16/1");
+        assertThat(one.lock("e324")).isEqualTo(ENQUEUED);
+        assertThat(two.lock("d324")).isEqualTo(ENQUEUED);
         one.requireNoNews();
         two.leave();
-        assertThat(one.next()).isEqualTo("24/0");
+        assertThat(one.next()).isEqualTo(GRANTED_LATER);
     }
 
     /** Lets readers overtake a waiting writer: this many are granted, and the next one waits after it. */
     private void overtakes(String name, TestServer server, int times) {
         Peer first = peer(server);
-        assertThat(first.ask(name, CR)).isEqualTo("16/0");
+        assertThat(first.ask(name, CR)).isEqualTo(GRANTED);
         Peer writer = peer(server);
-        assertThat(writer.lock(name)).isEqualTo("16/1");
+        assertThat(writer.lock(name)).isEqualTo(ENQUEUED);
         for (int i = 0; i < times; i++) {
             Peer next = peer(server);
-            assertThat(next.ask(name, CR)).isEqualTo("16/0");
+            assertThat(next.ask(name, CR)).isEqualTo(GRANTED);
             next.leave();
         }
         Peer last = peer(server);
-        assertThat(last.ask(name, CR)).isEqualTo("16/1");
+        assertThat(last.ask(name, CR)).isEqualTo(ENQUEUED);
         first.leave();
-        assertThat(writer.next()).isEqualTo("24/0");
+        assertThat(writer.next()).isEqualTo(GRANTED_LATER);
         writer.leave();
-        assertThat(last.next()).isEqualTo("24/0");
+        assertThat(last.next()).isEqualTo(GRANTED_LATER);
     }
 }

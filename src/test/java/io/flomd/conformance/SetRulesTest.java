@@ -1,5 +1,10 @@
 package io.flomd.conformance;
 
+import static io.flomd.testing.Answers.BUSY;
+import static io.flomd.testing.Answers.ENQUEUED;
+import static io.flomd.testing.Answers.GRANTED;
+import static io.flomd.testing.Answers.GRANTED_LATER;
+import static io.flomd.testing.Answers.INVALID_NAME;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
@@ -9,10 +14,10 @@ class SetRulesTest extends ServerUnderTest {
     @Test
     @Rule("LK-601")
     void eachLockTakesOneElementUntilNoneIsFree() {
-        assertThat(peer().lock("red.blue")).isEqualTo("16/0 red");
-        assertThat(peer().lock("red.blue")).isEqualTo("16/0 blue");
-        assertThat(peer().tryLock("red.blue")).isEqualTo("16/4");
-        assertThat(peer().lock("red.blue")).isEqualTo("16/1");
+        assertThat(peer().lock("red.blue")).isEqualTo(GRANTED + " red");
+        assertThat(peer().lock("red.blue")).isEqualTo(GRANTED + " blue");
+        assertThat(peer().tryLock("red.blue")).isEqualTo(BUSY);
+        assertThat(peer().lock("red.blue")).isEqualTo(ENQUEUED);
     }
 
     @Test
@@ -20,20 +25,20 @@ class SetRulesTest extends ServerUnderTest {
     void theSearchBeginsOneFurtherAfterEachGrant() {
         Peer kept = peer();
         Peer peer = peer();
-        assertThat(kept.lock("a.b.c")).isEqualTo("16/0 a");
-        assertThat(lockAndRelease(peer)).isEqualTo("16/0 b");
-        assertThat(lockAndRelease(peer)).isEqualTo("16/0 c");
+        assertThat(kept.lock("a.b.c")).isEqualTo(GRANTED + " a");
+        assertThat(lockAndRelease(peer)).isEqualTo(GRANTED + " b");
+        assertThat(lockAndRelease(peer)).isEqualTo(GRANTED + " c");
         // The search begins at a, which is held, and takes b; the next one begins at b all the same.
-        assertThat(lockAndRelease(peer)).isEqualTo("16/0 b");
-        assertThat(lockAndRelease(peer)).isEqualTo("16/0 b");
+        assertThat(lockAndRelease(peer)).isEqualTo(GRANTED + " b");
+        assertThat(lockAndRelease(peer)).isEqualTo(GRANTED + " b");
     }
 
     @Test
     @Rule("LK-603")
     void anElementThatIsNamedTwiceIsTwoElements() {
-        assertThat(peer().lock("same.same")).isEqualTo("16/0 same");
-        assertThat(peer().lock("same.same")).isEqualTo("16/0 same");
-        assertThat(peer().tryLock("same.same")).isEqualTo("16/4");
+        assertThat(peer().lock("same.same")).isEqualTo(GRANTED + " same");
+        assertThat(peer().lock("same.same")).isEqualTo(GRANTED + " same");
+        assertThat(peer().tryLock("same.same")).isEqualTo(BUSY);
     }
 
     @Test
@@ -45,10 +50,10 @@ class SetRulesTest extends ServerUnderTest {
         Peer second = peer();
         red.lock("red.green");
         green.lock("red.green");
-        assertThat(first.lock("red.green")).isEqualTo("16/1");
-        assertThat(second.lock("red.green")).isEqualTo("16/1");
+        assertThat(first.lock("red.green")).isEqualTo(ENQUEUED);
+        assertThat(second.lock("red.green")).isEqualTo(ENQUEUED);
         green.release("red.green");
-        assertThat(first.next()).isEqualTo("24/0 green");
+        assertThat(first.next()).isEqualTo(GRANTED_LATER + " green");
         second.requireNoNews();
     }
 
@@ -56,10 +61,10 @@ class SetRulesTest extends ServerUnderTest {
     @Rule("LK-605")
     void aSetWithAnElementThatMightNotFitInAnAnswerIsRefused() {
         String longest = "e".repeat(400);
-        assertThat(peer().lock("a." + longest)).isEqualTo("16/0 a");
-        assertThat(peer().lock("a." + longest)).isEqualTo("16/0 " + longest);
+        assertThat(peer().lock("a." + longest)).isEqualTo(GRANTED + " a");
+        assertThat(peer().lock("a." + longest)).isEqualTo(GRANTED + " " + longest);
         Peer peer = peer();
-        assertThat(peer.lock("a." + longest + "e")).isEqualTo("16/-14");
+        assertThat(peer.lock("a." + longest + "e")).isEqualTo(INVALID_NAME);
         assertThat(peer.next()).isEqualTo(Peer.END);
     }
 

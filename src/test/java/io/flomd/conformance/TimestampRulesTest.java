@@ -1,5 +1,12 @@
 package io.flomd.conformance;
 
+import static io.flomd.testing.Answers.BUSY;
+import static io.flomd.testing.Answers.ENQUEUED;
+import static io.flomd.testing.Answers.GRANTED;
+import static io.flomd.testing.Answers.GRANTED_LATER;
+import static io.flomd.testing.Answers.IMPOSSIBLE;
+import static io.flomd.testing.Answers.IMPOSSIBLE_LATER;
+import static io.flomd.testing.Answers.INVALID_NAME;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.engine.EngineClock;
@@ -41,18 +48,18 @@ class TimestampRulesTest extends ServerUnderTest {
     void theElementIsTheLocalTimeOfTheGrantByStrftime() {
         TestServer rome = ownServer("Europe/Rome");
         nowMicros.set(micros("2026-07-05T06:07:08.000009Z"));
-        assertThat(peer(rome).lock("_t_%Y%m%dT%H:%M:%S.%b.%Z[1]")).isEqualTo("16/0 20260705T08:07:08.Jul.CEST");
-        assertThat(peer(rome).lock("_t_%j.%I%p.%y.%s[1]")).isEqualTo("16/0 186.08AM.26.1783231628");
+        assertThat(peer(rome).lock("_t_%Y%m%dT%H:%M:%S.%b.%Z[1]")).isEqualTo(GRANTED + " 20260705T08:07:08.Jul.CEST");
+        assertThat(peer(rome).lock("_t_%j.%I%p.%y.%s[1]")).isEqualTo(GRANTED + " 186.08AM.26.1783231628");
     }
 
     @Test
     @Rule("LK-902")
     void aFractionIsADotAndTheFirstDigitsOfTheMicroseconds() {
         nowMicros.set(micros("2026-07-05T06:07:08.129999Z"));
-        assertThat(peer().lock("_t_#f[1]")).isEqualTo("16/0 .1");
-        assertThat(peer().lock("_t_%S#fff[1]")).isEqualTo("16/0 08.129");
-        assertThat(peer().lock("_t_%S#ffffffff[1]")).isEqualTo("16/0 08.129999ff");
-        assertThat(peer().lock("_t_%S#x[1]")).isEqualTo("16/0 08#x");
+        assertThat(peer().lock("_t_#f[1]")).isEqualTo(GRANTED + " .1");
+        assertThat(peer().lock("_t_%S#fff[1]")).isEqualTo(GRANTED + " 08.129");
+        assertThat(peer().lock("_t_%S#ffffffff[1]")).isEqualTo(GRANTED + " 08.129999ff");
+        assertThat(peer().lock("_t_%S#x[1]")).isEqualTo(GRANTED + " 08#x");
     }
 
     @Test
@@ -72,12 +79,12 @@ class TimestampRulesTest extends ServerUnderTest {
     @Rule("LK-904")
     void thereAreAsManyHoldersAsTheNumberInBrackets() {
         Peer one = peer();
-        assertThat(one.lock("_t_%s[1]")).startsWith("16/0 ");
+        assertThat(one.lock("_t_%s[1]")).startsWith(GRANTED + " ");
         pass(10 * SECOND);
-        assertThat(peer().tryLock("_t_%s[1]")).isEqualTo("16/4");
+        assertThat(peer().tryLock("_t_%s[1]")).isEqualTo(BUSY);
         one.release("_t_%s[1]");
-        assertThat(peer().tryLock("_t_%s[1]")).startsWith("16/0 ");
-        assertThat(peer().tryLock("_t_%s[0]")).isEqualTo("16/4");
+        assertThat(peer().tryLock("_t_%s[1]")).startsWith(GRANTED + " ");
+        assertThat(peer().tryLock("_t_%s[0]")).isEqualTo(BUSY);
     }
 
     @Test
@@ -99,7 +106,7 @@ class TimestampRulesTest extends ServerUnderTest {
         }
         for (int i = 0; i < 4; i++) {
             String answer = elements.get(i);
-            elements.set(i, answer.equals("16/1") ? peers.get(i).next().substring(5) : answer.substring(5));
+            elements.set(i, answer.equals(ENQUEUED) ? peers.get(i).next().substring(5) : answer.substring(5));
         }
         assertThat(elements).isSorted().doesNotHaveDuplicates().allMatch(element -> element.matches("\\d+\\.\\d"));
     }
@@ -110,13 +117,13 @@ class TimestampRulesTest extends ServerUnderTest {
         Peer holder = peer();
         Peer waiter = peer();
         nowMicros.set(micros("2026-07-05T06:07:08.100000Z"));
-        assertThat(holder.lock("_t_%S.x[1]")).isEqualTo("16/0 08.x");
-        assertThat(waiter.lock("_t_%S.x[1]")).isEqualTo("16/1");
+        assertThat(holder.lock("_t_%S.x[1]")).isEqualTo(GRANTED + " 08.x");
+        assertThat(waiter.lock("_t_%S.x[1]")).isEqualTo(ENQUEUED);
         holder.release("_t_%S.x[1]");
         pass(900_000 - 1);
         waiter.requireNoNews();
         pass(1);
-        assertThat(waiter.next()).isEqualTo("24/0 09.x");
+        assertThat(waiter.next()).isEqualTo(GRANTED_LATER + " 09.x");
     }
 
     @Test
@@ -124,7 +131,7 @@ class TimestampRulesTest extends ServerUnderTest {
     void aFormatThatChangesLessThanHourlyIsRefused() {
         for (String name : new String[] {"_t_%d[1]", "_t_S[1]", "_t_%Y%m%d[1]", "_t_#[1]"}) {
             Peer peer = peer();
-            assertThat(peer.lock(name)).as(name).isEqualTo("16/-14");
+            assertThat(peer.lock(name)).as(name).isEqualTo(INVALID_NAME);
             assertThat(peer.next()).isEqualTo(Peer.END);
         }
     }
@@ -132,10 +139,10 @@ class TimestampRulesTest extends ServerUnderTest {
     @Test
     @Rule("LK-913")
     void aFormatWhoseElementMightNotFitInAnAnswerIsRefused() {
-        assertThat(peer().lock("_t_%S" + "x".repeat(390) + "[1]")).startsWith("16/0 ");
+        assertThat(peer().lock("_t_%S" + "x".repeat(390) + "[1]")).startsWith(GRANTED + " ");
         for (String format : new String[] {"%S" + "x".repeat(400), "%S".repeat(65)}) {
             Peer peer = peer();
-            assertThat(peer.lock("_t_" + format + "[1]")).as(format).isEqualTo("16/-14");
+            assertThat(peer.lock("_t_" + format + "[1]")).as(format).isEqualTo(INVALID_NAME);
             assertThat(peer.next()).isEqualTo(Peer.END);
         }
     }
@@ -149,13 +156,13 @@ class TimestampRulesTest extends ServerUnderTest {
             elements.add(peer.lock("_t_%S[100]"));
             pass(SECOND);
         }
-        assertThat(elements).doesNotHaveDuplicates().allMatch(element -> element.startsWith("16/0 "));
+        assertThat(elements).doesNotHaveDuplicates().allMatch(element -> element.startsWith(GRANTED + " "));
         Peer late = peer();
-        assertThat(late.lock("_t_%S[100]")).isEqualTo("16/6");
+        assertThat(late.lock("_t_%S[100]")).isEqualTo(IMPOSSIBLE);
         late.leave();
         peer.leave();
         pass(2 * SECOND);
-        assertThat(peer().lock("_t_%S[100]")).startsWith("16/0 ");
+        assertThat(peer().lock("_t_%S[100]")).startsWith(GRANTED + " ");
     }
 
     @Test
@@ -168,14 +175,14 @@ class TimestampRulesTest extends ServerUnderTest {
                 ZoneOffset.UTC,
                 (command, effects) -> {}));
         Peer peer = peer(server);
-        assertThat(peer.lock("_t_%S[9]")).startsWith("16/0 ");
-        assertThat(peer.lock("_t_%S[9]")).isEqualTo("16/1");
+        assertThat(peer.lock("_t_%S[9]")).startsWith(GRANTED + " ");
+        assertThat(peer.lock("_t_%S[9]")).isEqualTo(ENQUEUED);
         Peer late = peer(server);
-        assertThat(late.lock("_t_%S[9]")).isEqualTo("16/1");
+        assertThat(late.lock("_t_%S[9]")).isEqualTo(ENQUEUED);
         pass(server, SECOND);
-        assertThat(peer.next()).startsWith("24/0 ");
-        assertThat(late.next()).isEqualTo("32/6");
-        assertThat(peer(server).lock("_t_%S[9]")).isEqualTo("16/6");
+        assertThat(peer.next()).startsWith(GRANTED_LATER + " ");
+        assertThat(late.next()).isEqualTo(IMPOSSIBLE_LATER);
+        assertThat(peer(server).lock("_t_%S[9]")).isEqualTo(IMPOSSIBLE);
     }
 
     @Test
@@ -184,17 +191,17 @@ class TimestampRulesTest extends ServerUnderTest {
         TestServer rome = ownServer("Europe/Rome");
         nowMicros.set(micros("2026-10-25T00:30:00Z"));
         Peer peer = peer(rome);
-        assertThat(peer.lock("_t_%F%H:%M[9]")).isEqualTo("16/0 2026-10-2502:30");
+        assertThat(peer.lock("_t_%F%H:%M[9]")).isEqualTo(GRANTED + " 2026-10-2502:30");
         pass(rome, HOUR);
-        assertThat(peer.tryLock("_t_%F%H:%M[9]")).isEqualTo("16/4");
+        assertThat(peer.tryLock("_t_%F%H:%M[9]")).isEqualTo(BUSY);
         pass(rome, 60 * SECOND);
-        assertThat(peer.tryLock("_t_%F%H:%M[9]")).isEqualTo("16/0 2026-10-2502:31");
+        assertThat(peer.tryLock("_t_%F%H:%M[9]")).isEqualTo(GRANTED + " 2026-10-2502:31");
         // Where the format tells the two hours apart, both are used; the name of the zone does not.
         nowMicros.set(micros("2026-10-25T00:40:00Z"));
         TestServer again = ownServer("Europe/Rome");
-        assertThat(peer(again).lock("_t_%F%H:%M%z[9]")).isEqualTo("16/0 2026-10-2502:40+0200");
+        assertThat(peer(again).lock("_t_%F%H:%M%z[9]")).isEqualTo(GRANTED + " 2026-10-2502:40+0200");
         pass(again, HOUR);
-        assertThat(peer(again).tryLock("_t_%F%H:%M%z[9]")).isEqualTo("16/0 2026-10-2502:40+0100");
+        assertThat(peer(again).tryLock("_t_%F%H:%M%z[9]")).isEqualTo(GRANTED + " 2026-10-2502:40+0100");
     }
 
     @Test
@@ -203,11 +210,11 @@ class TimestampRulesTest extends ServerUnderTest {
         TestServer kolkata = ownServer("Asia/Kolkata");
         nowMicros.set(micros("2026-07-05T05:40:00Z"));
         Peer peer = peer(kolkata);
-        assertThat(peer.lock("_t_%F%H[9]")).isEqualTo("16/0 2026-07-0511");
+        assertThat(peer.lock("_t_%F%H[9]")).isEqualTo(GRANTED + " 2026-07-0511");
         pass(kolkata, 25 * 60 * SECOND);
-        assertThat(peer.tryLock("_t_%F%H[9]")).isEqualTo("16/4");
+        assertThat(peer.tryLock("_t_%F%H[9]")).isEqualTo(BUSY);
         pass(kolkata, 30 * 60 * SECOND);
-        assertThat(peer.tryLock("_t_%F%H[9]")).isEqualTo("16/0 2026-07-0512");
+        assertThat(peer.tryLock("_t_%F%H[9]")).isEqualTo(GRANTED + " 2026-07-0512");
     }
 
     @Test
@@ -225,7 +232,7 @@ class TimestampRulesTest extends ServerUnderTest {
                 monotonicMicros.addAndGet(2 * SECOND);
                 nowMicros.addAndGet(2 * SECOND);
                 String answer = peer(server).tryLock("_t_%F%T[99]");
-                assertThat(answer).startsWith("16/0 ");
+                assertThat(answer).startsWith(GRANTED + " ");
                 assertThat(elements.add(answer)).as(answer).isTrue();
             }
         }
@@ -236,11 +243,11 @@ class TimestampRulesTest extends ServerUnderTest {
         Peer peer = peer();
         nowMicros.addAndGet(HOUR);
         String first = peer.lock("_t_%F%T[9]");
-        assertThat(first).startsWith("16/0 ");
+        assertThat(first).startsWith(GRANTED + " ");
         nowMicros.addAndGet(-HOUR);
-        assertThat(peer.tryLock("_t_%F%T[9]")).isEqualTo("16/4");
+        assertThat(peer.tryLock("_t_%F%T[9]")).isEqualTo(BUSY);
         nowMicros.addAndGet(HOUR + SECOND);
-        assertThat(peer.tryLock("_t_%F%T[9]")).startsWith("16/0 ").isNotEqualTo(first);
+        assertThat(peer.tryLock("_t_%F%T[9]")).startsWith(GRANTED + " ").isNotEqualTo(first);
     }
 
     /** Locks at the end of a bucket, not again in it, and again at the next bucket's beginning. */
@@ -249,11 +256,11 @@ class TimestampRulesTest extends ServerUnderTest {
         long bucket = Math.floorDiv(nowMicros.get(), bucketMicros) + 2;
         nowMicros.set(bucket * bucketMicros);
         Peer peer = peer();
-        assertThat(peer.lock(name)).as(name).startsWith("16/0 ");
+        assertThat(peer.lock(name)).as(name).startsWith(GRANTED + " ");
         nowMicros.addAndGet(bucketMicros - 1);
-        assertThat(peer.tryLock(name)).as(name).isEqualTo("16/4");
+        assertThat(peer.tryLock(name)).as(name).isEqualTo(BUSY);
         nowMicros.addAndGet(1);
-        assertThat(peer.tryLock(name)).as(name).startsWith("16/0 ");
+        assertThat(peer.tryLock(name)).as(name).startsWith(GRANTED + " ");
     }
 
     private static long micros(String instant) {

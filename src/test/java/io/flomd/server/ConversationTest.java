@@ -1,5 +1,8 @@
 package io.flomd.server;
 
+import static io.flomd.testing.Answers.CANNOT_WAIT;
+import static io.flomd.testing.Answers.GRANTED;
+import static io.flomd.testing.Answers.INVALID_NAME;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -57,7 +60,7 @@ class ConversationTest {
         assertThat(engine.requests).isEqualTo(1);
         assertThat(client.wantsBytes()).isFalse();
         deliverAll();
-        assertThat(client.answers()).containsExactly("16/0", "16/0");
+        assertThat(client.answers()).containsExactly(GRANTED, GRANTED);
         assertThat(client.wantsBytes()).isTrue();
     }
 
@@ -72,7 +75,7 @@ class ConversationTest {
         assertThat(client.answers()).isEmpty();
         engine.validity = Validity.VALID;
         client.pass();
-        assertThat(client.answers()).containsExactly("16/0");
+        assertThat(client.answers()).containsExactly(GRANTED);
         assertThat(client.wantsBytes()).isTrue();
         assertThat(client.later).isEmpty();
     }
@@ -81,7 +84,7 @@ class ConversationTest {
     void messagesAfterALastRefusalAreIgnoredHoweverLateTheyCome() {
         client.say(lock("missing", 0) + lock("b") + "<nonsense></msg>");
         deliverAll();
-        assertThat(client.answers()).containsExactly("16/5", "half close");
+        assertThat(client.answers()).containsExactly(CANNOT_WAIT, "half close");
         assertThat(engine.requests).isEqualTo(1);
         assertThat(seen).isEmpty();
     }
@@ -106,7 +109,7 @@ class ConversationTest {
         engine.validity = Validity.UNCONFIRMED;
         client.say(TestClient.unlockMessage(NUMBERS));
         client.conversation.onInputEnd();
-        assertThat(client.answers()).containsExactly("16/0");
+        assertThat(client.answers()).containsExactly(GRANTED);
         engine.validity = Validity.VALID;
         client.pass();
         deliverAll();
@@ -123,7 +126,7 @@ class ConversationTest {
         client.conversation.onInputEnd();
         assertThat(client.answers()).isEmpty();
         deliverAll();
-        assertThat(client.answers()).containsExactly("16/0", "16/0", "16/-14", "16/0", "16/5", "close");
+        assertThat(client.answers()).containsExactly(GRANTED, GRANTED, INVALID_NAME, GRANTED, CANNOT_WAIT, "close");
     }
 
     @Test
@@ -131,7 +134,7 @@ class ConversationTest {
         client.say(lock("missing", 0) + lock("b"));
         client.conversation.onInputEnd();
         deliverAll();
-        assertThat(client.answers()).containsExactly("16/5", "close");
+        assertThat(client.answers()).containsExactly(CANNOT_WAIT, "close");
     }
 
     @Test
@@ -139,9 +142,9 @@ class ConversationTest {
         client.say(lock("a"));
         deliverAll();
         client.say(lock("b") + lock("c") + "<nonsense></msg>");
-        assertThat(client.answers()).containsExactly("16/0");
+        assertThat(client.answers()).containsExactly(GRANTED);
         deliverAll();
-        assertThat(client.answers()).containsExactly("16/0", "16/0", "close");
+        assertThat(client.answers()).containsExactly(GRANTED, GRANTED, "close");
     }
 
     @Test
@@ -151,7 +154,7 @@ class ConversationTest {
         client.say(lock("b") + lock("no-name") + lock("c"));
         assertThat(engine.requests).isEqualTo(2);
         deliverAll();
-        assertThat(client.answers()).containsExactly("16/0", "16/0", "16/-14", "16/0");
+        assertThat(client.answers()).containsExactly(GRANTED, GRANTED, INVALID_NAME, GRANTED);
     }
 
     @Test
@@ -191,7 +194,7 @@ class ConversationTest {
         deliverAll();
         engine.revoke(client.session.id(), "because");
         deliverAll();
-        assertThat(client.answers()).containsExactly("16/0", "close");
+        assertThat(client.answers()).containsExactly(GRANTED, "close");
         assertThat(seen).containsExactly("lost REVOKED");
     }
 
@@ -202,7 +205,7 @@ class ConversationTest {
         deliverAll();
         engine.revoke(client.session.id(), ResourceName.of("a"), engine.lastNumber, "because");
         deliverAll();
-        assertThat(client.answers()).containsExactly("16/0", "close");
+        assertThat(client.answers()).containsExactly(GRANTED, "close");
         assertThat(seen).containsExactly("lost REVOKED");
         assertThat(engine.isIdle()).isFalse();
     }
