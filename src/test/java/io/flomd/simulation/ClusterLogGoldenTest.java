@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A log that is kept makes the same tables on every release of the JDK, and of flomd: a checksum stands behind every
- * few entries. {@code -Dgolden=write} makes another log, which is a new version of the table's behaviour: nodes
- * of both versions would differ.
+ * few entries. {@code -Dgolden=write} makes another log, which is a new version of the table's behaviour: nodes of both
+ * versions would differ.
  */
 class ClusterLogGoldenTest {
     private static final Path FILE = Path.of("src/test/resources/golden/cluster-log.txt");

@@ -25,8 +25,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Recorded commands have the same effects, and lead to the same snapshot, on every JDK and every release of flomd, as
- * long as the table has the level of the recording. Their hashes are stored with them. {@code -Dgolden=write}
- * writes new traces and hashes, which means a new version of the table's behaviour.
+ * long as the table has the level of the recording. Their hashes are stored with them. {@code -Dgolden=write} writes
+ * new traces and hashes, which means a new version of the table's behaviour.
  */
 class GoldenTraceTest {
     private static final Path FOLDER = Path.of("src/test/resources/golden");

@@ -1,12 +1,10 @@
 package io.flomd.table;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.testing.GoldenFiles;
 import io.flomd.testing.SessionCommands;
 import io.flomd.testing.TestLimits;
-import io.flomd.testing.GoldenFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Scripts with commands and their effects, one for each type of resource. {@code -Dgolden=write} writes the
- * effects again, for a reader to compare.
+ * Scripts with commands and their effects, one for each type of resource. {@code -Dgolden=write} writes the effects
+ * again, for a reader to compare.
  *
  * <p>Lines of a script: {@code 1 opens}, {@code 1 locks a PR}, with {@code x3} for a quantity and the options
  * {@code nowait}, {@code nocreate} and {@code for 5000} (milliseconds unused); {@code 1 unlocks a}, with
