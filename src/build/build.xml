@@ -13,6 +13,7 @@
     <include name="io/flomd/client/**"/>
     <include name="io/flomd/wire/**"/>
     <include name="io/flomd/resource/**"/>
+    <include name="io/flomd/text/**"/>
     <include name="io/flomd/tls/**"/>
     <include name="io/flomd/http/**"/>
     <include name="io/flomd/json/**"/>

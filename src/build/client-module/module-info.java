@@ -11,4 +11,6 @@ module io.flomd.client {
     exports io.flomd.resource;
     exports io.flomd.tls;
     exports io.flomd.wire;
+    // Internal, but the lock service in the jar for tests needs it.
+    exports io.flomd.text;
 }

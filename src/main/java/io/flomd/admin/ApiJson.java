@@ -1,7 +1,7 @@
 package io.flomd.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
@@ -26,12 +26,12 @@ public final class ApiJson {
 
     /** Escapes characters that could move the cursor or turn text around, in JSON without whitespace. */
     static String visible(String json) {
-        if (json.codePoints().noneMatch(EscapedText::isShapeless)) {
+        if (json.codePoints().noneMatch(EscapedText::isUnprintable)) {
             return json;
         }
         StringBuilder out = new StringBuilder(json.length() + 64);
         json.codePoints().forEach(c -> {
-            if (EscapedText.isShapeless(c)) {
+            if (EscapedText.isUnprintable(c)) {
                 for (char unit : Character.toChars(c)) {
                     out.append("\\u").append(HexFormat.of().toHexDigits(unit));
                 }

@@ -1,6 +1,6 @@
 package io.flomd.admin;
 
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import io.netty.util.NetUtil;
 import java.util.Collection;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.flomd.admin;
 
 import io.flomd.admin.Claim.SessionClient;
-import io.flomd.resource.EscapedText;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.AcquireOptions;
 import io.flomd.table.LockView;
 import io.flomd.table.SessionInfo;
+import io.flomd.text.EscapedText;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.flomd.cli;
 
 import io.flomd.cli.Option.Argument;
 import io.flomd.cli.Option.Syntax;
-import io.flomd.resource.EscapedText;
-import io.flomd.resource.TimeWithUnit;
+import io.flomd.text.EscapedText;
+import io.flomd.text.TimeWithUnit;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;

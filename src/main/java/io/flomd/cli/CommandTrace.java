@@ -2,7 +2,7 @@ package io.flomd.cli;
 
 import io.flomd.client.ClientObserver;
 import io.flomd.client.LockRequest;
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

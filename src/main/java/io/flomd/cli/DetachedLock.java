@@ -3,7 +3,7 @@ package io.flomd.cli;
 import io.flomd.client.FlomClient;
 import io.flomd.client.FlomException;
 import io.flomd.client.HeldLock;
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;

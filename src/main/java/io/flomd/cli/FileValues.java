@@ -3,7 +3,7 @@ package io.flomd.cli;
 import io.flomd.flomconf.FlomConf;
 import io.flomd.flomconf.FlomConf.Entry;
 import io.flomd.flomconf.FlomConfException;
-import io.flomd.resource.TextFileDecoder;
+import io.flomd.text.TextFileDecoder;
 import io.flomd.wire.ReturnCode;
 import java.util.Collection;
 import java.util.List;

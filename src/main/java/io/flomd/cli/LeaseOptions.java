@@ -3,7 +3,7 @@ package io.flomd.cli;
 import io.flomd.cli.CommandSettings.KeepIf;
 import io.flomd.client.LockRequest;
 import io.flomd.resource.ResourceName;
-import io.flomd.resource.TimeWithUnit;
+import io.flomd.text.TimeWithUnit;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

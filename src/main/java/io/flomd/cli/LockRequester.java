@@ -6,7 +6,7 @@ import io.flomd.client.HeldLock;
 import io.flomd.client.LockNotAcquiredException;
 import io.flomd.client.LockRequest;
 import io.flomd.client.ServerUnavailableException;
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import java.net.URI;
 import java.time.Duration;
 

@@ -1,10 +1,10 @@
 package io.flomd.cli;
 
 import io.flomd.cli.CommandLine.Given;
-import io.flomd.resource.EscapedText;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
+import io.flomd.text.EscapedText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.flomd.cli;
 
 import io.flomd.cli.Option.Argument;
-import io.flomd.resource.EscapedText;
-import io.flomd.resource.TimeWithUnit;
+import io.flomd.text.EscapedText;
+import io.flomd.text.TimeWithUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.flomd.cli;
 
 import io.flomd.cli.CommandLine.Given;
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import java.util.HashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package io.flomd.cli;
 import io.flomd.cli.CommandLine.Given;
 import io.flomd.flomconf.FlomConf;
 import io.flomd.flomconf.InvisibleCharacterCheck;
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import io.flomd.wire.ReturnCode;
 import java.util.Collection;
 import java.util.List;

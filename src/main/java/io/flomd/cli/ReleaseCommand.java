@@ -4,7 +4,7 @@ import io.flomd.cli.LockListing.Entry;
 import io.flomd.http.HttpCall;
 import io.flomd.json.JsonReader;
 import io.flomd.json.Problem;
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -4,7 +4,7 @@ import io.flomd.client.FlomException;
 import io.flomd.client.LockNotAcquiredException;
 import io.flomd.client.LockNotAcquiredException.Reason;
 import io.flomd.client.ReplacedException;
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import io.flomd.wire.ReturnCode;
 import java.util.EnumSet;
 import java.util.Set;

@@ -3,8 +3,8 @@ package io.flomd.cli;
 import io.flomd.client.FlomClient;
 import io.flomd.client.FlomException;
 import io.flomd.client.ServerUnavailableException;
-import io.flomd.resource.EscapedText;
-import io.flomd.resource.TimeWithUnit;
+import io.flomd.text.EscapedText;
+import io.flomd.text.TimeWithUnit;
 import java.util.concurrent.TimeUnit;
 
 /**

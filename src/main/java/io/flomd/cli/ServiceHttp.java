@@ -2,7 +2,7 @@ package io.flomd.cli;
 
 import io.flomd.client.ServerAddress;
 import io.flomd.http.HttpCall;
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;

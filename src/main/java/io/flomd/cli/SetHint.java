@@ -1,8 +1,8 @@
 package io.flomd.cli;
 
 import io.flomd.resource.AmbiguousSet;
-import io.flomd.resource.EscapedText;
 import io.flomd.resource.UserInputName;
+import io.flomd.text.EscapedText;
 import org.jspecify.annotations.Nullable;
 
 /** Warns if a name looks like another kind of resource than the one that it is. */

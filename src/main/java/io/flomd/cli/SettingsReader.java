@@ -3,7 +3,7 @@ package io.flomd.cli;
 import io.flomd.flomconf.FlomConf;
 import io.flomd.flomconf.FlomConfException;
 import io.flomd.flomconf.FlomConfKey;
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import io.flomd.wire.ReturnCode;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.flomd.cli;
 
 import io.flomd.cli.LockListing.Entry;
 import io.flomd.cli.LockListing.State;
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

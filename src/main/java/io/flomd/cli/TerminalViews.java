@@ -4,7 +4,7 @@ import io.flomd.cli.LockListing.Entry;
 import io.flomd.cli.TextTable.Column;
 import io.flomd.cli.TextTable.Fit;
 import io.flomd.json.JsonObject;
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

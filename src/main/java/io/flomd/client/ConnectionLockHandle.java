@@ -1,8 +1,8 @@
 package io.flomd.client;
 
-import io.flomd.resource.EscapedText;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.text.EscapedText;
 import io.flomd.wire.CompoundAttributes;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.LeaseReplyAttributes;

@@ -1,7 +1,7 @@
 package io.flomd.client;
 
-import io.flomd.resource.EscapedText;
 import io.flomd.resource.ResourceName;
+import io.flomd.text.EscapedText;
 import io.flomd.wire.LeaseReplyAttributes;
 import org.jspecify.annotations.Nullable;
 

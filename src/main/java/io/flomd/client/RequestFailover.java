@@ -1,6 +1,6 @@
 package io.flomd.client;
 
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import io.flomd.wire.ReturnCode;
 import java.time.Duration;
 import java.util.LinkedHashSet;

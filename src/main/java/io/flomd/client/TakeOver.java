@@ -1,7 +1,7 @@
 package io.flomd.client;
 
 import io.flomd.http.HttpCall;
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import io.flomd.wire.ReturnCode;
 import java.io.IOException;
 import java.net.URI;

@@ -3,7 +3,7 @@ package io.flomd.cluster;
 import io.flomd.cluster.EntryCodec.TermStart;
 import io.flomd.table.LockCommand;
 import io.flomd.table.LockLimits;
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import java.time.Duration;
 
 /**

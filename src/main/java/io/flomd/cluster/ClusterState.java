@@ -10,7 +10,7 @@ import io.flomd.table.LockTable;
 import io.flomd.table.Segment;
 import io.flomd.table.SnapshotReader;
 import io.flomd.table.SnapshotWriter;
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.flomd.config;
 import io.flomd.flomconf.FlomConf;
 import io.flomd.flomconf.FlomConfException;
 import io.flomd.flomconf.FlomConfKey;
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;

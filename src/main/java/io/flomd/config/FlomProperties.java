@@ -3,7 +3,7 @@ package io.flomd.config;
 import io.flomd.access.AccessRuleException;
 import io.flomd.access.AccessRules;
 import io.flomd.engine.LeaseBounds;
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import java.time.Duration;
 import java.util.List;
 import org.hibernate.validator.constraints.Range;

@@ -1,6 +1,6 @@
 package io.flomd.config;
 
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;

@@ -4,7 +4,7 @@ import io.flomd.observability.LockMeters;
 import io.flomd.observability.Meters;
 import io.flomd.observability.SafeCounter;
 import io.flomd.observability.ServiceStatus;
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import io.flomd.tls.PeerNames;
 import io.flomd.tls.TlsFileException;
 import io.flomd.tls.TlsFiles;

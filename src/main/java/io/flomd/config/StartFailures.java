@@ -2,9 +2,9 @@ package io.flomd.config;
 
 import io.flomd.access.AccessRuleException;
 import io.flomd.discovery.DiscoveryException;
-import io.flomd.resource.EscapedText;
-import io.flomd.resource.TextFileDecoder;
 import io.flomd.server.ListenException;
+import io.flomd.text.EscapedText;
+import io.flomd.text.TextFileDecoder;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.flomd.config;
 
 import io.flomd.observability.LockServiceHealth;
 import io.flomd.observability.ServiceStatus;
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

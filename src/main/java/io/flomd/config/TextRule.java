@@ -4,7 +4,7 @@ import io.flomd.access.IpNetwork;
 import io.flomd.admin.api.LockApi.ServiceFacts.Environment;
 import io.flomd.admin.credential.Tokens;
 import io.flomd.resource.ResourceName;
-import io.flomd.resource.TextFileDecoder;
+import io.flomd.text.TextFileDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

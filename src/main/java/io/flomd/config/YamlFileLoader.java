@@ -1,6 +1,6 @@
 package io.flomd.config;
 
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.Charset;

@@ -1,9 +1,10 @@
 package io.flomd.engine;
 
 import io.flomd.engine.DeadlockDetector.Action;
-import io.flomd.engine.DeadlockDetector.Note;
+import io.flomd.engine.DeadlockDetector.WaitEvent;
 import io.flomd.table.Deadlock;
 import io.flomd.table.LockCommand;
+import io.flomd.table.LockView;
 import io.flomd.table.ViewQuery;
 import io.flomd.table.WaitStatus;
 import io.flomd.table.WaitStatus.Risk;
@@ -25,7 +26,7 @@ final class DeadlockCandidates {
     static final Duration CONFIRM_TIME = Duration.ofMillis(40);
     /** Age at which a possible deadlock is reported: a cycle with unknown tasks may resolve without help. */
     static final Duration LONG_CONFIRM_TIME = Duration.ofSeconds(9);
-    /** Interval between two checks of an {@linkplain Case#isUrgent urgent} request. */
+    /** Interval between two checks of an {@linkplain Candidate#isUrgent urgent} request. */
     static final Duration INTERVAL = Duration.ofMillis(20);
     /** Interval between two checks of other requests, and the time that a command has to end a deadlock. */
     static final Duration LONG_INTERVAL = Duration.ofMillis(500);
@@ -39,11 +40,11 @@ final class DeadlockCandidates {
     private final Action action;
     private final DeadlockDetector.Listener listener;
     private final int maxPossible;
-    private final Map<Note, Case> cases = new LinkedHashMap<>();
+    private final Map<WaitEvent, Candidate> candidates = new LinkedHashMap<>();
     /** Whether requests may wait that were never checked here. */
     private boolean mustCheckAll;
 
-    private static final class Case {
+    private static final class Candidate {
         /** Deadlock that the last check found, if any. */
         private @Nullable Deadlock deadlock;
 
@@ -74,14 +75,14 @@ final class DeadlockCandidates {
      * @return nanoseconds until the next candidate is due
      */
     long check(long nowNanos) {
-        List<Note> notes = detector.take();
+        List<WaitEvent> events = detector.take();
         if (detector.missed) {
             detector.missed = false;
             mustCheckAll = true;
         }
         if (!engine.resolvesDeadlocks()) {
             // A node that becomes leader checks all waiting requests.
-            cases.clear();
+            candidates.clear();
             mustCheckAll = true;
             return Duration.ofSeconds(1).toNanos();
         }
@@ -89,42 +90,50 @@ final class DeadlockCandidates {
             mustCheckAll = false;
             checkAll(nowNanos);
         }
-        for (Note note : notes) {
-            if (note.isEnd()) {
-                end(note, nowNanos);
+        for (WaitEvent event : events) {
+            if (event.isResolved()) {
+                end(event, nowNanos);
             } else {
-                begin(note, nowNanos);
+                begin(event, nowNanos);
             }
         }
+        return checkDueCandidates(nowNanos);
+    }
+
+    /** Drops the due candidates that are no longer at risk. Returns the nanoseconds until the next one is due. */
+    private long checkDueCandidates(long nowNanos) {
         long next = nowNanos + Duration.ofDays(1).toNanos();
-        for (Iterator<Map.Entry<Note, Case>> all = cases.entrySet().iterator(); all.hasNext(); ) {
-            Map.Entry<Note, Case> entry = all.next();
-            Case seen = entry.getValue();
-            if (seen.dueNanos - nowNanos <= 0 && !isAtRisk(entry.getKey(), seen, nowNanos)) {
+        for (Iterator<Map.Entry<WaitEvent, Candidate>> all =
+                        candidates.entrySet().iterator();
+                all.hasNext(); ) {
+            Map.Entry<WaitEvent, Candidate> entry = all.next();
+            Candidate candidate = entry.getValue();
+            if (candidate.dueNanos - nowNanos <= 0 && !isAtRisk(entry.getKey(), candidate, nowNanos)) {
                 all.remove();
             } else {
-                next = Math.min(next, seen.dueNanos);
+                next = Math.min(next, candidate.dueNanos);
             }
         }
         return next - nowNanos;
     }
 
     private void checkAll(long nowNanos) {
-        new TablePages(engine, ViewQuery.all(PAGE))
-                .forEachRemaining(page -> page.view()
-                        .resources()
-                        .forEach(resource -> resource.waiters()
-                                .forEach(waiter -> begin(
-                                        new Note(waiter.session(), waiter.name(), waiter.request(), false),
-                                        nowNanos))));
+        TablePages pages = new TablePages(engine, ViewQuery.all(PAGE));
+        while (pages.hasNext()) {
+            for (LockView.Resource resource : pages.next().view().resources()) {
+                for (LockView.Waiter waiter : resource.waiters()) {
+                    begin(new WaitEvent(waiter.session(), waiter.name(), waiter.request(), false), nowNanos);
+                }
+            }
+        }
     }
 
-    private void begin(Note note, long nowNanos) {
-        Case seen = new Case();
-        if (!cases.containsKey(note)
-                && isAtRisk(note, seen, nowNanos)
-                && (seen.isUrgent || cases.size() < maxPossible)) {
-            cases.put(note, seen);
+    private void begin(WaitEvent event, long nowNanos) {
+        Candidate candidate = new Candidate();
+        if (!candidates.containsKey(event)
+                && isAtRisk(event, candidate, nowNanos)
+                && (candidate.isUrgent || candidates.size() < maxPossible)) {
+            candidates.put(event, candidate);
         }
     }
 
@@ -133,41 +142,41 @@ final class DeadlockCandidates {
      *
      * @return whether to check the request again
      */
-    private boolean isAtRisk(Note note, Case seen, long nowNanos) {
-        WaitStatus status = engine.query(table -> table.checkWait(note.session(), note.resource(), note.request()));
-        Deadlock before = seen.deadlock;
+    private boolean isAtRisk(WaitEvent event, Candidate candidate, long nowNanos) {
+        WaitStatus status = engine.query(table -> table.checkWait(event.session(), event.resource(), event.request()));
+        Deadlock before = candidate.deadlock;
         Deadlock now = status.deadlock();
-        seen.deadlock = now;
-        seen.isUrgent = status.risk() == Risk.CERTAIN;
-        seen.dueNanos = nowNanos + (seen.isUrgent ? INTERVAL : LONG_INTERVAL).toNanos();
+        candidate.deadlock = now;
+        candidate.isUrgent = status.risk() == Risk.CERTAIN;
+        candidate.dueNanos = nowNanos + (candidate.isUrgent ? INTERVAL : LONG_INTERVAL).toNanos();
         if (now == null || before == null || now.isCertain() != before.isCertain()) {
-            seen.sinceNanos = nowNanos;
-        } else if (nowNanos - seen.sinceNanos >= (now.isCertain() ? CONFIRM_TIME : LONG_CONFIRM_TIME).toNanos()) {
-            endOrReport(note, seen, now, nowNanos);
+            candidate.sinceNanos = nowNanos;
+        } else if (nowNanos - candidate.sinceNanos >= (now.isCertain() ? CONFIRM_TIME : LONG_CONFIRM_TIME).toNanos()) {
+            endOrReport(event, candidate, now, nowNanos);
         }
         if (status.risk() == Risk.UNKNOWN) {
             listener.onTooManySteps();
         }
-        return seen.isUrgent || status.risk() == Risk.POSSIBLE;
+        return candidate.isUrgent || status.risk() == Risk.POSSIBLE;
     }
 
-    private void endOrReport(Note note, Case seen, Deadlock deadlock, long nowNanos) {
+    private void endOrReport(WaitEvent event, Candidate candidate, Deadlock deadlock, long nowNanos) {
         if (action == Action.END && deadlock.isCertain()) {
-            seen.dueNanos = nowNanos + LONG_INTERVAL.toNanos();
+            candidate.dueNanos = nowNanos + LONG_INTERVAL.toNanos();
             engine.submit(nowMicros ->
-                    new LockCommand.EndDeadlock(note.session(), note.resource(), note.request(), nowMicros));
-        } else if (!seen.isReported) {
-            seen.isReported = true;
+                    new LockCommand.EndDeadlock(event.session(), event.resource(), event.request(), nowMicros));
+        } else if (!candidate.isReported) {
+            candidate.isReported = true;
             listener.onReported(deadlock);
         }
     }
 
-    private void end(Note note, long nowNanos) {
-        Case ended = cases.remove(new Note(note.session(), note.resource(), note.request(), false));
+    private void end(WaitEvent event, long nowNanos) {
+        Candidate ended = candidates.remove(new WaitEvent(event.session(), event.resource(), event.request(), false));
         if (ended != null && ended.deadlock != null) {
             listener.onEnded(ended.deadlock);
         }
         // Before table level 3, the command may have refused another request than the one it names.
-        cases.values().forEach(seen -> seen.dueNanos = Math.min(seen.dueNanos, nowNanos));
+        candidates.values().forEach(candidate -> candidate.dueNanos = Math.min(candidate.dueNanos, nowNanos));
     }
 }

@@ -22,14 +22,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class DeadlockDetector implements EngineObserver, AutoCloseable {
     /** Maximum number of notes between two searches. If there are more, all waiting requests are checked. */
-    static final int MAX_NOTES = 10_000;
+    static final int MAX_EVENTS = 10_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(DeadlockDetector.class);
     /** Time between the first note and the search. */
     private static final Duration PAUSE = Duration.ofMillis(10);
 
     private final Action action;
-    private final BlockingQueue<Note> notes;
+    private final BlockingQueue<WaitEvent> events;
     /** Whether requests may wait without a note, so that the next search must check all. */
     volatile boolean missed;
 
@@ -57,16 +57,16 @@ public final class DeadlockDetector implements EngineObserver, AutoCloseable {
         void onTooManySteps();
     }
 
-    /** @param isEnd true if the request was refused because of a deadlock, false if it has begun to wait */
-    record Note(SessionId session, ResourceName resource, long request, boolean isEnd) {}
+    /** @param isResolved true if the request was refused because of a deadlock, false if it has begun to wait */
+    record WaitEvent(SessionId session, ResourceName resource, long request, boolean isResolved) {}
 
     public DeadlockDetector(Action action) {
-        this(action, MAX_NOTES);
+        this(action, MAX_EVENTS);
     }
 
-    DeadlockDetector(Action action, int maxNotes) {
+    DeadlockDetector(Action action, int maxEvents) {
         this.action = action;
-        this.notes = new ArrayBlockingQueue<>(maxNotes);
+        this.events = new ArrayBlockingQueue<>(maxEvents);
     }
 
     @Override
@@ -78,9 +78,9 @@ public final class DeadlockDetector implements EngineObserver, AutoCloseable {
             LockEffect effect = effects.get(i);
             if (effect instanceof LockEffect.Enqueued waits
                     && waits.resource().type().hasModes()) {
-                note(new Note(waits.session(), waits.resource(), waits.request(), false));
+                record(new WaitEvent(waits.session(), waits.resource(), waits.request(), false));
             } else if (effect instanceof LockEffect.Refused refused && refused.refusal() == Refusal.DEADLOCK) {
-                note(new Note(refused.session(), refused.resource(), refused.request(), true));
+                record(new WaitEvent(refused.session(), refused.resource(), refused.request(), true));
             }
         }
     }
@@ -92,8 +92,8 @@ public final class DeadlockDetector implements EngineObserver, AutoCloseable {
         wake();
     }
 
-    private void note(Note note) {
-        if (!notes.offer(note)) {
+    private void record(WaitEvent event) {
+        if (!events.offer(event)) {
             missed = true;
         }
         wake();
@@ -107,9 +107,9 @@ public final class DeadlockDetector implements EngineObserver, AutoCloseable {
         }
     }
 
-    List<Note> take() {
-        List<Note> taken = new ArrayList<>();
-        notes.drainTo(taken);
+    List<WaitEvent> take() {
+        List<WaitEvent> taken = new ArrayList<>();
+        events.drainTo(taken);
         return taken;
     }
 
@@ -145,12 +145,12 @@ public final class DeadlockDetector implements EngineObserver, AutoCloseable {
     private void pause(long nanos, long workedNanos) {
         long begun = System.nanoTime();
         idle = Thread.currentThread();
-        if (notes.isEmpty() && !missed && !closed) {
+        if (events.isEmpty() && !missed && !closed) {
             LockSupport.parkNanos(this, nanos);
         }
         idle = null;
         if (!closed) {
-            long pauseNanos = notes.isEmpty()
+            long pauseNanos = events.isEmpty()
                     ? workedNanos - (System.nanoTime() - begun)
                     : Math.max(PAUSE.toNanos(), workedNanos);
             LockSupport.parkNanos(this, pauseNanos);

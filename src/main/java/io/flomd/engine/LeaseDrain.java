@@ -65,7 +65,7 @@ final class LeaseDrain {
         return effect instanceof LockEffect.Released
                 || effect instanceof LockEffect.Kept
                 || effect instanceof LockEffect.Enqueued
-                || (effect instanceof LockEffect.LeaseReply reply && reply.standing() == LeaseStatus.OPENED);
+                || (effect instanceof LockEffect.LeaseReply reply && reply.status() == LeaseStatus.OPENED);
     }
 
     private void drain(LeaseKey key) {

@@ -24,7 +24,7 @@ public final class LeaseSecret {
 
     /** Returns the lock that a fencing token or the secret of a lease names; null if the text is neither. */
     public static @Nullable Parent parentOf(String text, boolean isOptional) {
-        if (isOne(text)) {
+        if (isValid(text)) {
             return new Parent(0, keyOf(text), isOptional);
         }
         try {
@@ -34,7 +34,7 @@ public final class LeaseSecret {
         }
     }
 
-    public static boolean isOne(String text) {
+    public static boolean isValid(String text) {
         return SECRETS.matcher(text).matches();
     }
 

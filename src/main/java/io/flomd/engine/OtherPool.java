@@ -2,11 +2,11 @@ package io.flomd.engine;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
-import io.flomd.table.BoundedText;
 import io.flomd.table.LockPage;
 import io.flomd.table.LockView;
 import io.flomd.table.ViewCursor;
 import io.flomd.table.ViewQuery;
+import io.flomd.text.BoundedText;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 

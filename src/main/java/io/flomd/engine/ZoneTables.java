@@ -1,6 +1,6 @@
 package io.flomd.engine;
 
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package io.flomd.flomconf;
 
 import io.flomd.flomconf.FlomConfException.Kind;
-import io.flomd.resource.TextFileDecoder;
+import io.flomd.text.TextFileDecoder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;

@@ -71,7 +71,7 @@ public final class LeaseEndMeters implements EngineObserver {
             onEnd(ended, clients.remove(lease));
         } else if (command instanceof LeaseCommand.Open opened
                 && effect instanceof LockEffect.LeaseReply stands
-                && stands.standing() == LeaseStatus.OPENED) {
+                && stands.status() == LeaseStatus.OPENED) {
             clients.put(lease, opened.info());
         }
     }

@@ -144,11 +144,11 @@ public final class LockTraces implements EngineObserver, RequestTraces, AutoClos
             end(kept.session(), kept.request(), "kept");
         } else if (effect instanceof LockEffect.LeaseReply reply) {
             LeasedLock lock = reply.lock();
-            if (lock != null && reply.standing() == LeaseStatus.HELD) {
+            if (lock != null && reply.status() == LeaseStatus.HELD) {
                 // Another node may have granted the lock.
                 granted(reply.session(), reply.request(), lock.token());
-            } else if (reply.standing() != LeaseStatus.WAITING) {
-                end(reply.session(), reply.request(), MeterNames.of(reply.standing()));
+            } else if (reply.status() != LeaseStatus.WAITING) {
+                end(reply.session(), reply.request(), MeterNames.of(reply.status()));
             }
         }
     }

@@ -1,31 +1,40 @@
 package io.flomd.resource;
 
-import java.util.HexFormat;
-
 /**
- * Makes text from outside safe for logs, tables and terminals: a single line without characters that move the cursor,
- * change the direction of writing or are invisible.
+ * Former location of an internal class, kept for programs that were compiled against an earlier release.
  *
- * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
+ * <p><b>Internal:</b> applications should not use it.
+ *
+ * @deprecated moved to {@link io.flomd.text.EscapedText}
  */
+@Deprecated
 public final class EscapedText {
-    private static final HexFormat HEX = HexFormat.of();
-    /** Begins the message in a JSON problem. */
+    /** Precedes the message in a JSON problem document. */
     private static final String DETAIL = "\"detail\":\"";
 
     private EscapedText() {}
 
-    /** Escapes control, format and separator characters, unpaired surrogates and backslashes, as in Java. */
     public static String of(String text) {
-        return converted(text, true);
+        return io.flomd.text.EscapedText.of(text);
     }
 
-    /**
-     * Returns the message of an HTTP error: the detail of a JSON problem, but not the HTML page of a proxy.
-     *
-     * @deprecated unused; it remains for programs that were compiled against an earlier release
-     */
-    @Deprecated
+    public static String plain(String text) {
+        return io.flomd.text.EscapedText.plain(text);
+    }
+
+    public static boolean isPlain(String text) {
+        return io.flomd.text.EscapedText.isPlain(text);
+    }
+
+    public static boolean needsEscape(int c) {
+        return io.flomd.text.EscapedText.needsEscape(c);
+    }
+
+    public static boolean isShapeless(int c) {
+        return io.flomd.text.EscapedText.isUnprintable(c);
+    }
+
+    /** Returns the message in the body of an HTTP error response, or an empty string if the body is an HTML page. */
     public static String ofProblem(String body) {
         int begin = body.indexOf(DETAIL) + DETAIL.length();
         if (begin < DETAIL.length()) {
@@ -37,66 +46,5 @@ public final class EscapedText {
             detail.append(body.charAt(i));
         }
         return of(detail.toString());
-    }
-
-    /** Replaces these characters by question marks, so that the result may be escaped again. */
-    public static String plain(String text) {
-        return converted(text, false);
-    }
-
-    public static boolean isPlain(String text) {
-        for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
-            if (needsEscape(text.codePointAt(i))) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static String converted(String text, boolean escapes) {
-        if (isPlain(text)) {
-            return text;
-        }
-        StringBuilder out = new StringBuilder(text.length() + 16);
-        for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
-            int c = text.codePointAt(i);
-            if (needsEscape(c) && escapes) {
-                escape(out, c);
-            } else {
-                out.appendCodePoint(needsEscape(c) ? '?' : c);
-            }
-        }
-        return out.toString();
-    }
-
-    private static void escape(StringBuilder out, int c) {
-        switch (c) {
-            case '\n' -> out.append("\\n");
-            case '\r' -> out.append("\\r");
-            case '\t' -> out.append("\\t");
-            case '\\' -> out.append("\\\\");
-            default -> {
-                for (char unit : Character.toChars(c)) {
-                    out.append("\\u").append(HEX.toHexDigits(unit));
-                }
-            }
-        }
-    }
-
-    /** Whether the code point is a backslash or {@linkplain #isShapeless shapeless}. */
-    public static boolean needsEscape(int c) {
-        return c == '\\' || isShapeless(c);
-    }
-
-    /** Whether the code point is a control, format or separator character, or an unpaired surrogate. */
-    public static boolean isShapeless(int c) {
-        return switch (Character.getType(c)) {
-            case Character.CONTROL,
-                    Character.FORMAT,
-                    Character.LINE_SEPARATOR,
-                    Character.PARAGRAPH_SEPARATOR,
-                    Character.SURROGATE -> true;
-            default -> false;
-        };
     }
 }

@@ -1,5 +1,7 @@
 package io.flomd.resource;
 
+import io.flomd.text.TextFileDecoder;
+
 /**
  * Former name of an internal class, for programs that were compiled with an earlier release.
  *

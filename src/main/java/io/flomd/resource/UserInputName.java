@@ -1,5 +1,7 @@
 package io.flomd.resource;
 
+import io.flomd.text.EscapedText;
+import io.flomd.text.TextFileDecoder;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,7 @@
 package io.flomd.resource;
 
+import io.flomd.text.EscapedText;
+
 /**
  * Former name of an internal class, for programs that were compiled with an earlier release.
  *
@@ -28,6 +30,6 @@ public final class VisibleText {
     }
 
     public static boolean isShapeless(int c) {
-        return EscapedText.isShapeless(c);
+        return EscapedText.isUnprintable(c);
     }
 }

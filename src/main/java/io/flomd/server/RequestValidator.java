@@ -5,12 +5,12 @@ import io.flomd.engine.LeaseSecret;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
-import io.flomd.resource.TimeWithUnit;
 import io.flomd.table.AcquireOptions;
 import io.flomd.table.AcquireRequest;
 import io.flomd.table.Compound;
 import io.flomd.table.Parent;
 import io.flomd.table.RequestPart;
+import io.flomd.text.TimeWithUnit;
 import io.flomd.wire.CompoundAttributes;
 import io.flomd.wire.FlomMessage.LockRequest;
 import io.flomd.wire.LeaseRequestAttributes;
@@ -28,7 +28,7 @@ record RequestValidator(LeaseBounds bounds) {
     String inLease(LeaseRequestAttributes attributes, @Nullable ResourceName name) {
         String secret = attributes.secret();
         Long ttl = attributes.ttlMillis();
-        if (secret != null && !LeaseSecret.isOne(secret)) {
+        if (secret != null && !LeaseSecret.isValid(secret)) {
             return "the secret of the lease has " + secret.length() + " characters, allowed are " + LeaseSecret.ALLOWED;
         } else if (attributes.request() == 0 && name != null) {
             return "a lock of a lease needs a number: request, 1 or more";

@@ -18,7 +18,7 @@ final class AcquireHandler {
     Refusal acquire(Session session, long number, AcquireRequest original) {
         AcquireRequest request = original.atLevel(table.state.level);
         if (table.state.level >= LockTable.LEVEL_3) {
-            table.liveCounts.waitingTasks.onNewRequest(request.task(), table);
+            table.liveCounts.waitingTasks.onNewRequest(request.task(), table.memory);
         }
         Compound compound = request.compound();
         if (compound == null) {
@@ -40,9 +40,7 @@ final class AcquireHandler {
         ResourceName name = request.resource();
         forgetLastRequested(session, name);
         Resource resource = table.resources.get(name.resource());
-        Refusal refusal = name.levels() > table.state.limits.get(TableLimit.PATH_LEVELS)
-                ? Refusal.PATH_TOO_DEEP
-                : resource == null ? Resource.refusalOf(name) : null;
+        Refusal refusal = checkName(name, resource != null);
         if (refusal == null) {
             table.creationWaits.cancel(session, name);
             refusal = exceededLimit(session, resource, request);
@@ -61,7 +59,19 @@ final class AcquireHandler {
         return null;
     }
 
-    /** @param resource null if it does not exist */
+    /** Returns why the table does not accept the name, or null if it does. */
+    private @Nullable Refusal checkName(ResourceName name, boolean exists) {
+        if (name.levels() > table.state.limits.get(TableLimit.PATH_LEVELS)) {
+            return Refusal.PATH_TOO_DEEP;
+        }
+        return exists ? null : Resource.refusalOf(name);
+    }
+
+    /**
+     * Returns the refusal for the first limit that the request would exceed, or null.
+     *
+     * @param resource the requested resource, or null if it does not exist
+     */
     private @Nullable Refusal exceededLimit(Session session, @Nullable Resource resource, AcquireRequest request) {
         LockLimits limits = table.state.limits;
         long bytes = maxBytesOf(session, request);
@@ -71,19 +81,18 @@ final class AcquireHandler {
             bytes += MemoryEstimate.ofResource(request.resource());
             if (table.resources.size() >= limits.get(TableLimit.RESOURCES)) {
                 return Refusal.TOO_MANY_RESOURCES;
-            } else if (table.resourcesPerSource.isAtLimit(session.info, limits.get(TableLimit.RESOURCES_PER_SOURCE))) {
+            } else if (table.resources.isSourceAtLimit(session.info, limits.get(TableLimit.RESOURCES_PER_SOURCE))) {
                 return Refusal.TOO_MANY_RESOURCES_OF_SOURCE;
             }
         } else if (resource == null) {
-            AppendList<CreationWait> waits =
-                    table.creationWaits.awaited.get(request.resource().resource());
+            int waiters = table.creationWaits.countFor(request.resource().resource());
             if (!request.mayWait()) {
                 return Refusal.NO_SUCH_RESOURCE;
-            } else if ((waits == null ? 0 : waits.size()) >= limits.get(TableLimit.WAITERS_PER_RESOURCE)) {
+            } else if (waiters >= limits.get(TableLimit.WAITERS_PER_RESOURCE)) {
                 return Refusal.TOO_MANY_WAITERS;
             }
         }
-        return table.hasRoomFor(bytes) ? null : Refusal.TABLE_FULL;
+        return table.memory.hasRoomFor(bytes) ? null : Refusal.TABLE_FULL;
     }
 
     static long maxBytesOf(Session session, AcquireRequest request) {
@@ -100,11 +109,11 @@ final class AcquireHandler {
      * @param refusal null if the part waits
      */
     private static void onAnswered(Session session, long number, @Nullable Refusal refusal) {
-        CompoundRequest whole = session.compound(number);
-        if (whole != null) {
-            whole.isAnswered = true;
+        CompoundRequest compound = session.compound(number);
+        if (compound != null) {
+            compound.isAnswered = true;
             if (refusal != null) {
-                whole.onNotQueued(RequestOutcome.refused(refusal));
+                compound.onNotQueued(RequestOutcome.refused(refusal));
             }
         }
     }
@@ -122,9 +131,9 @@ final class AcquireHandler {
     private @Nullable Refusal create(Session session, long number, AcquireRequest request, boolean immediate) {
         ResourceName name = request.resource();
         Resource resource = Resource.create(name, table.state.nextOrder++, request.lifespanMillis());
-        table.add(resource);
+        table.resources.add(resource);
         if (table.state.limits.get(TableLimit.RESOURCES_PER_SOURCE) > 0) {
-            resource.source = table.resourcesPerSource.add(session.info.source());
+            table.resources.setSource(resource, session.info.source());
         }
         table.context.emit(new LockEffect.ResourceCreated(resource.name));
         Refusal refusal = decide(session, resource, number, request, table.context.nowMicros, immediate);
@@ -137,9 +146,9 @@ final class AcquireHandler {
     /** Decides requests that waited for the creation of the resource, as many as one command may. */
     void decideCreationWaits(Resource resource) {
         for (CreationWait wait : table.creationWaits.take(resource)) {
-            CompoundRequest whole = wait.session.compound(wait.number);
+            CompoundRequest compound = wait.session.compound(wait.number);
             // An earlier one of these requests may have replaced this one, or made it step back.
-            if (whole == null || whole.state == CompoundRequest.State.ACQUIRING) {
+            if (compound == null || compound.state == CompoundRequest.State.ACQUIRING) {
                 decide(wait.session, resource, wait.number, wait.request, wait.sinceMicros, false);
             } else {
                 table.creationWaits.emitEnd(wait);
@@ -147,6 +156,11 @@ final class AcquireHandler {
         }
     }
 
+    /**
+     * Grants, queues or refuses a request for an existing resource.
+     *
+     * @return the reason for the refusal, or null if the request was not refused
+     */
     private @Nullable Refusal decide(
             Session session,
             Resource resource,
@@ -154,44 +168,67 @@ final class AcquireHandler {
             AcquireRequest request,
             long sinceMicros,
             boolean immediate) {
-        Attachment attachment = table.attach(session, resource);
-        CompoundRequest whole = session.compound(number);
-        if (immediate && session.lease == null && whole == null) {
+        Attachment attachment = session.attachTo(resource);
+        CompoundRequest compound = session.compound(number);
+        if (immediate && session.lease == null && compound == null) {
             session.lastRequested = attachment;
         }
         Claim claim = newClaim(attachment, number, request, sinceMicros, table.state.nextArrival++);
-        CompoundRequest.Part part = whole == null ? null : whole.partOf(claim);
-        claim.element = part == null ? null : part.inherited;
-        claim.prioritize(claim.options.priority() + (part != null && part.isChild() ? Claim.OF_CHILD : 0));
-        if (resource.hasPriorityWaiter()) {
-            claim.prioritize(PriorityRules.ofArriving(claim, table.context));
-        }
+        assignPriority(claim, compound);
         List<Claim> revoked = claim.options.takesOver() ? revokeBlockers(claim) : List.of();
-        Refusal refusal = null;
-        if (!resource.isPossible(claim)) {
-            refusal = Refusal.IMPOSSIBLE;
-        } else if (resource.isGrantable(claim, table.context) || Upgrades.isGrantable(claim, table.context)) {
-            resource.grant(claim, immediate, table.context);
-            if (claim.options.priority() > 0 && (whole == null || !claim.options.takesOver())) {
-                // The grant may have been the last one before a waiter that gets its turn now.
-                resource.serveAll(table.context);
-            }
-        } else {
-            refusal = request.mayWait() ? enqueue(claim, immediate) : Refusal.BUSY;
-        }
+
+        Refusal refusal = grantOrEnqueue(claim, compound, request.mayWait(), immediate);
         if (refusal != null) {
             refuse(claim, refusal, immediate);
-        } else if (claim.options.group() != null && whole == null) {
-            table.groups.replaceRivals(claim);
+        } else if (claim.options.group() != null && compound == null) {
+            table.groups.replaceOthers(claim);
         }
-        if (!revoked.isEmpty() && whole == null) {
-            table.sessionCleanup.afterRevoking(revoked, resource, claim.takeOverReason());
-        } else if (!revoked.isEmpty()) {
-            // No waiter may get a lock that the next part takes over.
-            table.later(() -> table.sessionCleanup.afterRevoking(revoked, resource, claim.takeOverReason()));
+
+        if (!revoked.isEmpty()) {
+            finishTakeover(claim, compound, revoked);
         }
         table.update(resource);
         return refusal;
+    }
+
+    /** Sets the priority of a new claim. A child lock also inherits the element of its parent. */
+    private void assignPriority(Claim claim, @Nullable CompoundRequest compound) {
+        CompoundRequest.Part part = compound == null ? null : compound.partOf(claim);
+        boolean isChild = part != null && part.isChild();
+        claim.element = part == null ? null : part.inherited;
+        claim.prioritize(claim.options.priority() + (isChild ? Claim.CHILD_PRIORITY_OFFSET : 0));
+        if (claim.attachment.resource.hasPriorityWaiter()) {
+            claim.prioritize(PriorityRules.ofNewClaim(claim, table.context));
+        }
+    }
+
+    /** Returns null if the claim was granted or queued. Otherwise the caller must refuse it for the returned reason. */
+    private @Nullable Refusal grantOrEnqueue(
+            Claim claim, @Nullable CompoundRequest compound, boolean mayWait, boolean immediate) {
+        Resource resource = claim.attachment.resource;
+        if (!resource.isPossible(claim)) {
+            return Refusal.IMPOSSIBLE;
+        }
+        if (!resource.isGrantable(claim, table.context) && !Upgrades.isGrantable(claim, table.context)) {
+            return mayWait ? enqueue(claim, immediate) : Refusal.BUSY;
+        }
+        resource.grant(claim, immediate, table.context);
+        if (claim.options.priority() > 0 && (compound == null || !claim.options.takesOver())) {
+            // This grant may have raised the priority of a starving waiter, which may now be grantable.
+            resource.serveAll(table.context);
+        }
+        return null;
+    }
+
+    /** Offers the capacity that a takeover has freed but not used to the other waiters. */
+    private void finishTakeover(Claim claim, @Nullable CompoundRequest compound, List<Claim> revoked) {
+        Resource resource = claim.attachment.resource;
+        if (compound == null) {
+            table.sessionCleanup.afterRevoking(revoked, resource, claim.takeOverReason());
+        } else {
+            // Deferred, so that no waiter is granted a lock that the next part of the request is about to take over.
+            table.defer(() -> table.sessionCleanup.afterRevoking(revoked, resource, claim.takeOverReason()));
+        }
     }
 
     private static Claim newClaim(
@@ -285,7 +322,8 @@ final class AcquireHandler {
         if (blockers == null) {
             return List.of();
         }
-        claim.prioritize(table.state.level < LockTable.LEVEL_4 ? Claim.TAKES_OVER_AT_LEVEL_3 : Claim.TAKES_OVER);
+        claim.prioritize(
+                table.state.level < LockTable.LEVEL_4 ? Claim.LEVEL_3_TAKEOVER_PRIORITY : Claim.TAKEOVER_PRIORITY);
         blockers.forEach(holder -> table.sessionCleanup.revoke(holder, claim.takeOverReason()));
         return blockers;
     }

@@ -1,5 +1,6 @@
 package io.flomd.table;
 
+import io.flomd.text.BoundedText;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
 package io.flomd.table;
 
+import io.flomd.table.collection.DeadlineQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -2,6 +2,7 @@ package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
+import io.flomd.table.collection.DoublyLinkedList;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -128,7 +129,7 @@ final class Attachment {
         waiters.put(claim);
         session.liveCounts.addWaiter(claim.name.type(), claim.mode, claim.sinceMicros);
         session.liveCounts.waitingTasks.add(claim);
-        if (claim.options.group() != null && claim.whole() == null) {
+        if (claim.options.group() != null && claim.compound() == null) {
             session.liveCounts.groupWaiters.add(claim.name, claim.options.group(), claim.arrival, claim);
         }
         onAdded(claim);
@@ -136,9 +137,9 @@ final class Attachment {
 
     private void onAdded(Claim claim) {
         count(claim, 1);
-        CompoundRequest whole = claim.whole();
-        if (whole != null) {
-            whole.onAdded(claim);
+        CompoundRequest compound = claim.compound();
+        if (compound != null) {
+            compound.onAdded(claim);
         } else if (session.lease != null) {
             session.lease.onAdded(claim);
         }

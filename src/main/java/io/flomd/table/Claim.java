@@ -3,21 +3,23 @@ package io.flomd.table;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
+import io.flomd.table.collection.AppendList;
+import io.flomd.table.collection.DoublyLinkedList;
 import org.jspecify.annotations.Nullable;
 
 /** A request for a lock, as a waiter and then as a holder. A held claim may move to another session. */
 final class Claim extends AppendList.Entry implements Groups.Member {
     /** Highest priority that a request inherits from a waiter that it blocks ({@link PriorityRules}). */
-    static final int OF_HOLDER = AcquireOptions.MAX_PRIORITY + 1;
+    static final int MAX_INHERITED_PRIORITY = AcquireOptions.MAX_PRIORITY + 1;
     /** Priority of a request that takes locks over below {@link LockTable#LEVEL_4}. */
-    static final int TAKES_OVER_AT_LEVEL_3 = OF_HOLDER + 1;
+    static final int LEVEL_3_TAKEOVER_PRIORITY = MAX_INHERITED_PRIORITY + 1;
     /** Added to all priorities of a child, because waiters outside its family may wait for its parent. */
-    static final int OF_CHILD = TAKES_OVER_AT_LEVEL_3 + 1;
+    static final int CHILD_PRIORITY_OFFSET = LEVEL_3_TAKEOVER_PRIORITY + 1;
     /** Priority of a request that takes locks over, so that no waiter comes between. */
-    static final int TAKES_OVER = OF_CHILD + OF_HOLDER + 1;
+    static final int TAKEOVER_PRIORITY = CHILD_PRIORITY_OFFSET + MAX_INHERITED_PRIORITY + 1;
 
     /** More than all arrival numbers. */
-    static final long ARRIVALS = 1L << 53;
+    static final long ARRIVAL_BOUND = 1L << 53;
 
     private static final int[] NONE = {};
 
@@ -91,12 +93,12 @@ final class Claim extends AppendList.Entry implements Groups.Member {
 
     /** Returns the priority; {@link AcquireOptions#MAX_PRIORITY} for a waiter whose turn has come. */
     int priority() {
-        return (int) -Math.floorDiv(order, ARRIVALS);
+        return (int) -Math.floorDiv(order, ARRIVAL_BOUND);
     }
 
     /** Returns the smallest {@link #order} of this priority. */
     static long firstOrder(int priority) {
-        return -priority * ARRIVALS;
+        return -priority * ARRIVAL_BOUND;
     }
 
     /** Whether the claim comes before requests without a priority, which must not overtake it. */
@@ -112,9 +114,9 @@ final class Claim extends AppendList.Entry implements Groups.Member {
         return attachment.session.id;
     }
 
-    /** Returns {@link #OF_CHILD} for a child, and 0 otherwise. */
+    /** Returns {@link #CHILD_PRIORITY_OFFSET} for a child, and 0 otherwise. */
     int basePriority() {
-        return priority() >= OF_CHILD && priority() < TAKES_OVER ? OF_CHILD : 0;
+        return priority() >= CHILD_PRIORITY_OFFSET && priority() < TAKEOVER_PRIORITY ? CHILD_PRIORITY_OFFSET : 0;
     }
 
     /** Whether the claim has inherited a priority, or has got its turn after many grants to others. */
@@ -124,22 +126,22 @@ final class Claim extends AppendList.Entry implements Groups.Member {
 
     /** Returns the request of which this is a part; null for a plain request. */
     @Nullable
-    CompoundRequest whole() {
+    CompoundRequest compound() {
         return attachment.session.compound(request);
     }
 
     /** Whether this is a part of a request that does not have all its locks, so that the client does not know it. */
     boolean isProvisional() {
-        CompoundRequest whole = whole();
-        return whole != null && whole.state != CompoundRequest.State.HELD;
+        CompoundRequest compound = compound();
+        return compound != null && compound.state != CompoundRequest.State.HELD;
     }
 
     /** Notifies the compound request or the lease that the claim no longer waits or holds its lock. */
     void notifyEnd(RequestOutcome outcome) {
-        CompoundRequest whole = whole();
+        CompoundRequest compound = compound();
         Lease lease = attachment.session.lease;
-        if (whole != null) {
-            whole.onEnded(this, outcome);
+        if (compound != null) {
+            compound.onEnded(this, outcome);
         } else if (lease != null) {
             lease.onEnded(request, outcome);
         }
@@ -153,7 +155,7 @@ final class Claim extends AppendList.Entry implements Groups.Member {
     /** Describes the client to others, without the reason of the request. */
     SessionInfo owner() {
         SessionInfo info = attachment.session.info;
-        return attachment.session.id.isKept() ? info.afterItsEnd() : info;
+        return attachment.session.id.isKept() ? info.asKeeper() : info;
     }
 
     @Override
@@ -162,7 +164,7 @@ final class Claim extends AppendList.Entry implements Groups.Member {
     }
 
     @Override
-    public long begunMicros() {
+    public long waitStartMicros() {
         return sinceMicros - 1_000L * options.waitedMillis();
     }
 

@@ -3,6 +3,7 @@ package io.flomd.table;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
 import io.flomd.table.Session.CreationWait;
+import io.flomd.text.BoundedText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +37,7 @@ final class CommandApplier implements LockCommand.Handler {
         Session session = table.sessions.get(command.session());
         if (session == null
                 || session.lease != null
-                || table.lostSessions.containsKey(session.id)
+                || table.sessions.isLost(session.id)
                 || command.number() != session.lastNumber + 1) {
             return null;
         }
@@ -51,7 +52,7 @@ final class CommandApplier implements LockCommand.Handler {
         Long last = state.lastOpened.get(id.nodeId());
         if (begin(command, (last == null || id.counter() > last) && id.nodeId() < SessionId.LEASES)) {
             state.noteOpened(id);
-            table.open(id, command.info());
+            table.sessions.open(id, command.info());
         }
     }
 
@@ -80,9 +81,9 @@ final class CommandApplier implements LockCommand.Handler {
     }
 
     private void release(Session session, ResourceName name, boolean rollback) {
-        CompoundRequest whole = session.compoundWith(name);
-        if (whole != null) {
-            table.compounds.release(whole, rollback);
+        CompoundRequest compound = session.compoundWith(name);
+        if (compound != null) {
+            table.compounds.release(compound, rollback);
             return;
         } else if (table.creationWaits.cancel(session, name)) {
             return;
@@ -100,7 +101,7 @@ final class CommandApplier implements LockCommand.Handler {
             claim = attachment.waiters.oldest(name);
         }
         // The filed name of a child does not release it, because the client has not asked for that name.
-        if (claim != null && claim.whole() == null) {
+        if (claim != null && claim.compound() == null) {
             sessionCleanup.release(claim, rollback);
         }
     }
@@ -141,9 +142,9 @@ final class CommandApplier implements LockCommand.Handler {
     private void revokeLock(Session session, ResourceName name, long number, String reason) {
         CreationWait wait = session.creationWaits().get(name);
         Attachment attachment = session.attachments().get(name.resource());
-        CompoundRequest whole = session.compound(number);
-        if (whole != null && whole.isIncomplete()) {
-            table.compounds.refuse(whole, Refusal.REVOKED, null, null);
+        CompoundRequest compound = session.compound(number);
+        if (compound != null && compound.isIncomplete()) {
+            table.compounds.refuse(compound, Refusal.REVOKED, null, null);
         } else if (wait != null && wait.number == number) {
             sessionCleanup.refuse(wait, Refusal.REVOKED);
         } else if (attachment != null) {
@@ -161,33 +162,38 @@ final class CommandApplier implements LockCommand.Handler {
     /** Ends a deadlock cycle that still exists: a compound request steps back, or else the latest one is refused. */
     @Override
     public void onEndDeadlock(LockCommand.EndDeadlock command) {
-        if (begin(command, state.level >= LockTable.TASKS_LEVEL && table.sessions.containsKey(command.session()))) {
+        if (begin(command, state.level >= LockTable.TASKS_LEVEL && table.sessions.contains(command.session()))) {
             DeadlockSearch search =
                     DeadlockSearch.from(table, command.session(), command.resource(), command.request());
-            Deadlock deadlock = search == null ? null : search.findCertain();
-            CompoundRequest yielding = search == null || deadlock == null ? null : search.ableToStepBack();
-            if (yielding != null) {
-                yielding.stepBack();
-            } else if (deadlock != null) {
-                Claim latest = DeadlockSearch.waiter(table, deadlock.waits().get(0));
-                Resource resource = latest.attachment.resource;
-                String reason = BoundedText.of(deadlock.describeToFirst());
-                resource.refuseWaiter(latest, Refusal.DEADLOCK, null, reason, context);
-                sessionCleanup.serve(resource, List.of(latest));
+            if (search != null) {
+                resolveDeadlock(search);
             }
         }
+    }
+
+    private void resolveDeadlock(DeadlockSearch search) {
+        Deadlock deadlock = search.findCertain();
+        if (deadlock == null) {
+            return;
+        }
+        CompoundRequest yielding = search.latestAbleToStepBack();
+        if (yielding != null) {
+            yielding.stepBack();
+            return;
+        }
+        Claim victim = DeadlockSearch.waiter(table, deadlock.waits().get(0));
+        Resource resource = victim.attachment.resource;
+        String reason = BoundedText.of(deadlock.describeToFirst());
+        resource.refuseWaiter(victim, Refusal.DEADLOCK, null, reason, context);
+        sessionCleanup.serve(resource, List.of(victim));
     }
 
     @Override
     public void onLoseNode(LockCommand.LoseNode command) {
         // A duplicate is harmless, because the sessions have already ended. Leases belong to no node.
         if (begin(command, command.nodeId() < SessionId.LEASES)) {
-            for (Session session : table.sessions.values()) {
-                if (session.id.nodeId() == command.nodeId() && session.id.counter() <= command.lastCounter()) {
-                    table.lostSessions.put(session.id, session);
-                }
-            }
-            sessionCleanup.endLost();
+            table.sessions.markLost(command.nodeId(), command.lastCounter());
+            sessionCleanup.endLostSessions();
         }
     }
 
@@ -212,7 +218,7 @@ final class CommandApplier implements LockCommand.Handler {
     }
 
     private void grantAll() {
-        for (Resource resource : table.resources.values()) {
+        for (Resource resource : table.resources.all()) {
             resource.settingsChanged(context);
             if (resource.waiterCount() > 0) {
                 resource.serveAll(context);
@@ -234,7 +240,7 @@ final class CommandApplier implements LockCommand.Handler {
         table.begin(command);
         // Deadlines of resources have already taken effect, as before every command.
         table.leases.runDeadlines(command.endsLeases());
-        sessionCleanup.endLost();
+        sessionCleanup.endLostSessions();
     }
 
     @Override

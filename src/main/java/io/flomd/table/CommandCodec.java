@@ -119,28 +119,9 @@ public final class CommandCodec {
                         in.readId(), in.readName(), in.readLong(), readTime(in, time), in.readText());
             case END_DEADLOCK ->
                 new LockCommand.EndDeadlock(in.readId(), in.readName(), in.readLong(), readTime(in, time));
-            case OF_TASK -> {
-                String task = in.readText();
-                yield readRequest(in, time, request -> request.task() == null ? request.ofTask(task) : null);
-            }
-            case WITH_OPTIONS -> {
-                AcquireOptions options = in.readOptions();
-                yield readRequest(
-                        in,
-                        time,
-                        request -> request.task() == null && request.options().equals(AcquireOptions.NONE)
-                                ? request.with(options)
-                                : null);
-            }
-            case COMPOUND -> {
-                Compound compound = in.readCompound();
-                yield readRequest(
-                        in,
-                        time,
-                        request -> request.compound() == null
-                                ? AcquireRequest.of(compound, request.mayWait(), request.task(), request.options())
-                                : null);
-            }
+            case OF_TASK -> readWithTask(in, time);
+            case WITH_OPTIONS -> readWithOptions(in, time);
+            case COMPOUND -> readWithParts(in, time);
             case LOSE_NODE -> new LockCommand.LoseNode(in.readInt(), in.readLong(), readTime(in, time));
             case CONFIGURE, CONFIGURE_6, CONFIGURE_7, CONFIGURE_8 ->
                 new LockCommand.Configure(in.readLong(), readTime(in, time), readLimits(in, kind), in.readZone());
@@ -161,6 +142,29 @@ public final class CommandCodec {
             case RETIRE_LEASE -> new LeaseCommand.Retire(in.readKey(), readTime(in, time));
             default -> throw in.damaged("no command has kind " + kind);
         };
+    }
+
+    private static LockCommand readWithTask(SnapshotReader in, LongUnaryOperator time) {
+        String task = in.readText();
+        return readRequest(in, time, request -> request.task() == null ? request.ofTask(task) : null);
+    }
+
+    private static LockCommand readWithOptions(SnapshotReader in, LongUnaryOperator time) {
+        AcquireOptions options = in.readOptions();
+        return readRequest(in, time, request -> {
+            boolean isPlain = request.task() == null && request.options().equals(AcquireOptions.NONE);
+            return isPlain ? request.with(options) : null;
+        });
+    }
+
+    private static LockCommand readWithParts(SnapshotReader in, LongUnaryOperator time) {
+        Compound compound = in.readCompound();
+        return readRequest(
+                in,
+                time,
+                request -> request.compound() == null
+                        ? AcquireRequest.of(compound, request.mayWait(), request.task(), request.options())
+                        : null);
     }
 
     /**

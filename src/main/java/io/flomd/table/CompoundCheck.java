@@ -2,6 +2,7 @@ package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.table.CompoundRequest.Part;
+import io.flomd.text.BoundedText;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -20,7 +21,7 @@ record CompoundCheck(LockTable table, Session session, long number, AcquireReque
             return refused(parts.get(0), Refusal.IMPOSSIBLE, "the lock table has not reached table level 4");
         }
         for (Part part : parts) {
-            String problem = table.families.whyNotCovered(part.wanted);
+            String problem = table.families.whyNotCovered(part.requested);
             problem = problem == null ? whyNotOwn(part) : problem;
             if (problem != null) {
                 return refused(part, Refusal.NOT_COVERED, problem);
@@ -38,8 +39,8 @@ record CompoundCheck(LockTable table, Session session, long number, AcquireReque
         return new LockEffect.Refused(
                 session.id,
                 number,
-                part.wanted.resource(),
-                part.wanted.mode(),
+                part.requested.resource(),
+                part.requested.mode(),
                 refusal,
                 true,
                 null,
@@ -104,7 +105,7 @@ record CompoundCheck(LockTable table, Session session, long number, AcquireReque
         long bytes = MemoryEstimate.ofCompound(request);
         for (Part part : parts) {
             ResourceName resource = part.filedName.resource();
-            if (!table.resources.containsKey(resource) && missing.add(resource)) {
+            if (!table.resources.contains(resource) && missing.add(resource)) {
                 bytes += MemoryEstimate.ofResource(part.filedName);
             }
             bytes += AcquireHandler.maxBytesOf(session, part.request(request, request.task()));
@@ -115,10 +116,10 @@ record CompoundCheck(LockTable table, Session session, long number, AcquireReque
             return Refusal.TOO_MANY_LOCKS;
         } else if (!missing.isEmpty() && table.resources.size() + missing.size() > limit(TableLimit.RESOURCES)) {
             return Refusal.TOO_MANY_RESOURCES;
-        } else if (source != null && table.resourcesPerSource.of(source) + missing.size() > perSource) {
+        } else if (source != null && table.resources.countOfSource(source) + missing.size() > perSource) {
             return Refusal.TOO_MANY_RESOURCES_OF_SOURCE;
         }
-        return table.hasRoomFor(bytes) ? null : Refusal.TABLE_FULL;
+        return table.memory.hasRoomFor(bytes) ? null : Refusal.TABLE_FULL;
     }
 
     private long limit(TableLimit limit) {

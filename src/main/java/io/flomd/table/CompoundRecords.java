@@ -12,27 +12,27 @@ final class CompoundRecords {
     private CompoundRecords() {}
 
     /** Leaves out the claims, which refer to the request by their session and number. */
-    static void write(CompoundRequest whole, SnapshotWriter out) {
-        List<RequestPart> wanted = new ArrayList<>();
-        whole.parts.forEach(part -> wanted.add(part.wanted));
-        out.writeLong(whole.number);
-        out.writeLong(whole.arrival);
-        out.writeLong(whole.sinceMicros);
-        out.writeCompound(new Compound(wanted, whole.beside(), false));
-        out.writeBoolean(whole.request.mayWait());
-        out.writeOptional(whole.request.task());
-        out.writeOptions(whole.request.options());
-        for (Part part : whole.parts) {
+    static void write(CompoundRequest compound, SnapshotWriter out) {
+        List<RequestPart> requested = new ArrayList<>();
+        compound.parts.forEach(part -> requested.add(part.requested));
+        out.writeLong(compound.number);
+        out.writeLong(compound.arrival);
+        out.writeLong(compound.sinceMicros);
+        out.writeCompound(new Compound(requested, compound.beside(), false));
+        out.writeBoolean(compound.request.mayWait());
+        out.writeOptional(compound.request.task());
+        out.writeOptions(compound.request.options());
+        for (Part part : compound.parts) {
             out.writeName(part.filedName);
             out.writeOptional(part.inherited);
             out.writeLong(part.parentToken);
         }
-        out.writeBoolean(whole.task != null);
-        out.writeOptional(whole.outermostWaiting);
-        out.writeBoolean(whole.state == State.HELD);
-        out.writeInt(whole.stepsBack);
-        out.writeBoolean(whole.mustStepBack);
-        out.writeOptional(whole.loss == null ? null : whole.loss.name());
+        out.writeBoolean(compound.task != null);
+        out.writeOptional(compound.outermostWaiting);
+        out.writeBoolean(compound.state == State.HELD);
+        out.writeInt(compound.stepsBack);
+        out.writeBoolean(compound.mustStepBack);
+        out.writeOptional(compound.loss == null ? null : compound.loss.name());
     }
 
     static CompoundRequest readRequest(LockTable table, Session session, SnapshotReader in) {
@@ -42,26 +42,26 @@ final class CompoundRecords {
         AcquireRequest request =
                 AcquireRequest.of(in.readCompound(), in.readBoolean(), in.readOptional(), in.readOptions());
         List<Part> parts = new ArrayList<>();
-        for (RequestPart wanted : request.parts()) {
-            parts.add(new Part(wanted, in.readName(), in.readOptional(), in.readLong()));
+        for (RequestPart requested : request.parts()) {
+            parts.add(new Part(requested, in.readName(), in.readOptional(), in.readLong()));
         }
         if (session.compound(number) != null || arrival < 0 || arrival >= table.state.nextArrival) {
             throw in.damaged("session " + session.id + " cannot have request " + number + " as arrival " + arrival);
         }
-        CompoundRequest whole =
+        CompoundRequest compound =
                 new CompoundRequest(table.compounds, session, number, arrival, sinceMicros, request, parts);
-        whole.isAnswered = true;
-        whole.task = in.readBoolean() ? request.task() : null;
-        whole.outermostWaiting = in.readOptional();
-        whole.state = in.readBoolean() ? State.HELD : State.ACQUIRING;
-        whole.stepsBack = in.readInt();
-        whole.mustStepBack = in.readBoolean() && whole.isIncomplete();
+        compound.isAnswered = true;
+        compound.task = in.readBoolean() ? request.task() : null;
+        compound.outermostWaiting = in.readOptional();
+        compound.state = in.readBoolean() ? State.HELD : State.ACQUIRING;
+        compound.stepsBack = in.readInt();
+        compound.mustStepBack = in.readBoolean() && compound.isIncomplete();
         String loss = in.readOptional();
-        whole.loss = loss == null
+        compound.loss = loss == null
                 ? null
-                : RequestOutcome.of(LeaseStatus.valueOf(loss), null, 0).standing();
-        table.compounds.add(whole);
-        return whole;
+                : RequestOutcome.of(LeaseStatus.valueOf(loss), null, 0).status();
+        table.compounds.add(compound);
+        return compound;
     }
 
     /** Leaves out the children that wait or run, which refer to the parent by its token. */

@@ -76,7 +76,7 @@ final class CompoundRequest implements Groups.Member {
 
     /** One lock of the request. */
     static final class Part {
-        RequestPart wanted;
+        RequestPart requested;
         /** Name under which the table files the lock: the requested one, unless the part is a child. */
         final ResourceName filedName;
         /** Element that a child gets from its parent; null for none. */
@@ -87,23 +87,23 @@ final class CompoundRequest implements Groups.Member {
         @Nullable
         Claim claim;
 
-        Part(RequestPart wanted, @Nullable Claim parent) {
+        Part(RequestPart requested, @Nullable Claim parent) {
             this(
-                    wanted,
-                    parent == null ? wanted.resource() : wanted.resource().under(parent.name, parent.token),
-                    parent == null ? null : Families.inheritedElement(parent, wanted),
+                    requested,
+                    parent == null ? requested.resource() : requested.resource().under(parent.name, parent.token),
+                    parent == null ? null : Families.inheritedElement(parent, requested),
                     parent == null ? 0 : parent.token);
         }
 
-        Part(RequestPart wanted, ResourceName filedName, @Nullable String inherited, long parentToken) {
-            this.wanted = wanted;
+        Part(RequestPart requested, ResourceName filedName, @Nullable String inherited, long parentToken) {
+            this.requested = requested;
             this.filedName = filedName;
             this.inherited = inherited;
             this.parentToken = parentToken;
         }
 
         boolean isChild() {
-            return !filedName.equals(wanted.resource());
+            return !filedName.equals(requested.resource());
         }
 
         boolean isHeld() {
@@ -111,16 +111,16 @@ final class CompoundRequest implements Groups.Member {
         }
 
         /** Returns the plain request for this lock. The filed name of a child is a path that it always may create. */
-        AcquireRequest request(AcquireRequest whole, @Nullable String task) {
+        AcquireRequest request(AcquireRequest original, @Nullable String task) {
             return new AcquireRequest(
                     filedName,
-                    wanted.mode(),
-                    wanted.quantity(),
-                    whole.mayWait(),
-                    wanted.mayCreate() || isChild(),
-                    isChild() ? 0 : wanted.lifespanMillis(),
+                    requested.mode(),
+                    requested.quantity(),
+                    original.mayWait(),
+                    requested.mayCreate() || isChild(),
+                    isChild() ? 0 : requested.lifespanMillis(),
                     task,
-                    whole.options().withElement(isChild() ? null : wanted.element()));
+                    original.options().withElement(isChild() ? null : requested.element()));
         }
     }
 
@@ -200,23 +200,23 @@ final class CompoundRequest implements Groups.Member {
     List<LeasedLock> locks() {
         List<LeasedLock> locks = new ArrayList<>(parts.size());
         for (Part part : parts) {
-            RequestPart wanted = part.wanted;
+            RequestPart requested = part.requested;
             Claim held = state == State.HELD ? part.claim : null;
             locks.add(new LeasedLock(
-                    wanted.resource(),
-                    wanted.mode(),
-                    Resource.effectiveQuantity(wanted.resource(), wanted.quantity()),
+                    requested.resource(),
+                    requested.mode(),
+                    Resource.effectiveQuantity(requested.resource(), requested.quantity()),
                     held == null ? null : held.element,
                     held == null ? 0 : held.token,
                     held == null ? sinceMicros : held.grantedMicros,
-                    request.options().withElement(wanted.element())));
+                    request.options().withElement(requested.element())));
         }
         return List.copyOf(locks);
     }
 
     /** Hides the end of a part's wait from the client if the request steps back, because the request still waits. */
-    static LockEffect ofWaitEnded(@Nullable CompoundRequest whole, LockEffect.WaitEnded effect) {
-        return whole != null && whole.state == State.STEPPING_BACK ? new LockEffect.OfPart(effect) : effect;
+    static LockEffect ofWaitEnded(@Nullable CompoundRequest compound, LockEffect.WaitEnded effect) {
+        return compound != null && compound.state == State.STEPPING_BACK ? new LockEffect.OfPart(effect) : effect;
     }
 
     /** Makes the request release its provisional parts before the command ends. */
@@ -265,7 +265,7 @@ final class CompoundRequest implements Groups.Member {
     }
 
     @Override
-    public long begunMicros() {
+    public long waitStartMicros() {
         return sinceMicros - 1_000L * request.options().waitedMillis();
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Begins, advances and ends {@linkplain CompoundRequest compound requests}.
  *
  * <p>A resource notifies a request while it changes its own queue. So notifications only record what is due. Ended
- * requests release their parts {@linkplain LockTable#later at the end of the command}, and requests that were granted a
+ * requests release their parts {@linkplain LockTable#defer at the end of the command}, and requests that were granted a
  * part ask for the next one after that.
  */
 final class CompoundRequests {
@@ -41,8 +41,8 @@ final class CompoundRequests {
     @Nullable
     Refusal begin(Session session, long number, AcquireRequest request) {
         List<Part> parts = new ArrayList<>();
-        for (RequestPart wanted : request.parts()) {
-            parts.add(new Part(wanted, table.families.parentOf(wanted)));
+        for (RequestPart requested : request.parts()) {
+            parts.add(new Part(requested, table.families.parentOf(requested)));
         }
         // The table cannot tell later whether the client unlocks a part that it has never asked for.
         session.wasDetached = true;
@@ -52,160 +52,164 @@ final class CompoundRequests {
             session.noteEndReason(number, refused.reason());
             return refused.refusal();
         }
-        CompoundRequest whole = new CompoundRequest(
+        CompoundRequest compound = new CompoundRequest(
                 this, session, number, table.state.nextArrival++, table.context.nowMicros, request, parts);
-        add(whole);
-        advance(whole);
-        while (whole.state == State.STEPPING_BACK) {
+        add(compound);
+        advance(compound);
+        while (compound.state == State.STEPPING_BACK) {
             // The first answer must come from this command.
-            finishSteppingBack(whole);
-            advance(whole);
+            finishSteppingBack(compound);
+            advance(compound);
         }
-        if (whole.refusal == null && request.options().group() != null) {
-            table.groups.replaceRivals(whole);
+        if (compound.refusal == null && request.options().group() != null) {
+            table.groups.replaceOthers(compound);
         }
-        return whole.refusal;
+        return compound.refusal;
     }
 
     /** Adds a new or restored request. The caller must {@link Families#link} a restored one. */
-    void add(CompoundRequest whole) {
-        whole.session.addCompound(whole);
-        table.count(MemoryEstimate.ofCompound(whole.request));
-        if (whole.session.lease != null) {
-            whole.session.lease.add(whole);
+    void add(CompoundRequest compound) {
+        compound.session.addCompound(compound);
+        table.memory.add(MemoryEstimate.ofCompound(compound.request));
+        if (compound.session.lease != null) {
+            compound.session.lease.add(compound);
         }
-        if (whole.isIncomplete()) {
+        if (compound.isIncomplete()) {
             incomplete++;
-            table.groups.add(whole);
+            table.groups.add(compound);
         }
-        if (!whole.isAnswered) {
-            table.families.link(whole);
+        if (!compound.isAnswered) {
+            table.families.link(compound);
         }
     }
 
     /** Completes a request of a snapshot, after all claims were restored. */
-    void restore(CompoundRequest whole) {
-        table.families.link(whole);
-        ready.remove(whole.arrival);
-        if (whole.isIncomplete() && (whole.mustStepBack || !whole.isWaiting())) {
-            ready.put(whole.arrival, whole);
+    void restore(CompoundRequest compound) {
+        table.families.link(compound);
+        ready.remove(compound.arrival);
+        if (compound.isIncomplete() && (compound.mustStepBack || !compound.isWaiting())) {
+            ready.put(compound.arrival, compound);
         }
     }
 
     /** Advances the earliest request that is ready. Returns the work, where one plain request is 1. */
     int advanceNext() {
-        CompoundRequest whole = ready.firstEntry().getValue();
-        if (whole.mustStepBack) {
-            stepBack(whole);
-            return 2 * whole.parts.size();
+        CompoundRequest compound = ready.firstEntry().getValue();
+        if (compound.mustStepBack) {
+            stepBack(compound);
+            return 2 * compound.parts.size();
         }
-        return Math.max(1, advance(whole));
+        return Math.max(1, advance(compound));
     }
 
     /** Requests parts until one has to wait or is refused, or until all are held. Returns the work. */
-    private int advance(CompoundRequest whole) {
+    private int advance(CompoundRequest compound) {
         int work = 0;
-        while (whole.state == State.ACQUIRING && !whole.isWaiting()) {
-            Part next = whole.nextPart();
+        while (compound.state == State.ACQUIRING && !compound.isWaiting()) {
+            Part next = compound.nextPart();
             if (next == null) {
-                complete(whole);
+                complete(compound);
             } else {
                 table.acquireHandler.acquire(
-                        whole.session, whole.number, next.request(whole.request, whole.task), !whole.isAnswered);
-                Claim waiter = whole.waiter();
+                        compound.session,
+                        compound.number,
+                        next.request(compound.request, compound.task),
+                        !compound.isAnswered);
+                Claim waiter = compound.waiter();
                 int passed = waiter != null && waiter.hasPriority() ? waiter.attachment.resource.waiterCount() : 0;
                 work += 1 + passed / WAITERS_PER_STEP;
             }
         }
-        if (!whole.mustStepBack) {
-            ready.remove(whole.arrival);
+        if (!compound.mustStepBack) {
+            ready.remove(compound.arrival);
         }
         return work;
     }
 
-    private void complete(CompoundRequest whole) {
-        leaveIncomplete(whole, State.HELD);
-        Lease lease = whole.session.lease;
+    private void complete(CompoundRequest compound) {
+        leaveIncomplete(compound, State.HELD);
+        Lease lease = compound.session.lease;
         if (lease != null) {
-            table.leases.startTimes(Objects.requireNonNull(lease.requests.get(whole.number)));
+            table.leases.startTimes(Objects.requireNonNull(lease.requests.get(compound.number)));
         }
-        table.context.emit(new LockEffect.AllGranted(whole.session.id, whole.number, whole.locks(), !whole.isAnswered));
-        whole.isAnswered = true;
+        table.context.emit(new LockEffect.AllGranted(
+                compound.session.id, compound.number, compound.locks(), !compound.isAnswered));
+        compound.isAnswered = true;
     }
 
-    private void leaveIncomplete(CompoundRequest whole, State next) {
-        if (whole.isIncomplete()) {
+    private void leaveIncomplete(CompoundRequest compound, State next) {
+        if (compound.isIncomplete()) {
             incomplete--;
-            table.groups.remove(whole);
-            ready.remove(whole.arrival);
+            table.groups.remove(compound);
+            ready.remove(compound.arrival);
         }
-        whole.mustStepBack = false;
-        whole.state = next;
+        compound.mustStepBack = false;
+        compound.state = next;
     }
 
-    void onAdded(CompoundRequest whole, Claim claim) {
+    void onAdded(CompoundRequest compound, Claim claim) {
         if (claim.isWaiting()) {
-            claim.outermostWaiting = whole.outermostWaiting;
-            table.context.upgrades.add(claim, whole);
+            claim.outermostWaiting = compound.outermostWaiting;
+            table.context.upgrades.add(claim, compound);
             return;
         }
         table.context.upgrades.remove(claim);
-        if (whole.state == State.ACQUIRING) {
-            ready.put(whole.arrival, whole);
+        if (compound.state == State.ACQUIRING) {
+            ready.put(compound.arrival, compound);
         }
     }
 
-    void onEnded(CompoundRequest whole, Part part, Claim claim, RequestOutcome outcome) {
+    void onEnded(CompoundRequest compound, Part part, Claim claim, RequestOutcome outcome) {
         table.context.upgrades.remove(claim);
-        if (whole.state == State.ACQUIRING || (whole.state == State.STEPPING_BACK && outcome.refusal() != null)) {
-            end(whole, outcome);
-        } else if (whole.state == State.HELD) {
-            table.families.unlink(whole, part);
-            if (whole.holders().isEmpty()) {
-                end(whole, outcome);
+        if (compound.state == State.ACQUIRING || (compound.state == State.STEPPING_BACK && outcome.refusal() != null)) {
+            end(compound, outcome);
+        } else if (compound.state == State.HELD) {
+            table.families.unlink(compound, part);
+            if (compound.holders().isEmpty()) {
+                end(compound, outcome);
             }
         }
     }
 
     /** Ends the request with this outcome, unless it has lost a lock before. Its remaining parts are released later. */
-    void end(CompoundRequest whole, RequestOutcome outcome) {
-        if (whole.state == State.ENDED) {
+    void end(CompoundRequest compound, RequestOutcome outcome) {
+        if (compound.state == State.ENDED) {
             return;
         }
-        leaveIncomplete(whole, State.ENDED);
-        whole.refusal = outcome.refusal();
-        Lease lease = whole.session.lease;
+        leaveIncomplete(compound, State.ENDED);
+        compound.refusal = outcome.refusal();
+        Lease lease = compound.session.lease;
         if (lease != null) {
-            lease.onEnded(whole.number, whole.loss == null ? outcome : RequestOutcome.of(whole.loss, null, 0));
+            lease.onEnded(compound.number, compound.loss == null ? outcome : RequestOutcome.of(compound.loss, null, 0));
         }
-        table.later(() -> remove(whole));
+        table.defer(() -> remove(compound));
     }
 
-    private void remove(CompoundRequest whole) {
-        releaseParts(whole);
-        whole.parts.forEach(part -> table.families.unlink(whole, part));
-        whole.session.removeCompound(whole);
-        table.count(-MemoryEstimate.ofCompound(whole.request));
+    private void remove(CompoundRequest compound) {
+        releaseParts(compound);
+        compound.parts.forEach(part -> table.families.unlink(compound, part));
+        compound.session.removeCompound(compound);
+        table.memory.add(-MemoryEstimate.ofCompound(compound.request));
     }
 
     /** Releases the held parts, or ends the wait, on behalf of the client. */
-    void release(CompoundRequest whole, boolean rollback) {
-        if (whole.state == State.HELD) {
-            whole.holders().forEach(holder -> table.sessionCleanup.release(holder, rollback));
+    void release(CompoundRequest compound, boolean rollback) {
+        if (compound.state == State.HELD) {
+            compound.holders().forEach(holder -> table.sessionCleanup.release(holder, rollback));
             return;
         }
-        Part next = whole.nextPart();
-        if (!whole.isWaiting()) {
+        Part next = compound.nextPart();
+        if (!compound.isWaiting()) {
             // Another connection of a lease may await the request.
-            RequestPart shown = (next == null ? whole.parts.get(0) : next).wanted;
+            RequestPart shown = (next == null ? compound.parts.get(0) : next).requested;
             table.context.emit(new LockEffect.WaitEnded(
-                    whole.session.id,
-                    whole.number,
+                    compound.session.id,
+                    compound.number,
                     shown.resource(),
                     shown.mode(),
-                    table.context.nowMicros - whole.sinceMicros));
+                    table.context.nowMicros - compound.sinceMicros));
         }
-        end(whole, RequestOutcome.RELEASED);
+        end(compound, RequestOutcome.RELEASED);
     }
 
     /**
@@ -214,40 +218,40 @@ final class CompoundRequests {
      * @param other client that has replaced the request, or null
      * @param reason human-readable details, or null
      */
-    void refuse(CompoundRequest whole, Refusal refusal, @Nullable SessionInfo other, @Nullable String reason) {
-        if (!whole.isIncomplete()) {
+    void refuse(CompoundRequest compound, Refusal refusal, @Nullable SessionInfo other, @Nullable String reason) {
+        if (!compound.isIncomplete()) {
             return;
         }
-        Claim waiter = whole.waiter();
+        Claim waiter = compound.waiter();
         if (waiter != null) {
             Resource resource = waiter.attachment.resource;
             resource.refuseWaiter(waiter, refusal, other, reason, table.context);
             table.serveLater(resource);
             return;
         }
-        Part next = whole.nextPart();
-        RequestPart shown = (next == null ? whole.parts.get(0) : next).wanted;
-        end(whole, RequestOutcome.refused(refusal));
-        whole.session.noteEndReason(whole.number, reason);
+        Part next = compound.nextPart();
+        RequestPart shown = (next == null ? compound.parts.get(0) : next).requested;
+        end(compound, RequestOutcome.refused(refusal));
+        compound.session.noteEndReason(compound.number, reason);
         table.context.emit(new LockEffect.Refused(
-                whole.session.id,
-                whole.number,
+                compound.session.id,
+                compound.number,
                 shown.resource(),
                 shown.mode(),
                 refusal,
-                !whole.isAnswered,
+                !compound.isAnswered,
                 other,
                 reason));
-        whole.isAnswered = true;
+        compound.isAnswered = true;
     }
 
     /** Notifies the client once that a held request has lost a part or its parent. Its other parts stay locked. */
-    void lose(CompoundRequest whole, Part part, LeaseStatus loss, String reason) {
-        if (whole.state == State.HELD && whole.loss == null) {
-            whole.loss = loss;
-            whole.session.noteEndReason(whole.number, reason);
+    void lose(CompoundRequest compound, Part part, LeaseStatus loss, String reason) {
+        if (compound.state == State.HELD && compound.loss == null) {
+            compound.loss = loss;
+            compound.session.noteEndReason(compound.number, reason);
             table.context.emit(
-                    new LockEffect.Lost(whole.session.id, whole.number, part.wanted.resource(), loss, reason));
+                    new LockEffect.Lost(compound.session.id, compound.number, part.requested.resource(), loss, reason));
         }
     }
 
@@ -266,48 +270,48 @@ final class CompoundRequests {
             boolean blocks = holder.options.priority() < waiter.options.priority()
                     && holder.canBlock()
                     && resource.blocks(holder, waiter);
-            CompoundRequest whole = blocks ? holder.whole() : null;
-            if (whole == null || whole.state != State.ACQUIRING || !whole.canStepBack()) {
+            CompoundRequest compound = blocks ? holder.compound() : null;
+            if (compound == null || compound.state != State.ACQUIRING || !compound.canStepBack()) {
                 continue;
             }
             if (steps-- > 0) {
-                stepBack(whole);
+                stepBack(compound);
             } else {
-                whole.mustStepBack = true;
-                ready.put(whole.arrival, whole);
+                compound.mustStepBack = true;
+                ready.put(compound.arrival, compound);
             }
         }
     }
 
-    void stepBack(CompoundRequest whole) {
-        if (whole.state == State.ACQUIRING) {
-            whole.state = State.STEPPING_BACK;
-            whole.mustStepBack = false;
-            whole.stepsBack = Math.min(LockTable.MAX_STEPS_BACK, whole.stepsBack + 1);
-            ready.remove(whole.arrival);
-            table.later(() -> finishSteppingBack(whole));
+    void stepBack(CompoundRequest compound) {
+        if (compound.state == State.ACQUIRING) {
+            compound.state = State.STEPPING_BACK;
+            compound.mustStepBack = false;
+            compound.stepsBack = Math.min(LockTable.MAX_STEPS_BACK, compound.stepsBack + 1);
+            ready.remove(compound.arrival);
+            table.defer(() -> finishSteppingBack(compound));
         }
     }
 
-    private void finishSteppingBack(CompoundRequest whole) {
-        if (whole.state == State.STEPPING_BACK) {
-            releaseParts(whole);
+    private void finishSteppingBack(CompoundRequest compound) {
+        if (compound.state == State.STEPPING_BACK) {
+            releaseParts(compound);
         }
-        if (whole.state == State.STEPPING_BACK) {
-            whole.state = State.ACQUIRING;
-            ready.put(whole.arrival, whole);
+        if (compound.state == State.STEPPING_BACK) {
+            compound.state = State.ACQUIRING;
+            ready.put(compound.arrival, compound);
         }
     }
 
     /** Ends the waiting part first, because releasing another part could grant it. */
-    private void releaseParts(CompoundRequest whole) {
-        Session.CreationWait wait = whole.creationWait();
-        Claim waiter = whole.waiter();
+    private void releaseParts(CompoundRequest compound) {
+        Session.CreationWait wait = compound.creationWait();
+        Claim waiter = compound.waiter();
         if (wait != null) {
-            table.creationWaits.cancel(whole.session, wait.request.resource());
+            table.creationWaits.cancel(compound.session, wait.request.resource());
         } else if (waiter != null) {
             table.sessionCleanup.release(waiter, true);
         }
-        whole.holders().forEach(holder -> table.sessionCleanup.release(holder, true));
+        compound.holders().forEach(holder -> table.sessionCleanup.release(holder, true));
     }
 }

@@ -2,21 +2,40 @@ package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.table.Session.CreationWait;
+import io.flomd.table.collection.AppendList;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.TreeMap;
 
 /** Requests that wait until another client creates the resource. */
 final class CreationWaits {
     /** Requests by resource. */
-    final NavigableMap<ResourceName, AppendList<CreationWait>> awaited = new TreeMap<>();
+    private final NavigableMap<ResourceName, AppendList<CreationWait>> awaited = new TreeMap<>();
 
     private final LockTable table;
 
     CreationWaits(LockTable table) {
         this.table = table;
+    }
+
+    /** Returns a read-only, sorted view of the names of the resources that requests are waiting for. */
+    NavigableSet<ResourceName> names() {
+        return Collections.unmodifiableNavigableSet(awaited.navigableKeySet());
+    }
+
+    int countFor(ResourceName resource) {
+        AppendList<CreationWait> waits = awaited.get(resource);
+        return waits == null ? 0 : waits.size();
+    }
+
+    /** Returns the requests for the resource that have a greater arrival number than the given one, in order. */
+    Iterable<CreationWait> after(ResourceName resource, long arrival) {
+        AppendList<CreationWait> waits = awaited.get(resource);
+        return waits == null ? List.of() : waits.after(arrival, wait -> wait.arrival);
     }
 
     /** Returns all requests in order of arrival. */
@@ -41,7 +60,7 @@ final class CreationWaits {
         awaited.computeIfAbsent(wait.request.resource().resource(), key -> new AppendList<>())
                 .add(wait);
         wait.session.addCreationWait(wait);
-        table.count(bytesOf(wait));
+        table.memory.add(bytesOf(wait));
     }
 
     private static long bytesOf(CreationWait wait) {
@@ -95,7 +114,7 @@ final class CreationWaits {
             throw new IllegalStateException("no request waits for the creation of " + key);
         }
         waits.remove(wait);
-        table.count(-bytesOf(wait));
+        table.memory.add(-bytesOf(wait));
         if (waits.isEmpty()) {
             awaited.remove(key);
         }

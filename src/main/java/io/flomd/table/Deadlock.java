@@ -29,7 +29,7 @@ public record Deadlock(List<Wait> waits, boolean isCertain) {
             SessionId blocker,
             String blockerClient,
             boolean isAhead) {
-        private String words() {
+        private String describeWait() {
             return " waits for '" + resource + "', "
                     + (isAhead ? "where " + blockerClient + " comes first" : "which " + blockerClient + " has");
         }
@@ -50,7 +50,7 @@ public record Deadlock(List<Wait> waits, boolean isCertain) {
     public String describe() {
         StringBuilder text = new StringBuilder();
         for (Wait wait : waits) {
-            text.append(text.isEmpty() ? "" : "; ").append(wait.client).append(wait.words());
+            text.append(text.isEmpty() ? "" : "; ").append(wait.client).append(wait.describeWait());
         }
         return text.toString();
     }
@@ -65,7 +65,7 @@ public record Deadlock(List<Wait> waits, boolean isCertain) {
         String previous = first.blockerClient;
         for (Wait wait : waits.subList(1, waits.size())) {
             text.append(wait.client.equals(previous) ? " and" : "; " + wait.client)
-                    .append(wait.words());
+                    .append(wait.describeWait());
             previous = wait.blockerClient;
         }
         return text.toString();

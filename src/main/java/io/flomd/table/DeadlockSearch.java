@@ -1,6 +1,7 @@
 package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
+import io.flomd.table.collection.ShrinkingMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,7 +39,7 @@ final class DeadlockSearch {
 
     private int steps;
     /** Whether a search was stopped after too many steps. */
-    private boolean gaveUp;
+    private boolean reachedStepLimit;
 
     /** @param blocker lock or earlier waiter that blocks the waiter */
     private record Edge(Claim waiter, Claim blocker) {}
@@ -79,30 +80,31 @@ final class DeadlockSearch {
 
     private WaitStatus checkWait() {
         // Nearly every search ends here, however long the queue is.
-        if (find(Edges.FUTURE) == null && !gaveUp) {
+        if (find(Edges.FUTURE) == null && !reachedStepLimit) {
             Session session = first.attachment.session;
             boolean isShared = session.lease == null && session.locks() > 1;
             return new WaitStatus(null, isShared ? WaitStatus.Risk.POSSIBLE : WaitStatus.Risk.NONE);
         }
         Deadlock certain = findCertain();
         Deadlock deadlock = certain == null ? find(Edges.POSSIBLE) : certain;
-        return new WaitStatus(deadlock, deadlock == null && gaveUp ? WaitStatus.Risk.UNKNOWN : WaitStatus.Risk.CERTAIN);
+        return new WaitStatus(
+                deadlock, deadlock == null && reachedStepLimit ? WaitStatus.Risk.UNKNOWN : WaitStatus.Risk.CERTAIN);
     }
 
     /** Returns a cycle of requests whose tasks are known, or null. */
     @Nullable
     Deadlock findCertain() {
-        return first.task == null && first.whole() == null ? null : find(Edges.CERTAIN);
+        return first.task == null && first.compound() == null ? null : find(Edges.CERTAIN);
     }
 
     /** Returns the latest request that can end the cycle just found by releasing its provisional parts, or null. */
     @Nullable
-    CompoundRequest ableToStepBack() {
+    CompoundRequest latestAbleToStepBack() {
         CompoundRequest latest = null;
         for (Edge edge : edgesOfCycle()) {
-            CompoundRequest whole = edge.blocker.isWaiting() ? null : edge.blocker.whole();
-            if (whole != null && whole.canStepBack() && (latest == null || whole.arrival > latest.arrival)) {
-                latest = whole;
+            CompoundRequest compound = edge.blocker.isWaiting() ? null : edge.blocker.compound();
+            if (compound != null && compound.canStepBack() && (latest == null || compound.arrival > latest.arrival)) {
+                latest = compound;
             }
         }
         return latest;
@@ -116,7 +118,7 @@ final class DeadlockSearch {
         for (Claim next = first; next != null && !isFound() && !isOverLimit(); next = queue.poll()) {
             follow(next);
         }
-        gaveUp |= !isFound() && isOverLimit();
+        reachedStepLimit |= !isFound() && isOverLimit();
         return isFound() ? cycle() : null;
     }
 
@@ -135,8 +137,8 @@ final class DeadlockSearch {
         Resource resource = waiter.attachment.resource;
         boolean isFuture = edges == Edges.FUTURE;
         // Below table level 3, nodes check every lock of a tree, but only one earlier waiter.
-        boolean isOld = table.state.level < LockTable.LEVEL_3 && !isFuture;
-        Iterable<Claim> holders = isOld ? resource.holders : resource.holdersAround(waiter, isFuture);
+        boolean usesLegacySearch = table.state.level < LockTable.LEVEL_3 && !isFuture;
+        Iterable<Claim> holders = usesLegacySearch ? resource.holders : resource.holdersAround(waiter, isFuture);
         if (holders == null) {
             steps = LockTable.MAX_DEADLOCK_STEPS + 1;
             return;
@@ -152,7 +154,7 @@ final class DeadlockSearch {
         }
         for (Claim earlier : isFuture ? List.<Claim>of() : barriersOf(waiter, own)) {
             reach(earlier, new Edge(waiter, earlier));
-            if (isOld) {
+            if (usesLegacySearch) {
                 return;
             }
         }
@@ -171,15 +173,15 @@ final class DeadlockSearch {
                 // A task that requests its lock again may have lost the connection that holds it. The lock is free
                 // soon.
                 && !(edges == Edges.CERTAIN && holder.task != null && holder.task.equals(waiter.task))
-                && !table.lostSessions.containsKey(holder.session());
+                && !table.sessions.isLost(holder.session());
     }
 
     /** Follows the requests that must end before the holder releases its lock. */
     private void followHolder(Edge edge) {
         Claim holder = edge.blocker;
         Session session = holder.attachment.session;
-        CompoundRequest whole = holder.whole();
-        Claim nextPart = whole == null ? null : whole.waiter();
+        CompoundRequest compound = holder.compound();
+        Claim nextPart = compound == null ? null : compound.waiter();
         if (nextPart != null) {
             reach(nextPart, edge);
         }

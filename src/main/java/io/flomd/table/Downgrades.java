@@ -18,8 +18,8 @@ record Downgrades(LockTable table) {
     @Nullable
     Refusal ofConnection(Session session, long number, AcquireRequest request) {
         List<Claim> holders = new ArrayList<>();
-        for (RequestPart wanted : request.parts()) {
-            Claim holder = session.lease == null ? holderOf(session, wanted.resource()) : null;
+        for (RequestPart requested : request.parts()) {
+            Claim holder = session.lease == null ? holderOf(session, requested.resource()) : null;
             if (holder != null) {
                 holders.add(holder);
             }
@@ -39,10 +39,10 @@ record Downgrades(LockTable table) {
     }
 
     private static @Nullable Claim holderOf(Session session, ResourceName name) {
-        CompoundRequest whole = session.compoundWith(name);
-        if (whole != null) {
-            for (Part part : whole.parts) {
-                if (part.wanted.resource().equals(name) && whole.state == CompoundRequest.State.HELD) {
+        CompoundRequest compound = session.compoundWith(name);
+        if (compound != null) {
+            for (Part part : compound.parts) {
+                if (part.requested.resource().equals(name) && compound.state == CompoundRequest.State.HELD) {
                     return part.claim;
                 }
             }
@@ -51,12 +51,14 @@ record Downgrades(LockTable table) {
         Attachment attachment = session.attachments().get(name.resource());
         Claim holder = attachment == null ? null : attachment.holders.oldest(name);
         // The client has not asked for the filed name of a child.
-        return holder == null || holder.whole() != null ? null : holder;
+        return holder == null || holder.compound() != null ? null : holder;
     }
 
     private static LeasedLock asRequested(Claim holder) {
-        CompoundRequest whole = holder.whole();
-        return whole == null ? holder.asLeased() : whole.locks().get(whole.parts.indexOf(whole.partOf(holder)));
+        CompoundRequest compound = holder.compound();
+        return compound == null
+                ? holder.asLeased()
+                : compound.locks().get(compound.parts.indexOf(compound.partOf(holder)));
     }
 
     /**
@@ -65,10 +67,10 @@ record Downgrades(LockTable table) {
      * @return why the locks cannot have these modes; null if they have them now
      */
     @Nullable
-    String apply(List<Claim> holders, List<RequestPart> wanted) {
+    String apply(List<Claim> holders, List<RequestPart> requested) {
         for (int i = 0; i < holders.size(); i++) {
             Claim holder = holders.get(i);
-            LockMode mode = wanted.get(i).mode();
+            LockMode mode = requested.get(i).mode();
             if (table.state.level < LockTable.LEVEL_4) {
                 return "the lock table has not reached table level 4";
             } else if (!holder.mode.covers(mode)) {
@@ -78,18 +80,18 @@ record Downgrades(LockTable table) {
             }
         }
         for (int i = 0; i < holders.size(); i++) {
-            if (holders.get(i).mode != wanted.get(i).mode()) {
-                change(holders.get(i), wanted.get(i).mode());
+            if (holders.get(i).mode != requested.get(i).mode()) {
+                change(holders.get(i), requested.get(i).mode());
             }
         }
         return null;
     }
 
     private void change(Claim holder, LockMode mode) {
-        CompoundRequest whole = holder.whole();
-        if (whole != null) {
-            Part part = whole.partOf(holder);
-            part.wanted = part.wanted.withMode(mode);
+        CompoundRequest compound = holder.compound();
+        if (compound != null) {
+            Part part = compound.partOf(holder);
+            part.requested = part.requested.withMode(mode);
         }
         table.context.emit(new LockEffect.Downgraded(holder.session(), holder.request, holder.name, holder.mode, mode));
         table.liveCounts.countHolder(holder, -1);

@@ -51,7 +51,7 @@ final class EndedRequests {
     List<Long> lost() {
         List<Long> lost = new ArrayList<>();
         for (int i = 0; i < size; i++) {
-            LeaseStatus status = at(i).standing();
+            LeaseStatus status = at(i).status();
             if (status == LeaseStatus.REVOKED || status == LeaseStatus.EXPIRED || status == LeaseStatus.PARENT_ENDED) {
                 lost.add(numbers[i]);
             }
@@ -74,7 +74,7 @@ final class EndedRequests {
                 forget(oldest);
             }
         }
-        if (outcome.standing() == LeaseStatus.KEPT) {
+        if (outcome.status() == LeaseStatus.KEPT) {
             if (keptUntilMicros.length < numbers.length) {
                 keptUntilMicros = Arrays.copyOf(keptUntilMicros, numbers.length);
             }
@@ -155,7 +155,7 @@ final class EndedRequests {
 
     private RequestOutcome at(int index) {
         RequestOutcome outcome = Objects.requireNonNull(outcomes[index]);
-        return outcome.standing() == LeaseStatus.KEPT ? RequestOutcome.kept(keptUntilMicros[index]) : outcome;
+        return outcome.status() == LeaseStatus.KEPT ? RequestOutcome.kept(keptUntilMicros[index]) : outcome;
     }
 
     void write(SnapshotWriter out) {

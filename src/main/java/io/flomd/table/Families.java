@@ -5,7 +5,10 @@ import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
 import io.flomd.table.CompoundRequest.Part;
 import io.flomd.table.CompoundRequest.State;
+import io.flomd.text.BoundedText;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -21,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class Families {
     private final LockTable table;
     /** Families by the token of the parent. */
-    final NavigableMap<Long, Family> byParent = new TreeMap<>();
+    private final NavigableMap<Long, Family> byParent = new TreeMap<>();
     /** Families by the token of each kept child. */
     private final NavigableMap<Long, Family> byKeptChild = new TreeMap<>();
 
@@ -73,6 +76,21 @@ final class Families {
             }
             return false;
         }
+    }
+
+    boolean isEmpty() {
+        return byParent.isEmpty();
+    }
+
+    /** Returns the family whose parent has this fencing token, or null. */
+    @Nullable
+    Family ofParent(long token) {
+        return byParent.get(token);
+    }
+
+    /** Returns a read-only view of all families, ordered by the token of the parent. */
+    Collection<Family> all() {
+        return Collections.unmodifiableCollection(byParent.values());
     }
 
     /** Returns the lock that covers the part; null if the part names no parent, or none that covers it. */
@@ -140,14 +158,14 @@ final class Families {
 
     /** A lock that was acquired beside another may conflict with it, and so could their children. */
     private boolean canBeParent(Claim holder) {
-        CompoundRequest whole = holder.whole();
+        CompoundRequest compound = holder.compound();
         return !holder.session().isKept()
-                && !table.lostSessions.containsKey(holder.session())
-                && (whole == null
-                        || (whole.state == State.HELD
-                                && whole.loss == null
-                                && whole.beside().isEmpty()
-                                && !whole.partOf(holder).isChild()));
+                && !table.sessions.isLost(holder.session())
+                && (compound == null
+                        || (compound.state == State.HELD
+                                && compound.loss == null
+                                && compound.beside().isEmpty()
+                                && !compound.partOf(holder).isChild()));
     }
 
     private static boolean covers(Claim parent, RequestPart part) {
@@ -202,10 +220,10 @@ final class Families {
 
     /** Whether the lock is a child, which may be provisional or kept. */
     boolean isChild(Claim holder) {
-        CompoundRequest whole = holder.whole();
-        return whole == null
+        CompoundRequest compound = holder.compound();
+        return compound == null
                 ? byKeptChild.containsKey(holder.token)
-                : whole.partOf(holder).isChild();
+                : compound.partOf(holder).isChild();
     }
 
     /** Whether the parent would still cover all its children in this mode. */
@@ -214,7 +232,7 @@ final class Families {
         boolean covers = true;
         if (family != null) {
             for (Child child : family.children.values()) {
-                covers &= mode.covers(child.part.wanted.mode());
+                covers &= mode.covers(child.part.requested.mode());
             }
             for (KeptChild child : family.kept.values()) {
                 covers &= mode.covers(child.claim.mode);
@@ -229,12 +247,12 @@ final class Families {
     }
 
     /** @throws IllegalStateException if a parent is not held */
-    void link(CompoundRequest whole) {
-        for (Part part : whole.parts) {
+    void link(CompoundRequest compound) {
+        for (Part part : compound.parts) {
             if (part.parentToken != 0) {
-                familyOf(part.wanted.resource(), part.parentToken)
+                familyOf(part.requested.resource(), part.parentToken)
                         .children
-                        .put(key(whole, part), new Child(whole, part));
+                        .put(key(compound, part), new Child(compound, part));
             }
         }
     }
@@ -254,32 +272,32 @@ final class Families {
             }
             family = new Family(parent);
             byParent.put(token, family);
-            table.count(MemoryEstimate.FAMILY);
+            table.memory.add(MemoryEstimate.FAMILY);
         }
         return family;
     }
 
-    private static long key(CompoundRequest whole, Part part) {
-        return whole.arrival * Compound.MAX_PARTS + whole.parts.indexOf(part);
+    private static long key(CompoundRequest compound, Part part) {
+        return compound.arrival * Compound.MAX_PARTS + compound.parts.indexOf(part);
     }
 
     /** Removes a child from its family, if it has one. */
-    void unlink(CompoundRequest whole, Part part) {
+    void unlink(CompoundRequest compound, Part part) {
         Family family = byParent.get(part.parentToken);
         part.parentToken = 0;
         if (family != null) {
-            family.children.remove(key(whole, part));
-            table.later(() -> tidy(family));
+            family.children.remove(key(compound, part));
+            table.defer(() -> cleanUp(family));
         }
     }
 
     /** Frees an ended parent after its last running child, and forgets a family without children. */
-    private void tidy(Family family) {
+    private void cleanUp(Family family) {
         if (byParent.get(family.parent.token) != family) {
             return;
         }
         Lease keeper = family.hasEnded ? family.parent.attachment.session.lease : null;
-        if (keeper != null && keeper.deadlineMicros == Long.MAX_VALUE && !family.hasRunningChild()) {
+        if (keeper != null && keeper.deadlineMicros() == Long.MAX_VALUE && !family.hasRunningChild()) {
             table.sessionCleanup.end(keeper.session, SessionEnd.KEPT_LONG_ENOUGH, null, null);
         } else if (family.children.isEmpty() && family.kept.isEmpty()) {
             forget(family);
@@ -288,33 +306,33 @@ final class Families {
 
     private void forget(Family family) {
         byParent.remove(family.parent.token);
-        table.count(-MemoryEstimate.FAMILY);
+        table.memory.add(-MemoryEstimate.FAMILY);
     }
 
     void addKept(Family family, KeptChild child) {
         family.kept.put(child.claim.token, child);
         byKeptChild.put(child.claim.token, family);
-        table.count(MemoryEstimate.ofKeptChild(child.name));
+        table.memory.add(MemoryEstimate.ofKeptChild(child.name));
     }
 
     private void forgetKept(Claim claim) {
         Family family = byKeptChild.remove(claim.token);
         if (family != null) {
             KeptChild child = Objects.requireNonNull(family.kept.remove(claim.token));
-            table.count(-MemoryEstimate.ofKeptChild(child.name));
-            table.later(() -> tidy(family));
+            table.memory.add(-MemoryEstimate.ofKeptChild(child.name));
+            table.defer(() -> cleanUp(family));
         }
     }
 
     /** Called before a lock moves to a session that keeps it. */
     void onKept(Claim claim) {
-        CompoundRequest whole = claim.whole();
-        Part part = whole == null ? null : whole.partOf(claim);
+        CompoundRequest compound = claim.compound();
+        Part part = compound == null ? null : compound.partOf(claim);
         Family ofChild = part == null ? null : byParent.get(part.parentToken);
         Family ofParent = byParent.get(claim.token);
         if (part != null && ofChild != null) {
-            ResourceName name = part.wanted.resource();
-            addKept(ofChild, new KeptChild(claim, name, Resource.effectiveQuantity(name, part.wanted.quantity())));
+            ResourceName name = part.requested.resource();
+            addKept(ofChild, new KeptChild(claim, name, Resource.effectiveQuantity(name, part.requested.quantity())));
         } else if (ofParent != null) {
             end(ofParent, true);
         }
@@ -360,7 +378,7 @@ final class Families {
         filed.attachment.resource.removeHolder(filed, true, table.context);
         table.serveLater(filed.attachment.resource);
         Claim own = new Claim(
-                table.attach(filed.attachment.session, resource),
+                filed.attachment.session.attachTo(resource),
                 filed.request,
                 child.name,
                 filed.mode,

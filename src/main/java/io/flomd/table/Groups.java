@@ -25,7 +25,7 @@ final class Groups {
         SessionInfo client();
 
         /** Returns since when the client has wanted the lock, also from other servers. */
-        long begunMicros();
+        long waitStartMicros();
     }
 
     private final LockTable table;
@@ -36,60 +36,61 @@ final class Groups {
         this.table = table;
     }
 
-    void add(CompoundRequest whole) {
-        String group = whole.request.options().group();
-        whole.parts.forEach(part -> compounds.add(part.wanted.resource(), group, whole.arrival, whole));
+    void add(CompoundRequest compound) {
+        String group = compound.request.options().group();
+        compound.parts.forEach(part -> compounds.add(part.requested.resource(), group, compound.arrival, compound));
     }
 
-    void remove(CompoundRequest whole) {
-        String group = whole.request.options().group();
-        whole.parts.forEach(part -> compounds.remove(part.wanted.resource(), group, whole.arrival));
+    void remove(CompoundRequest compound) {
+        String group = compound.request.options().group();
+        compound.parts.forEach(part -> compounds.remove(part.requested.resource(), group, compound.arrival));
     }
 
     /** Applies the rule to a new plain request that has a group and was not refused. */
-    void replaceRivals(Claim claim) {
+    void replaceOthers(Claim claim) {
         Resource resource = claim.attachment.resource;
-        List<Member> rivals = rivals(Objects.requireNonNull(claim.options.group()), List.of(claim.name));
-        resource.serve(replace(claim, claim.isWaiting(), rivals), table.context);
+        List<Member> members = members(Objects.requireNonNull(claim.options.group()), List.of(claim.name));
+        resource.serve(replace(claim, claim.isWaiting(), members), table.context);
     }
 
     /** Applies the rule to a new compound request that has a group and was not refused. */
-    void replaceRivals(CompoundRequest whole) {
+    void replaceOthers(CompoundRequest compound) {
         List<ResourceName> names = new ArrayList<>();
-        whole.parts.forEach(part -> names.add(part.wanted.resource()));
-        List<Member> rivals =
-                rivals(Objects.requireNonNull(whole.request.options().group()), names);
-        replace(whole, whole.isIncomplete(), rivals).forEach(waiter -> table.serveLater(waiter.attachment.resource));
+        compound.parts.forEach(part -> names.add(part.requested.resource()));
+        List<Member> members =
+                members(Objects.requireNonNull(compound.request.options().group()), names);
+        replace(compound, compound.isIncomplete(), members)
+                .forEach(waiter -> table.serveLater(waiter.attachment.resource));
     }
 
     /** Returns the plain waiters in the order of their queues, and then the compound requests in order of arrival. */
-    private List<Member> rivals(String group, List<ResourceName> names) {
+    private List<Member> members(String group, List<ResourceName> names) {
         Map<ResourceName, List<Claim>> byResource = new LinkedHashMap<>();
-        NavigableMap<Long, CompoundRequest> wholes = new TreeMap<>();
+        NavigableMap<Long, CompoundRequest> compoundsByArrival = new TreeMap<>();
         for (ResourceName name : names) {
             byResource
                     .computeIfAbsent(name.resource(), any -> new ArrayList<>())
                     .addAll(table.liveCounts.groupWaiters.of(name, group));
-            compounds.of(name, group).forEach(whole -> wholes.put(whole.arrival, whole));
+            compounds.of(name, group).forEach(compound -> compoundsByArrival.put(compound.arrival, compound));
         }
-        List<Member> rivals = new ArrayList<>();
+        List<Member> members = new ArrayList<>();
         for (List<Claim> waiters : byResource.values()) {
             waiters.sort(Comparator.comparingLong(waiter -> waiter.order));
-            rivals.addAll(waiters);
+            members.addAll(waiters);
         }
-        rivals.addAll(wholes.values());
-        return rivals;
+        members.addAll(compoundsByArrival.values());
+        return members;
     }
 
     /** Returns the plain waiters that were refused. The caller must grant other waiters afterwards. */
-    private List<Claim> replace(Member arriving, boolean waits, List<Member> rivals) {
+    private List<Claim> replace(Member arriving, boolean waits, List<Member> members) {
         List<Member> replaced = new ArrayList<>();
         Member latest = arriving;
-        for (Member rival : rivals) {
-            if (rival != arriving && isLater(rival, arriving)) {
-                latest = rival;
-            } else if (rival != arriving) {
-                replaced.add(rival);
+        for (Member other : members) {
+            if (other != arriving && isLater(other, arriving)) {
+                latest = other;
+            } else if (other != arriving) {
+                replaced.add(other);
             }
         }
         if (latest != arriving && waits) {
@@ -99,8 +100,8 @@ final class Groups {
         String reason = REPLACED_BY + successor.displayName();
         List<Claim> plain = new ArrayList<>();
         for (Member member : replaced) {
-            if (member instanceof CompoundRequest whole) {
-                table.compounds.refuse(whole, Refusal.REPLACED, successor, reason);
+            if (member instanceof CompoundRequest compound) {
+                table.compounds.refuse(compound, Refusal.REPLACED, successor, reason);
             } else if (member instanceof Claim waiter) {
                 waiter.attachment.resource.refuseWaiter(waiter, Refusal.REPLACED, successor, reason, table.context);
                 plain.add(waiter);
@@ -118,6 +119,6 @@ final class Groups {
         boolean mayBeTheSame = waiter.owningSession() != arriving.owningSession()
                 && process != null
                 && process.equals(arriving.client().process());
-        return waiter.begunMicros() - arriving.begunMicros() > (mayBeTheSame ? SAME_REQUEST_MICROS : 0);
+        return waiter.waitStartMicros() - arriving.waitStartMicros() > (mayBeTheSame ? SAME_REQUEST_MICROS : 0);
     }
 }

@@ -2,6 +2,8 @@ package io.flomd.table;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.collection.AppendList;
+import io.flomd.table.collection.DoublyLinkedList;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

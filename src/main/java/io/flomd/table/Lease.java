@@ -1,5 +1,6 @@
 package io.flomd.table;
 
+import io.flomd.table.collection.DeadlineQueue;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -54,31 +55,31 @@ final class Lease extends DeadlineQueue.Item {
 
         /** Returns null for a plain request. */
         @Nullable
-        CompoundRequest whole() {
-            return subject instanceof CompoundRequest whole ? whole : null;
+        CompoundRequest compound() {
+            return subject instanceof CompoundRequest compound ? compound : null;
         }
 
         Session session() {
-            return subject instanceof CompoundRequest whole ? whole.session : claim().attachment.session;
+            return subject instanceof CompoundRequest compound ? compound.session : claim().attachment.session;
         }
 
         long number() {
-            return subject instanceof CompoundRequest whole ? whole.number : claim().request;
+            return subject instanceof CompoundRequest compound ? compound.number : claim().request;
         }
 
         long sinceMicros() {
-            return subject instanceof CompoundRequest whole ? whole.sinceMicros : claim().sinceMicros;
+            return subject instanceof CompoundRequest compound ? compound.sinceMicros : claim().sinceMicros;
         }
 
         boolean isHeld() {
-            return subject instanceof CompoundRequest whole
-                    ? whole.state == CompoundRequest.State.HELD
+            return subject instanceof CompoundRequest compound
+                    ? compound.state == CompoundRequest.State.HELD
                     : claim().token != 0;
         }
 
         LeaseStatus status() {
-            if (subject instanceof CompoundRequest whole && whole.loss != null) {
-                return whole.loss;
+            if (subject instanceof CompoundRequest compound && compound.loss != null) {
+                return compound.loss;
             }
             return isHeld() ? LeaseStatus.HELD : LeaseStatus.WAITING;
         }
@@ -88,46 +89,47 @@ final class Lease extends DeadlineQueue.Item {
             if (!isHeld()) {
                 return List.of();
             }
-            return subject instanceof CompoundRequest whole ? whole.holders() : List.of(claim());
+            return subject instanceof CompoundRequest compound ? compound.holders() : List.of(claim());
         }
 
         boolean hasTimes() {
-            return !times.equals(LockTimes.NONE) || keptUntilMicros != 0 || deadlineMicros != Long.MAX_VALUE;
+            return !times.equals(LockTimes.NONE) || keptUntilMicros != 0 || deadlineMicros() != Long.MAX_VALUE;
         }
 
         /** Whether the other request is for the same locks, apart from their modes. */
         boolean isFor(AcquireRequest other) {
-            Compound compound = other.compound();
-            if (!(subject instanceof CompoundRequest whole)) {
-                return compound == null
+            boolean isCompound = other.compound() != null;
+            if (!(subject instanceof CompoundRequest compound)) {
+                return !isCompound
                         && claim().name.equals(other.resource())
                         && claim().quantity == Resource.effectiveQuantity(other)
                         && Objects.equals(
                                 claim().options.element(), other.options().element());
             }
-            boolean isSame = compound != null && compound.parts().size() == whole.parts.size();
-            for (int i = 0; isSame && i < whole.parts.size(); i++) {
-                isSame = whole.parts.get(i).wanted.isSameLock(other.parts().get(i));
+            boolean isSame = isCompound && other.parts().size() == compound.parts.size();
+            for (int i = 0; isSame && i < compound.parts.size(); i++) {
+                isSame =
+                        compound.parts.get(i).requested.isSameLock(other.parts().get(i));
             }
             return isSame;
         }
 
         /** Whether the other request, which is for the same locks, has the same modes. */
         boolean hasModesOf(AcquireRequest other) {
-            if (!(subject instanceof CompoundRequest whole)) {
+            if (!(subject instanceof CompoundRequest compound)) {
                 return claim().mode == Resource.effectiveMode(other);
             }
             boolean isSame = true;
-            for (int i = 0; i < whole.parts.size(); i++) {
-                isSame &=
-                        whole.parts.get(i).wanted.mode() == other.parts().get(i).mode();
+            for (int i = 0; i < compound.parts.size(); i++) {
+                isSame &= compound.parts.get(i).requested.mode()
+                        == other.parts().get(i).mode();
             }
             return isSame;
         }
     }
 
-    void add(CompoundRequest whole) {
-        requests.put(whole.number, new Request(whole.arrival, whole));
+    void add(CompoundRequest compound) {
+        requests.put(compound.number, new Request(compound.arrival, compound));
         leases.count(1);
     }
 
@@ -145,7 +147,7 @@ final class Lease extends DeadlineQueue.Item {
     void onEnded(long number, RequestOutcome end) {
         Request request = requests.remove(number);
         if (request != null) {
-            leases.deadlines.schedule(request, Long.MAX_VALUE);
+            leases.schedule(request, Long.MAX_VALUE);
             leases.count(-1);
             ended.add(number, end);
         }

@@ -1,7 +1,6 @@
 package io.flomd.table;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,7 +13,7 @@ record LeaseViews(LockTable table) {
     LockPage page(@Nullable SessionId after, int limit) {
         Map<SessionId, SessionInfo> clients = new TreeMap<>();
         Map<SessionId, Long> left = new TreeMap<>();
-        for (Lease lease : from(after)) {
+        for (Lease lease : table.leases.after(after)) {
             if (clients.size() == limit) {
                 break;
             }
@@ -27,17 +26,13 @@ record LeaseViews(LockTable table) {
     /** Implements {@link LockTable#leaseKeys}. */
     List<LeaseKey> keys(@Nullable SessionId after, int limit) {
         List<LeaseKey> keys = new ArrayList<>();
-        for (Lease lease : from(after)) {
+        for (Lease lease : table.leases.after(after)) {
             if (keys.size() == limit) {
                 break;
             }
             keys.add(Objects.requireNonNull(lease.key));
         }
         return keys;
-    }
-
-    private Collection<Lease> from(@Nullable SessionId after) {
-        return (after == null ? table.leases.byId : table.leases.byId.tailMap(after, false)).values();
     }
 
     /** Implements {@link LockTable#endReason}. */
@@ -75,9 +70,9 @@ record LeaseViews(LockTable table) {
             for (long number : lease.ended.lost()) {
                 lost.add(statusOfEnded(lease, number));
             }
-            for (CompoundRequest whole : lease.session.compounds()) {
-                if (whole.loss != null) {
-                    lost.add(reply(lease, whole.number));
+            for (CompoundRequest compound : lease.session.compounds()) {
+                if (compound.loss != null) {
+                    lost.add(reply(lease, compound.number));
                 }
             }
         }
@@ -85,7 +80,7 @@ record LeaseViews(LockTable table) {
     }
 
     LockEffect.LeaseReply noLease(LeaseKey key, long number) {
-        LeaseStatus status = table.leases.ended.all().containsKey(key) ? LeaseStatus.LEASE_OVER : LeaseStatus.NO_LEASE;
+        LeaseStatus status = table.leases.ended().containsKey(key) ? LeaseStatus.LEASE_OVER : LeaseStatus.NO_LEASE;
         return new LockEffect.LeaseReply(key.session(), number, status, null, null, 0);
     }
 
@@ -96,11 +91,11 @@ record LeaseViews(LockTable table) {
 
     LockEffect.LeaseReply statusOfEnded(Lease lease, long number) {
         RequestOutcome end = Objects.requireNonNull(lease.ended.of(number), "the request has vanished");
-        boolean isFree = end.standing() == LeaseStatus.KEPT && end.keptUntilMicros() <= table.state.monotonicMicros;
+        boolean isFree = end.status() == LeaseStatus.KEPT && end.keptUntilMicros() <= table.state.monotonicMicros;
         return new LockEffect.LeaseReply(
                 lease.session.id,
                 number,
-                isFree ? LeaseStatus.RELEASED : end.standing(),
+                isFree ? LeaseStatus.RELEASED : end.status(),
                 null,
                 end.refusal(),
                 Math.max(0, end.keptUntilMicros() - table.state.monotonicMicros));
@@ -111,9 +106,9 @@ record LeaseViews(LockTable table) {
     }
 
     LockEffect.LeaseReply statusOf(Lease.Request request, LeaseStatus status) {
-        CompoundRequest whole = request.whole();
-        List<LeasedLock> parts = whole == null ? List.of() : whole.locks();
-        long dueMicros = request.deadlineMicros;
+        CompoundRequest compound = request.compound();
+        List<LeasedLock> parts = compound == null ? List.of() : compound.locks();
+        long dueMicros = request.deadlineMicros();
         return new LockEffect.LeaseReply(
                 request.session().id,
                 request.number(),

@@ -1,6 +1,10 @@
 package io.flomd.table;
 
+import io.flomd.table.collection.DeadlineQueue;
+import io.flomd.text.BoundedText;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -21,15 +25,15 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     private final LockTable table;
     final LeaseViews views;
     /** Leases, and requests with a timeout, by monotonic time. */
-    final DeadlineQueue<DeadlineQueue.Item> deadlines = new DeadlineQueue<>();
+    private final DeadlineQueue<DeadlineQueue.Item> deadlines = new DeadlineQueue<>();
 
-    final EndedLeases ended = new EndedLeases();
+    private final EndedLeases ended = new EndedLeases();
     /** Number of open leases by source. */
     private final SourceCounts bySource = new SourceCounts();
     /** Whether the last tick could end leases; not part of the state. */
     private boolean mayEndLeases;
     /** Leases of clients. */
-    final NavigableMap<SessionId, Lease> byId = new TreeMap<>();
+    private final NavigableMap<SessionId, Lease> byId = new TreeMap<>();
 
     private int kept;
     /** Number of waiting and held requests, including kept locks. */
@@ -44,6 +48,29 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
 
     int count() {
         return byId.size();
+    }
+
+    /** Returns the leases of clients whose session id is greater than the given one, or all if it is null. */
+    Collection<Lease> after(@Nullable SessionId id) {
+        return Collections.unmodifiableCollection((id == null ? byId : byId.tailMap(id, false)).values());
+    }
+
+    /** Returns the recently closed leases with the monotonic time at which each was closed, oldest first. */
+    Map<LeaseKey, Long> ended() {
+        return Collections.unmodifiableMap(ended.all());
+    }
+
+    void restoreEnded(LeaseKey key, long monotonicMicros) {
+        ended.add(key, monotonicMicros, Long.MAX_VALUE);
+    }
+
+    /** Sets the deadline of a lease or request in monotonic time. {@link Long#MAX_VALUE} cancels it. */
+    void schedule(DeadlineQueue.Item item, long deadlineMicros) {
+        deadlines.schedule(item, deadlineMicros);
+    }
+
+    long nextDeadlineMicros() {
+        return deadlines.next();
     }
 
     /** Returns the estimated bytes of all leases, without their sessions and claims. */
@@ -102,9 +129,9 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     }
 
     private void setEndReasons(Lease lease, List<Lease.EndReason> reasons) {
-        lease.endReasons.forEach(reason -> table.count(-MemoryEstimate.ofEndReason(reason.text())));
+        lease.endReasons.forEach(reason -> table.memory.add(-MemoryEstimate.ofEndReason(reason.text())));
         lease.endReasons = List.copyOf(reasons);
-        lease.endReasons.forEach(reason -> table.count(MemoryEstimate.ofEndReason(reason.text())));
+        lease.endReasons.forEach(reason -> table.memory.add(MemoryEstimate.ofEndReason(reason.text())));
     }
 
     boolean rememberSkipped() {
@@ -112,12 +139,12 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     }
 
     boolean hasRoomForSkipped(int ranges) {
-        return table.hasRoomFor(MemoryEstimate.SKIPPED_NUMBERS * ranges);
+        return table.memory.hasRoomFor(MemoryEstimate.SKIPPED_NUMBERS * ranges);
     }
 
     /** Adds to the number of ranges, unless the lease is ending. */
     void countSkipped(Lease lease, int change) {
-        if (change != 0 && table.sessions.containsKey(lease.session.id)) {
+        if (change != 0 && table.sessions.contains(lease.session.id)) {
             skipped += change;
         }
     }
@@ -132,12 +159,12 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         }
         SessionId id = command.key().session();
         Refusal refusal = refusalOf(command);
-        if (ended.all().containsKey(command.key()) || table.sessions.containsKey(id)) {
+        if (ended.all().containsKey(command.key()) || table.sessions.contains(id)) {
             return views.noLease(command.key(), 0);
         } else if (refusal != null) {
             return new LockEffect.LeaseReply(id, 0, LeaseStatus.REFUSED, null, refusal, 0);
         }
-        Session session = table.open(id, command.info());
+        Session session = table.sessions.open(id, command.info());
         return renewed(add(session, command.key(), command.ttlMicros(), table.state.nextArrival++), LeaseStatus.OPENED);
     }
 
@@ -148,7 +175,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         } else if (bySource.isAtLimit(command.info(), limits.get(TableLimit.LEASES_PER_SOURCE))) {
             return Refusal.TOO_MANY_LEASES_OF_SOURCE;
         }
-        return table.hasRoomFor(MemoryEstimate.ofLease()) ? null : Refusal.TABLE_FULL;
+        return table.memory.hasRoomFor(MemoryEstimate.ofLease()) ? null : Refusal.TABLE_FULL;
     }
 
     @Override
@@ -264,15 +291,15 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
             return work;
         }
         Lease.Request request = (Lease.Request) due;
-        CompoundRequest whole = request.whole();
+        CompoundRequest compound = request.compound();
         if (request.isHeld()) {
             expire(request);
-        } else if (whole == null) {
+        } else if (compound == null) {
             table.sessionCleanup.refuse(request.claim(), Refusal.TIMED_OUT);
         } else {
-            table.compounds.refuse(whole, Refusal.TIMED_OUT, null, null);
+            table.compounds.refuse(compound, Refusal.TIMED_OUT, null, null);
         }
-        return whole == null ? 1 : whole.parts.size();
+        return compound == null ? 1 : compound.parts.size();
     }
 
     /** Whether the lease keeps a lock under which requests still run. The last of these ends the lease. */
@@ -317,11 +344,11 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     }
 
     private void release(Lease.Request request, boolean rollback) {
-        CompoundRequest whole = request.whole();
+        CompoundRequest compound = request.compound();
         if (mustBeKept(request)) {
             keep(request);
-        } else if (whole != null) {
-            table.compounds.release(whole, rollback);
+        } else if (compound != null) {
+            table.compounds.release(compound, rollback);
         } else {
             table.sessionCleanup.release(request.claim(), rollback);
         }
@@ -346,7 +373,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     void keep(Claim claim, long untilMicros) {
         Resource resource = claim.attachment.resource;
         Session owner = claim.attachment.session;
-        Session keeper = table.open(new SessionId(SessionId.KEPT, claim.token), owner.info);
+        Session keeper = table.sessions.open(new SessionId(SessionId.KEPT, claim.token), owner.info);
         boolean hasEnd = untilMicros != Long.MAX_VALUE;
         long leftMicros = hasEnd ? untilMicros - now() : 0;
         table.context.emit(new LockEffect.Kept(
@@ -366,7 +393,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         if (hasEnd) {
             renew(keptLease);
         }
-        claim.attachment = table.attach(keeper, resource);
+        claim.attachment = keeper.attachTo(resource);
         claim.request = claim.token;
         // The lock ends by time, even if the task is blocked.
         claim.task = null;
@@ -395,13 +422,13 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         // An unlimited lock stays unlimited, and no lock ends before its minimum hold time.
         long micros = Math.max(named.holdMicros(), request.keptUntilMicros - now());
         if (micros > 0) {
-            deadlines.schedule(request, Math.max(request.deadlineMicros, fromNow(micros)));
+            deadlines.schedule(request, Math.max(request.deadlineMicros(), fromNow(micros)));
         }
     }
 
     /** Returns 0 for a lock that is kept for its children. */
     long remainingMicros(Lease lease) {
-        return lease.deadlineMicros == Long.MAX_VALUE ? 0 : Math.max(0, lease.deadlineMicros - now());
+        return lease.deadlineMicros() == Long.MAX_VALUE ? 0 : Math.max(0, lease.deadlineMicros() - now());
     }
 
     private void renew(Lease lease) {

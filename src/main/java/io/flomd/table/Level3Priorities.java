@@ -52,7 +52,7 @@ final class Level3Priorities {
     static void letHoldersPass(Resource resource, ApplyContext context) {
         Set<Claim> passing = new LinkedHashSet<>();
         Consumer<Claim> addIfBehind = waiter -> {
-            if (waiter.attachment.resource == resource && waiter.priority() < Claim.OF_HOLDER) {
+            if (waiter.attachment.resource == resource && waiter.priority() < Claim.MAX_INHERITED_PRIORITY) {
                 passing.add(waiter);
             }
         };
@@ -79,7 +79,7 @@ final class Level3Priorities {
         if (!passing.isEmpty()) {
             List<Claim> moved = new ArrayList<>(passing);
             moved.sort(Comparator.comparingLong(waiter -> waiter.arrival));
-            PriorityRules.move(moved, Claim.OF_HOLDER, context);
+            PriorityRules.move(moved, Claim.MAX_INHERITED_PRIORITY, context);
             // Other new barriers come after all waiters of holders.
             resource.onNewBarriers();
         }

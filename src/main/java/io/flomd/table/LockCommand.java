@@ -1,6 +1,8 @@
 package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
+import io.flomd.table.timestamp.TableZone;
+import io.flomd.text.BoundedText;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -209,7 +209,7 @@ public sealed interface LockEffect {
     record LeaseReply(
             SessionId session,
             long request,
-            LeaseStatus standing,
+            LeaseStatus status,
             @Nullable LeasedLock lock,
             @Nullable Refusal refusal,
             long leftMicros,
@@ -220,11 +220,11 @@ public sealed interface LockEffect {
         public LeaseReply(
                 SessionId session,
                 long request,
-                LeaseStatus standing,
+                LeaseStatus status,
                 @Nullable LeasedLock lock,
                 @Nullable Refusal refusal,
                 long leftMicros) {
-            this(session, request, standing, lock, refusal, leftMicros, List.of());
+            this(session, request, status, lock, refusal, leftMicros, List.of());
         }
 
         /** Returns all locks that the request holds or waits for. */

@@ -1,14 +1,12 @@
 package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
+import io.flomd.table.collection.DeadlineQueue;
+import io.flomd.table.timestamp.TableZone;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
@@ -87,21 +85,15 @@ public final class LockTable {
     /** Maximum number of paths, holders and waiters that a deadlock search checks. */
     public static final int MAX_DEADLOCK_STEPS = 10_000;
 
+    // The state that all rules share.
     final TableState state;
-    /** Open sessions, oldest first. */
-    final Map<SessionId, Session> sessions = new LinkedHashMap<>();
-    /** Sessions of lost nodes, which are ignored and end soon. */
-    final NavigableMap<SessionId, Session> lostSessions = new TreeMap<>();
-    /** Resources in order of creation. */
-    final Map<ResourceName, Resource> resources = new LinkedHashMap<>();
-    /** Resources in order of name. */
-    final NavigableMap<ResourceName, Resource> byName = new TreeMap<>();
-
-    final DeadlineQueue<Resource> deadlines = new DeadlineQueue<>();
     final LiveCounts liveCounts = new LiveCounts();
-    /** Resources that were created while there was a limit for each source. */
-    final SourceCounts resourcesPerSource = new SourceCounts();
+    final SessionRegistry sessions = new SessionRegistry(liveCounts);
+    final ResourceRegistry resources;
+    final MemoryAccount memory;
+    final DeadlineQueue<Resource> deadlines = new DeadlineQueue<>();
 
+    // The rules. These call each other through the table, and some of them own an index.
     final CreationWaits creationWaits = new CreationWaits(this);
     final Leases leases = new Leases(this);
     final AcquireHandler acquireHandler = new AcquireHandler(this);
@@ -114,10 +106,10 @@ public final class LockTable {
     /** Work that the present command has deferred to its end; empty between commands. */
     private final Deque<Runnable> followUps = new ArrayDeque<>();
     /** Number of accepted commands; not part of the state. */
-    long commandsTaken;
+    long acceptedCommands;
 
     final ApplyContext context;
-    private long bytes;
+
     private final LockCommand.Handler handler;
     private final ToIntFunction<Resource> runDeadline = this::runDeadline;
     private final Consumer<Attachment> detachIfIdle = sessionCleanup::detachIfIdle;
@@ -138,6 +130,8 @@ public final class LockTable {
 
     LockTable(TableState state) {
         this.state = state;
+        this.memory = new MemoryAccount(state, leases);
+        this.resources = new ResourceRegistry(liveCounts, memory);
         this.context = new ApplyContext(state, deadlines);
         this.handler = new CommandApplier(this);
     }
@@ -164,11 +158,11 @@ public final class LockTable {
     /** Applies a command and returns its effects in order. A command that is not the next one has no effect. */
     public List<LockEffect> apply(LockCommand command) {
         context.begin();
-        long taken = commandsTaken;
+        long taken = acceptedCommands;
         command.accept(handler);
         runFollowUps();
         int work = 0;
-        while (taken != commandsTaken && work < MAX_SERVED_PER_COMMAND && compounds.hasOverdueWork()) {
+        while (taken != acceptedCommands && work < MAX_SERVED_PER_COMMAND && compounds.hasOverdueWork()) {
             work += compounds.advanceNext();
             runFollowUps();
         }
@@ -176,15 +170,15 @@ public final class LockTable {
     }
 
     /** Defers work until no resource is in the middle of a change, at the latest to the end of the command. */
-    void later(Runnable work) {
+    void defer(Runnable work) {
         followUps.add(work);
     }
 
-    /** Grants the waiters of a resource and updates it, {@linkplain #later later}. */
+    /** Grants the waiters of a resource and updates it, {@linkplain #defer later}. */
     void serveLater(Resource resource) {
         if (!resource.isServedLater) {
             resource.isServedLater = true;
-            later(() -> {
+            defer(() -> {
                 resource.isServedLater = false;
                 resource.serveAll(context);
                 update(resource);
@@ -200,7 +194,7 @@ public final class LockTable {
 
     /** Advances the time to that of an accepted command, and lets due deadlines take effect. */
     void begin(LockCommand command) {
-        commandsTaken++;
+        acceptedCommands++;
         state.nowMicros = Math.max(state.nowMicros, command.nowMicros());
         if (command instanceof LockCommand.Tick tick) {
             // Must come before any grant, because hold times begin at this time.
@@ -231,7 +225,7 @@ public final class LockTable {
      */
     public boolean hasOverdueWork() {
         return deadlines.isDue(state.nowMicros)
-                || !lostSessions.isEmpty()
+                || sessions.hasLost()
                 || leases.haveOverdueWork()
                 || compounds.hasOverdueWork();
     }
@@ -241,7 +235,7 @@ public final class LockTable {
      * if there is none.
      */
     public long nextLeaseDeadlineMicros() {
-        return leases.deadlines.next();
+        return leases.nextDeadlineMicros();
     }
 
     /** Returns the latest time of any command, in microseconds since the epoch. */
@@ -409,54 +403,9 @@ public final class LockTable {
         return liveCounts.counts(sessions.size(), leases.count(), bytes());
     }
 
-    Session open(SessionId id, SessionInfo info) {
-        Session session = new Session(id, info, liveCounts);
-        sessions.put(id, session);
-        return session;
-    }
-
-    void add(Resource resource) {
-        resources.put(resource.name, resource);
-        byName.put(resource.name, resource);
-        liveCounts.countResources(resource.name.type(), 1);
-    }
-
-    private void remove(Resource resource) {
-        resources.remove(resource.name);
-        byName.remove(resource.name);
-        liveCounts.countResources(resource.name.type(), -1);
-        resourcesPerSource.remove(resource.source);
-        bytes -= resource.countedBytes;
-    }
-
     /** Returns the estimated heap size of all contents ({@link MemoryEstimate}); 0 if the table is empty. */
     public long bytes() {
-        return bytes + leases.bytes();
-    }
-
-    /** Counts bytes that belong to no resource. */
-    void count(long more) {
-        bytes += more;
-    }
-
-    void count(Resource resource) {
-        long now = resource.bytes();
-        bytes += now - resource.countedBytes;
-        resource.countedBytes = now;
-    }
-
-    boolean hasRoomFor(long more) {
-        return more <= state.limits.get(TableLimit.TABLE_BYTES) - bytes();
-    }
-
-    Attachment attach(Session session, Resource resource) {
-        Attachment attachment = session.attachments().get(resource.name);
-        if (attachment == null) {
-            attachment = new Attachment(session, resource);
-            session.add(attachment);
-            resource.attachedSessions++;
-        }
-        return attachment;
+        return memory.bytes();
     }
 
     /**
@@ -467,7 +416,7 @@ public final class LockTable {
     private int runDeadline(Resource resource) {
         boolean isAwaited = creationWaits.areAwaited(resource);
         if (!isAwaited && resource.attachedSessions == 0 && resource.idleDeadlineMicros <= context.nowMicros) {
-            remove(resource);
+            resources.remove(resource);
             context.emit(new LockEffect.ResourceRemoved(resource.name));
             return 1;
         }
@@ -491,9 +440,9 @@ public final class LockTable {
     void update(Resource resource) {
         resource.refuseSelfBlockedWaits(context);
         context.takeIdle(detachIfIdle);
-        count(resource);
+        memory.recount(resource);
         if (creationWaits.areAwaited(resource)) {
-            deadlines.schedule(resource, Math.min(resource.deadlineMicros, context.nowMicros));
+            deadlines.schedule(resource, Math.min(resource.deadlineMicros(), context.nowMicros));
         } else if (resource.attachedSessions == 0) {
             deadlines.schedule(resource, resource.idleDeadlineMicros);
         } else if (!resource.isDue(context)) {

@@ -90,9 +90,9 @@ final class PageBuilder {
     private NavigableSet<ResourceName> existing() {
         ResourceName asked = query.name();
         if (asked != null) {
-            return table.resources.containsKey(asked.resource()) ? only(asked.resource()) : NO_NAMES;
+            return table.resources.contains(asked.resource()) ? only(asked.resource()) : NO_NAMES;
         } else if (query.session() == null) {
-            return table.byName.navigableKeySet();
+            return table.resources.names();
         }
         NavigableSet<ResourceName> names = new TreeSet<>();
         if (session != null) {
@@ -108,9 +108,9 @@ final class PageBuilder {
     private NavigableSet<ResourceName> awaited() {
         ResourceName asked = query.name();
         if (asked != null) {
-            return table.creationWaits.awaited.containsKey(asked.resource()) ? only(asked.resource()) : NO_NAMES;
+            return table.creationWaits.countFor(asked.resource()) > 0 ? only(asked.resource()) : NO_NAMES;
         }
-        return query.session() == null ? table.creationWaits.awaited.navigableKeySet() : sessionWaits.navigableKeySet();
+        return query.session() == null ? table.creationWaits.names() : sessionWaits.navigableKeySet();
     }
 
     private static NavigableSet<ResourceName> only(ResourceName name) {
@@ -153,24 +153,40 @@ final class PageBuilder {
             return;
         }
         Attachment own = session == null ? null : session.attachments().get(resource.name);
+        boolean holdersAreDone = from != null && from.kind() == Kind.WAITER;
+        List<LockView.Holder> holders =
+                holdersAreDone ? List.of() : scanHolders(resource, own, numberIn(from, Kind.HOLDER));
+        List<LockView.Waiter> waiters = scanWaiters(resource, own, numberIn(from, Kind.WAITER));
+        if (from == null || !holders.isEmpty() || !waiters.isEmpty()) {
+            resources.add(new LockView.Resource(
+                    resource.name, resource.name.type(), resource.lifespanMillis, holders, waiters));
+        }
+    }
+
+    /** @param own the attachment of the queried session, or null to scan the holders of all sessions */
+    private List<LockView.Holder> scanHolders(Resource resource, @Nullable Attachment own, long afterToken) {
+        Iterable<Claim> claims = own == null
+                ? resource.holders.after(afterToken, holder -> holder.token)
+                : after(own.holders, afterToken, holder -> holder.token);
         List<LockView.Holder> holders = new ArrayList<>();
-        if (from == null || from.kind() != Kind.WAITER) {
-            long token = numberIn(from, Kind.HOLDER);
-            for (Claim claim : own == null
-                    ? resource.holders.after(token, holder -> holder.token)
-                    : after(own.holders, token, holder -> holder.token)) {
-                if (!count(resource.name, Kind.HOLDER, claim.token, claim.name)) {
-                    break;
-                }
-                if (canConflict(claim.name)) {
-                    holders.add(holder(claim));
-                }
+        for (Claim claim : claims) {
+            if (!count(resource.name, Kind.HOLDER, claim.token, claim.name)) {
+                break;
+            }
+            if (canConflict(claim.name)) {
+                holders.add(holder(claim));
             }
         }
+        return List.copyOf(holders);
+    }
+
+    /** @param own the attachment of the queried session, or null to scan the waiters of all sessions */
+    private List<LockView.Waiter> scanWaiters(Resource resource, @Nullable Attachment own, long afterOrder) {
+        Iterable<Claim> claims = own == null
+                ? resource.waitersAfter(afterOrder)
+                : after(own.waiters, afterOrder, waiter -> waiter.order);
         List<LockView.Waiter> waiters = new ArrayList<>();
-        long order = numberIn(from, Kind.WAITER);
-        for (Claim claim :
-                own == null ? resource.waitersAfter(order) : after(own.waiters, order, waiter -> waiter.order)) {
+        for (Claim claim : claims) {
             if (!count(resource.name, Kind.WAITER, claim.order, claim.name)) {
                 break;
             }
@@ -178,14 +194,7 @@ final class PageBuilder {
                 waiters.add(waiter(claim));
             }
         }
-        if (from == null || !holders.isEmpty() || !waiters.isEmpty()) {
-            resources.add(new LockView.Resource(
-                    resource.name,
-                    resource.name.type(),
-                    resource.lifespanMillis,
-                    List.copyOf(holders),
-                    List.copyOf(waiters)));
-        }
+        return List.copyOf(waiters);
     }
 
     /** Returns the number of the last item of this kind on earlier pages; {@link Long#MIN_VALUE} if there is none. */
@@ -197,8 +206,7 @@ final class PageBuilder {
         if (session != null) {
             return after(sessionWaits.getOrDefault(name, List.of()), arrival, wait -> wait.arrival);
         }
-        AppendList<CreationWait> waits = query.session() == null ? table.creationWaits.awaited.get(name) : null;
-        return waits == null ? List.of() : waits.after(arrival, wait -> wait.arrival);
+        return query.session() == null ? table.creationWaits.after(name, arrival) : List.of();
     }
 
     /**
@@ -235,9 +243,9 @@ final class PageBuilder {
 
     private void add(CreationWait wait) {
         addSession(wait.session);
-        CompoundRequest whole = wait.session.compound(wait.number);
-        if (whole != null) {
-            requests.put(new RequestView.Id(wait.session.id, wait.number), RequestView.of(table.families, whole));
+        CompoundRequest compound = wait.session.compound(wait.number);
+        if (compound != null) {
+            requests.put(new RequestView.Id(wait.session.id, wait.number), RequestView.of(table.families, compound));
         }
         awaiting.add(new LockView.Waiter(
                 wait.session.id,
@@ -259,7 +267,7 @@ final class PageBuilder {
     private void addRequest(Claim claim) {
         Session owner = claim.attachment.session;
         addSession(owner);
-        if (owner.hasCompounds() || !table.families.byParent.isEmpty()) {
+        if (owner.hasCompounds() || !table.families.isEmpty()) {
             requests.computeIfAbsent(
                     new RequestView.Id(owner.id, claim.request), id -> RequestView.of(table.families, claim));
         }

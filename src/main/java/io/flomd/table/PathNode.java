@@ -1,6 +1,8 @@
 package io.flomd.table;
 
 import io.flomd.resource.LockMode;
+import io.flomd.table.collection.DoublyLinkedList;
+import io.flomd.table.collection.ShrinkingMap;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;

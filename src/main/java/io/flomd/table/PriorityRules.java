@@ -62,9 +62,9 @@ final class PriorityRules {
      * Returns the priority of a new claim. If a lock of its session, task or request blocks a waiter with a priority,
      * the claim inherits the next higher one: its client may need the claim before it releases that lock.
      */
-    static int ofArriving(Claim claim, ApplyContext context) {
+    static int ofNewClaim(Claim claim, ApplyContext context) {
         if (context.state.level < LockTable.LEVEL_4) {
-            return Level3Priorities.isOfHolder(claim) ? Claim.OF_HOLDER : claim.priority();
+            return Level3Priorities.isOfHolder(claim) ? Claim.MAX_INHERITED_PRIORITY : claim.priority();
         }
         List<Claim> own = ownLocks(claim);
         int left = own.isEmpty() ? 0 : LockTable.MAX_DEADLOCK_STEPS;
@@ -84,8 +84,8 @@ final class PriorityRules {
 
     private static List<Claim> ownLocks(Claim claim) {
         Resource resource = claim.attachment.resource;
-        CompoundRequest whole = claim.whole();
-        List<Claim> own = new ArrayList<>(whole == null ? List.of() : whole.holders());
+        CompoundRequest compound = claim.compound();
+        List<Claim> own = new ArrayList<>(compound == null ? List.of() : compound.holders());
         own.removeIf(holder -> holder.attachment.resource != resource);
         if (claim.attachment.session.lease == null) {
             claim.attachment.holders.forEach(own::add);
@@ -113,11 +113,13 @@ final class PriorityRules {
     }
 
     private static int inherited(Claim claim, Claim blocked) {
-        return Math.max(claim.priority(), Math.min(blocked.priority() + 1, claim.basePriority() + Claim.OF_HOLDER));
+        return Math.max(
+                claim.priority(),
+                Math.min(blocked.priority() + 1, claim.basePriority() + Claim.MAX_INHERITED_PRIORITY));
     }
 
     /**
-     * Applies the rule of {@link #ofArriving} to the present waiters, after this one has got a priority. The caller
+     * Applies the rule of {@link #ofNewClaim} to the present waiters, after this one has got a priority. The caller
      * must then grant waiters.
      */
     static void letHoldersPass(Claim blocked, ApplyContext context) {
@@ -155,8 +157,8 @@ final class PriorityRules {
                     waiters.addAll(holder.attachment.session.liveCounts.waitingTasks.of(holder.task));
                 }
                 // Only a tree can have two parts of one request.
-                CompoundRequest whole = holder.node == null ? null : holder.whole();
-                Claim next = whole == null ? null : whole.waiter();
+                CompoundRequest compound = holder.node == null ? null : holder.compound();
+                Claim next = compound == null ? null : compound.waiter();
                 if (next != null) {
                     waiters.add(next);
                 }

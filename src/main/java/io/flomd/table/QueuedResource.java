@@ -39,11 +39,11 @@ abstract sealed class QueuedResource extends Resource permits SimpleResource, Sl
     }
 
     /** Returns what could be granted if this were the only session with locks. */
-    abstract int offerBeside(Attachment holder);
+    abstract int offerIfOnlyHolder(Attachment holder);
 
     @Override
     final boolean isBehindBarrierForOwnLock(Claim claim, ApplyContext context) {
-        Claim first = queue == null ? null : queue.firstBarrier(context, offerBeside(claim.attachment));
+        Claim first = queue == null ? null : queue.firstBarrier(context, offerIfOnlyHolder(claim.attachment));
         return first != null && first.order < claim.order;
     }
 
@@ -55,7 +55,7 @@ abstract sealed class QueuedResource extends Resource permits SimpleResource, Sl
         }
         for (Attachment attachment : sessions) {
             context.steps++;
-            Claim first = waiting.firstBarrier(context, offerBeside(attachment));
+            Claim first = waiting.firstBarrier(context, offerIfOnlyHolder(attachment));
             if (first != null) {
                 for (Claim waiter : attachment.waiters) {
                     context.steps++;

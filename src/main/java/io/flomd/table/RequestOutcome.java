@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param keptUntilMicros end of the minimum hold time of a released lock, in microseconds of monotonic time; 0 if it
  *     was free at once
  */
-record RequestOutcome(LeaseStatus standing, @Nullable Refusal refusal, long keptUntilMicros) {
+record RequestOutcome(LeaseStatus status, @Nullable Refusal refusal, long keptUntilMicros) {
     static final RequestOutcome RELEASED = new RequestOutcome(LeaseStatus.RELEASED, null, 0);
     static final RequestOutcome EXPIRED = new RequestOutcome(LeaseStatus.EXPIRED, null, 0);
     static final RequestOutcome REVOKED = new RequestOutcome(LeaseStatus.REVOKED, null, 0);
@@ -32,8 +32,8 @@ record RequestOutcome(LeaseStatus standing, @Nullable Refusal refusal, long kept
      *
      * @throws IllegalArgumentException if a request cannot end like this
      */
-    static RequestOutcome of(LeaseStatus standing, @Nullable Refusal refusal, long keptUntilMicros) {
-        return switch (standing) {
+    static RequestOutcome of(LeaseStatus status, @Nullable Refusal refusal, long keptUntilMicros) {
+        return switch (status) {
             case RELEASED -> RELEASED;
             case EXPIRED -> EXPIRED;
             case REVOKED -> REVOKED;
@@ -46,7 +46,7 @@ record RequestOutcome(LeaseStatus standing, @Nullable Refusal refusal, long kept
                 yield refused(refusal);
             }
             case OPENED, RENEWED, NO_LEASE, LEASE_OVER, WAITING, HELD, OTHER_REQUEST, UNKNOWN, FORGOTTEN ->
-                throw new IllegalArgumentException("no request ends as " + standing);
+                throw new IllegalArgumentException("no request ends as " + status);
         };
     }
 

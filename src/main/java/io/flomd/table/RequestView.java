@@ -42,10 +42,10 @@ public record RequestView(List<Part> parts, boolean isComplete) {
 
     /** Returns the request of the claim; null if it is for one lock without parent and children. */
     static @Nullable RequestView of(Families families, Claim claim) {
-        CompoundRequest whole = claim.whole();
-        if (whole != null) {
-            return of(families, whole);
-        } else if (claim.isWaiting() || families.byParent.isEmpty()) {
+        CompoundRequest compound = claim.compound();
+        if (compound != null) {
+            return of(families, compound);
+        } else if (claim.isWaiting() || families.isEmpty()) {
             return null;
         }
         Families.Family family = families.ofKeptChild(claim);
@@ -60,18 +60,18 @@ public record RequestView(List<Part> parts, boolean isComplete) {
                 : new RequestView(List.of(new Part(claim.name, claim.name, true, null, children)), true);
     }
 
-    static RequestView of(Families families, CompoundRequest whole) {
-        List<Part> parts = new ArrayList<>(whole.parts.size());
-        for (CompoundRequest.Part part : whole.parts) {
-            Families.Family family = families.byParent.get(part.parentToken);
+    static RequestView of(Families families, CompoundRequest compound) {
+        List<Part> parts = new ArrayList<>(compound.parts.size());
+        for (CompoundRequest.Part part : compound.parts) {
+            Families.Family family = families.ofParent(part.parentToken);
             Claim held = part.isHeld() ? part.claim : null;
             parts.add(new Part(
-                    part.wanted.resource(),
+                    part.requested.resource(),
                     part.filedName,
                     held != null,
                     family == null ? null : family.parent.view(),
                     held == null ? 0 : families.childrenOf(held.token)));
         }
-        return new RequestView(List.copyOf(parts), !whole.isIncomplete());
+        return new RequestView(List.copyOf(parts), !compound.isIncomplete());
     }
 }

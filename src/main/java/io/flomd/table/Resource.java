@@ -2,6 +2,9 @@ package io.flomd.table;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.collection.AppendList;
+import io.flomd.table.collection.DeadlineQueue;
+import io.flomd.table.collection.DoublyLinkedList;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -204,7 +207,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
             suspects = List.of();
             allAreSuspects = false;
             // Nothing notifies this method when the locks that a waiter names beside it end.
-            selfBlocked.removeIf(claim -> Upgrades.namesLocks(claim.whole()) || stepsBack(claim));
+            selfBlocked.removeIf(claim -> Upgrades.namesLocks(claim.compound()) || stepsBack(claim));
             if (!selfBlocked.isEmpty()) {
                 selfBlocked.sort(Comparator.comparingLong(claim -> claim.order));
                 selfBlocked.forEach(claim -> refuseWaiter(claim, Refusal.WAITS_FOR_ITSELF, context));
@@ -215,8 +218,8 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
 
     /** Whether the claim is a part of a request that steps back instead of waiting for itself. */
     final boolean stepsBack(Claim claim) {
-        CompoundRequest whole = claim.whole();
-        return whole != null && whole.stepsBackFrom(this);
+        CompoundRequest compound = claim.compound();
+        return compound != null && compound.stepsBackFrom(this);
     }
 
     /** Marks the session for {@link #refuseSelfBlockedWaits}, if it holds a lock here and waits for another. */
@@ -283,7 +286,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
      * checked.
      */
     final boolean isDue(ApplyContext context) {
-        return DeadlineQueue.isDue(deadlineMicros, context.nowMicros);
+        return DeadlineQueue.isDue(deadlineMicros(), context.nowMicros);
     }
 
     /**
@@ -420,9 +423,9 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
                 claim.token,
                 immediate,
                 context.nowMicros - claim.sinceMicros);
-        CompoundRequest whole = claim.whole();
-        context.emit(whole == null ? granted : new LockEffect.OfPart(granted));
-        if (Upgrades.namesLocks(whole)) {
+        CompoundRequest compound = claim.compound();
+        context.emit(compound == null ? granted : new LockEffect.OfPart(granted));
+        if (Upgrades.namesLocks(compound)) {
             // The claim may have passed barriers, and made barriers of the waiters after them.
             onNewBarriers();
         }
@@ -467,7 +470,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     final void removeWaiter(Claim claim, ApplyContext context) {
         forgetWaiter(claim, RequestOutcome.RELEASED, context);
         context.emit(CompoundRequest.ofWaitEnded(
-                claim.whole(),
+                claim.compound(),
                 new LockEffect.WaitEnded(
                         claim.session(),
                         claim.request,
@@ -487,8 +490,8 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
      */
     final void refuseWaiter(
             Claim claim, Refusal refusal, @Nullable SessionInfo other, @Nullable String reason, ApplyContext context) {
-        CompoundRequest whole = claim.whole();
-        if (whole != null && whole.state == CompoundRequest.State.ENDED) {
+        CompoundRequest compound = claim.compound();
+        if (compound != null && compound.state == CompoundRequest.State.ENDED) {
             // The request has had its outcome.
             removeWaiter(claim, context);
             return;

@@ -2,6 +2,8 @@ package io.flomd.table;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.collection.AppendList;
+import io.flomd.table.collection.ShrinkingMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -63,8 +65,15 @@ final class Session {
         return attachments.all();
     }
 
-    void add(Attachment attachment) {
-        attachments.put(attachment.resource.name, attachment);
+    /** Returns the attachment of this session to the resource, and creates it if necessary. */
+    Attachment attachTo(Resource resource) {
+        Attachment attachment = attachments.get(resource.name);
+        if (attachment == null) {
+            attachment = new Attachment(this, resource);
+            attachments.put(resource.name, attachment);
+            resource.attachedSessions++;
+        }
+        return attachment;
     }
 
     boolean forget(Attachment attachment) {
@@ -84,10 +93,10 @@ final class Session {
         if (compounds == null) {
             return null;
         }
-        for (CompoundRequest whole : compounds.values()) {
-            for (CompoundRequest.Part part : whole.parts) {
-                if (part.wanted.resource().equals(name)) {
-                    return whole;
+        for (CompoundRequest compound : compounds.values()) {
+            for (CompoundRequest.Part part : compound.parts) {
+                if (part.requested.resource().equals(name)) {
+                    return compound;
                 }
             }
         }
@@ -103,15 +112,15 @@ final class Session {
         return compounds != null;
     }
 
-    void addCompound(CompoundRequest whole) {
+    void addCompound(CompoundRequest compound) {
         if (compounds == null) {
             compounds = new TreeMap<>();
         }
-        compounds.put(whole.number, whole);
+        compounds.put(compound.number, compound);
     }
 
-    void removeCompound(CompoundRequest whole) {
-        if (compounds != null && compounds.remove(whole.number) != null && compounds.isEmpty()) {
+    void removeCompound(CompoundRequest compound) {
+        if (compounds != null && compounds.remove(compound.number) != null && compounds.isEmpty()) {
             compounds = null;
         }
     }
@@ -170,9 +179,9 @@ final class Session {
 
         /** Notifies the compound request, if there is one, that this part no longer waits. */
         void notifyEnd(RequestOutcome outcome) {
-            CompoundRequest whole = session.compound(number);
-            if (whole != null) {
-                whole.onNotQueued(outcome);
+            CompoundRequest compound = session.compound(number);
+            if (compound != null) {
+                compound.onNotQueued(outcome);
             }
         }
 

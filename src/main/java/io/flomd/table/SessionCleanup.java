@@ -2,6 +2,7 @@ package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.table.Session.CreationWait;
+import io.flomd.text.BoundedText;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -53,17 +54,17 @@ final class SessionCleanup {
      */
     void end(Session session, SessionEnd end, @Nullable ResourceName resource, @Nullable String reason) {
         table.sessions.remove(session.id);
-        table.lostSessions.remove(session.id);
+
         if (session.lease != null) {
             table.leases.remove(session.lease);
         }
         Steps steps = new Steps();
-        for (CompoundRequest whole : session.compounds()) {
-            if (whole.isIncomplete()) {
-                steps.run(() -> table.compounds.end(whole, RequestOutcome.RELEASED));
+        for (CompoundRequest compound : session.compounds()) {
+            if (compound.isIncomplete()) {
+                steps.run(() -> table.compounds.end(compound, RequestOutcome.RELEASED));
             }
         }
-        if (end == SessionEnd.REVOKED && !table.families.byParent.isEmpty()) {
+        if (end == SessionEnd.REVOKED && !table.families.isEmpty()) {
             steps.run(() -> revokeChildren(session, reason == null ? "" : reason));
         }
         for (CreationWait wait : List.copyOf(session.creationWaits().values())) {
@@ -85,7 +86,7 @@ final class SessionCleanup {
     private void remove(Claim claim, boolean rollback) {
         if (claim.isWaiting()) {
             claim.attachment.resource.removeWaiter(claim, table.context);
-        } else if (table.families.byParent.isEmpty()) {
+        } else if (table.families.isEmpty()) {
             claim.attachment.resource.removeHolder(claim, rollback, table.context);
         } else {
             table.families.release(claim, rollback);
@@ -101,8 +102,8 @@ final class SessionCleanup {
     /** Refuses a request that waits until another client creates the resource. */
     void refuse(CreationWait wait, Refusal refusal) {
         ResourceName name = wait.request.resource();
-        CompoundRequest whole = wait.session.compound(wait.number);
-        if (whole != null && whole.state == CompoundRequest.State.ENDED) {
+        CompoundRequest compound = wait.session.compound(wait.number);
+        if (compound != null && compound.state == CompoundRequest.State.ENDED) {
             // The request has had its outcome.
             table.creationWaits.cancel(wait.session, name);
             return;
@@ -133,26 +134,26 @@ final class SessionCleanup {
         children.forEach(child -> revokeAlone(child, text));
         if (!children.isEmpty()) {
             // All children of a parent are filed in the same tree.
-            table.later(() -> afterRevoking(children, children.get(0).attachment.resource, reason));
+            table.defer(() -> afterRevoking(children, children.get(0).attachment.resource, reason));
         }
     }
 
     /** A provisional part is only released, because its client does not know it. Its request begins again. */
     private void revokeAlone(Claim holder, String reason) {
         Session session = holder.attachment.session;
-        CompoundRequest whole = holder.whole();
+        CompoundRequest compound = holder.compound();
         LockEffect revoked = new LockEffect.Revoked(session.id, holder.request, holder.name, holder.mode, reason);
-        if (whole == null) {
+        if (compound == null) {
             table.context.emit(revoked);
         } else if (holder.isProvisional()) {
-            whole.stepBack();
+            compound.stepBack();
         } else {
             table.context.emit(new LockEffect.OfPart(revoked));
-            table.compounds.lose(whole, whole.partOf(holder), LeaseStatus.REVOKED, reason);
+            table.compounds.lose(compound, compound.partOf(holder), LeaseStatus.REVOKED, reason);
         }
         // A kept parent stays committed if its client has committed it.
         remove(holder, true);
-        if (whole == null && session.lease != null) {
+        if (compound == null && session.lease != null) {
             session.lease.ended.add(holder.request, RequestOutcome.REVOKED);
             session.noteEndReason(holder.request, reason);
         }
@@ -162,17 +163,17 @@ final class SessionCleanup {
     void afterRevoking(List<Claim> holders, Resource resource, String reason) {
         serve(resource, holders);
         for (Claim holder : holders) {
-            if (holder.session().isKept() && table.sessions.containsKey(holder.session())) {
+            if (holder.session().isKept() && table.sessions.contains(holder.session())) {
                 end(holder.attachment.session, SessionEnd.REVOKED, null, reason);
             }
         }
     }
 
     /** Ends sessions of lost nodes, as many as one command may. */
-    void endLost() {
+    void endLostSessions() {
         int ended = 0;
-        while (!table.lostSessions.isEmpty() && ended < LockTable.MAX_LOST_PER_COMMAND) {
-            Session next = table.lostSessions.firstEntry().getValue();
+        while (table.sessions.hasLost() && ended < LockTable.MAX_LOST_PER_COMMAND) {
+            Session next = table.sessions.firstLost();
             ended += Math.max(1, next.locks());
             end(next, SessionEnd.NODE_LOST, null, null);
         }
@@ -180,7 +181,7 @@ final class SessionCleanup {
 
     /** Refuses everything that the session waits for, and ends it if it holds no lock. */
     void drain(Session session) {
-        session.compounds().forEach(whole -> table.compounds.refuse(whole, Refusal.RETIRED, null, null));
+        session.compounds().forEach(compound -> table.compounds.refuse(compound, Refusal.RETIRED, null, null));
         List.copyOf(session.creationWaits().values()).forEach(wait -> refuse(wait, Refusal.RETIRED));
         for (Attachment attachment : List.copyOf(session.attachments().values())) {
             List<Claim> waiters = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.flomd.table;
 
+import io.flomd.text.BoundedText;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,7 +85,7 @@ public record SessionInfo(
      * Returns a copy for clients that wait for a lock that is kept after its client has ended, whose process need not
      * be searched for.
      */
-    public SessionInfo afterItsEnd() {
+    public SessionInfo asKeeper() {
         String name = BoundedText.of(displayName(), MAX_PROCESS_LENGTH - ENDED.length());
         return identifiedAs(peerId, name + ENDED);
     }

@@ -33,7 +33,7 @@ final class SimpleResource extends QueuedResource {
     }
 
     @Override
-    int offerBeside(Attachment holder) {
+    int offerIfOnlyHolder(Attachment holder) {
         return holder.compatibleModes();
     }
 

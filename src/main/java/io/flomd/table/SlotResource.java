@@ -77,11 +77,11 @@ abstract sealed class SlotResource extends QueuedResource
 
     @Override
     boolean excludes(Attachment holder, Claim claim) {
-        return offerBeside(holder) < demandOf(claim);
+        return offerIfOnlyHolder(holder) < demandOf(claim);
     }
 
     @Override
-    final int offerBeside(Attachment holder) {
+    final int offerIfOnlyHolder(Attachment holder) {
         return capacity - (int) holder.heldUnits;
     }
 

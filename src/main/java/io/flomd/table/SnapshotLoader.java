@@ -3,6 +3,8 @@ package io.flomd.table;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceType;
 import io.flomd.table.Session.CreationWait;
+import io.flomd.table.timestamp.TableZone;
+import io.flomd.text.BoundedText;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -123,10 +125,7 @@ final class SnapshotLoader {
                 Session session = lastSession(in, "principal");
                 session.info = session.info.withPrincipal(in.readText());
             }
-            case TableSnapshot.LOST -> {
-                Session lost = lastSession(in, "mark");
-                table.lostSessions.put(lost.id, lost);
-            }
+            case TableSnapshot.LOST -> table.sessions.markLost(lastSession(in, "mark"));
             case TableSnapshot.ATTACHMENT -> readAttachment(in);
             case TableSnapshot.HOLDER -> readHolder(in);
             case TableSnapshot.WAITER -> readWaiter(in);
@@ -144,12 +143,12 @@ final class SnapshotLoader {
             }
             case TableSnapshot.PRIORITY_GRANTS -> resources.get(resources.size() - 1).priorityGrants = in.readInt();
             case TableSnapshot.ELEMENTS -> readElements(in);
-            case TableSnapshot.ENDED_LEASE -> table.leases.ended.add(in.readKey(), in.readLong(), Long.MAX_VALUE);
+            case TableSnapshot.ENDED_LEASE -> table.leases.restoreEnded(in.readKey(), in.readLong());
             case TableSnapshot.COMPOUND ->
                 compounds.add(CompoundRecords.readRequest(table, lastSession(in, "request"), in));
             case TableSnapshot.COMPOUND_TIMES -> {
-                CompoundRequest whole = compounds.get(compounds.size() - 1);
-                readTimes(in, whole.session, whole.number);
+                CompoundRequest compound = compounds.get(compounds.size() - 1);
+                readTimes(in, compound.session, compound.number);
             }
             case TableSnapshot.END_REASON -> lastSession(in, "reason").noteEndReason(in.readLong(), in.readText());
             case TableSnapshot.FAMILY -> CompoundRecords.readFamily(table, in);
@@ -189,7 +188,7 @@ final class SnapshotLoader {
         resource.idleDeadlineMicros = in.readLong();
         table.deadlines.schedule(resource, in.readLong());
         resource.readState(in);
-        table.add(resource);
+        table.resources.add(resource);
         resources.add(resource);
     }
 
@@ -198,12 +197,12 @@ final class SnapshotLoader {
         if (resource.source != null) {
             throw in.damaged(resource.name + " was created twice");
         }
-        resource.source = table.resourcesPerSource.add(in.readText());
+        table.resources.setSource(resource, in.readText());
     }
 
     private void readSession(SnapshotReader in) {
-        Session session =
-                table.open(in.readId(), in.version() < TableSnapshot.VERSION ? in.readShortInfo() : in.readInfo());
+        Session session = table.sessions.open(
+                in.readId(), in.version() < TableSnapshot.VERSION ? in.readShortInfo() : in.readInfo());
         session.lastNumber = in.readLong();
         session.wasDetached = in.readBoolean();
         lastSession = session;
@@ -223,7 +222,7 @@ final class SnapshotLoader {
         }
         LeaseKey key = in.readBoolean() ? in.readKey() : null;
         Lease lease = table.leases.add(session, key, in.readLong(), in.readLong());
-        table.leases.deadlines.schedule(lease, in.readLong());
+        table.leases.schedule(lease, in.readLong());
         lease.ended.read(in);
     }
 
@@ -244,7 +243,7 @@ final class SnapshotLoader {
 
     private void readAttachment(SnapshotReader in) {
         Session session = lastSession(in, "attachment");
-        Attachment attachment = table.attach(session, resource(in));
+        Attachment attachment = session.attachTo(resource(in));
         if (in.readBoolean()) {
             session.lastRequested = attachment;
         }
@@ -270,8 +269,8 @@ final class SnapshotLoader {
         if ((resource == lastQueued && claim.order <= lastOrder) || claim.arrival >= table.state.nextArrival) {
             throw in.damaged("a waiter cannot have arrived as number " + claim.arrival);
         }
-        CompoundRequest whole = claim.whole();
-        claim.element = whole == null ? null : whole.partOf(claim).inherited;
+        CompoundRequest compound = claim.compound();
+        claim.element = compound == null ? null : compound.partOf(claim).inherited;
         resource.enqueue(List.of(claim), table.context);
         claim.attachment.addWaiter(claim);
         if (claim.hasPriority()) {
@@ -302,9 +301,9 @@ final class SnapshotLoader {
         claim.task = takeTask();
         claim.options = takeOptions();
         if (claim.arrival < 0
-                || claim.arrival >= Claim.ARRIVALS
+                || claim.arrival >= Claim.ARRIVAL_BOUND
                 || nextPriority < 0
-                || nextPriority > Claim.TAKES_OVER) {
+                || nextPriority > Claim.TAKEOVER_PRIORITY) {
             throw in.damaged("request " + claim.arrival + " cannot have priority " + nextPriority);
         }
         claim.prioritize(nextPriority);
@@ -355,7 +354,7 @@ final class SnapshotLoader {
         in.expectEnd();
         unsorted.forEach(attachment -> attachment.waiters.sort());
         compounds.forEach(table.compounds::restore);
-        table.resources.values().forEach(table::count);
+        table.resources.all().forEach(table.memory::recount);
         ended = true;
     }
 

@@ -2,6 +2,7 @@ package io.flomd.table;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.timestamp.TableZone;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -127,9 +128,9 @@ public final class SnapshotReader {
     }
 
     RequestOutcome readEnd() {
-        LeaseStatus standing = LeaseStatus.valueOf(readText());
+        LeaseStatus status = LeaseStatus.valueOf(readText());
         String refusal = readOptional();
-        return RequestOutcome.of(standing, refusal == null ? null : Refusal.valueOf(refusal), readLong());
+        return RequestOutcome.of(status, refusal == null ? null : Refusal.valueOf(refusal), readLong());
     }
 
     SessionInfo readInfo() {

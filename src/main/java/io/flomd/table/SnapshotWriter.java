@@ -1,6 +1,7 @@
 package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
+import io.flomd.table.timestamp.TableZone;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -89,7 +90,7 @@ public final class SnapshotWriter {
     }
 
     void writeEnd(RequestOutcome end) {
-        writeText(end.standing().name());
+        writeText(end.status().name());
         writeOptional(end.refusal() == null ? null : end.refusal().name());
         writeLong(end.keptUntilMicros());
     }

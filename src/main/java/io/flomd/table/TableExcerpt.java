@@ -39,7 +39,7 @@ public final class TableExcerpt {
         for (Session copied : contents.sessions()) {
             String source = copied.hasCompounds() ? copied.info.source() : null;
             if (source != null) {
-                resourcesBySource.put(source, table.resourcesPerSource.of(source));
+                resourcesBySource.put(source, table.resources.countOfSource(source));
             }
         }
     }
@@ -48,19 +48,19 @@ public final class TableExcerpt {
      * Copies a resource, and all that is connected to it through compound requests, parents and children. Does not
      * change the table.
      *
-     * @param wholeSession whether to copy the other resources of the session, too
+     * @param entireSession whether to copy the other resources of the session, too
      * @param max maximum number of resources, holders and waiters, which also bounds the time
      * @return null if the session does not exist, or if the copy would be larger than the maximum
      */
     public static @Nullable TableExcerpt of(
-            LockTable table, SessionId id, ResourceName name, boolean wholeSession, int max) {
+            LockTable table, SessionId id, ResourceName name, boolean entireSession, int max) {
         Session session = table.sessions.get(id);
         if (session == null) {
             return null;
         }
         Search search = new Search(table, max);
         search.visit(name);
-        if (wholeSession) {
+        if (entireSession) {
             search.expand(session);
         }
         return search.run() ? new TableExcerpt(table, session, search.contents()) : null;
@@ -72,12 +72,8 @@ public final class TableExcerpt {
         LockLimits limits = copy.state.limits;
         long room = limits.get(TableLimit.RESOURCES) - resources;
         copy.state.limits = limits.with(TableLimit.RESOURCES, Math.max(1, copy.resources.size() + room));
-        copy.count(bytes - copy.bytes());
-        resourcesBySource.forEach((source, created) -> {
-            for (int i = copy.resourcesPerSource.of(source); i < created; i++) {
-                copy.resourcesPerSource.add(source);
-            }
-        });
+        copy.memory.add(bytes - copy.bytes());
+        resourcesBySource.forEach(copy.resources::raiseCountOfSource);
         return copy;
     }
 
@@ -124,16 +120,16 @@ public final class TableExcerpt {
 
         private void read(ResourceName name) {
             Resource resource = table.resources.get(name);
-            AppendList<CreationWait> awaiting = table.creationWaits.awaited.get(name);
-            remaining -= 1 + (awaiting == null ? 0 : awaiting.size());
+
+            remaining -= 1 + table.creationWaits.countFor(name);
             remaining -= resource == null ? 0 : resource.holders.size() + resource.waiterCount();
             if (resource != null && remaining >= 0) {
                 resources.add(resource);
                 resource.holders.forEach(this::addHolder);
                 resource.waitersAfter(Long.MIN_VALUE).forEach(this::add);
             }
-            if (awaiting != null && remaining >= 0) {
-                for (CreationWait wait : awaiting) {
+            if (remaining >= 0) {
+                for (CreationWait wait : table.creationWaits.after(name, Long.MIN_VALUE)) {
                     waits.put(wait.arrival, wait);
                     add(wait.session);
                 }
@@ -142,7 +138,7 @@ public final class TableExcerpt {
 
         private void addHolder(Claim holder) {
             add(holder);
-            Families.Family own = table.families.byParent.get(holder.token);
+            Families.Family own = table.families.ofParent(holder.token);
             if (own != null) {
                 families.put(holder.token, own);
                 visit(holder.name.under(holder.name, holder.token));
@@ -181,10 +177,10 @@ public final class TableExcerpt {
             sessions.put(session, session.attachments().values());
             session.attachments().keySet().forEach(this::visit);
             session.creationWaits().keySet().forEach(this::visit);
-            for (CompoundRequest whole : session.compounds()) {
-                for (CompoundRequest.Part part : whole.parts) {
+            for (CompoundRequest compound : session.compounds()) {
+                for (CompoundRequest.Part part : compound.parts) {
                     visit(part.filedName);
-                    visit(part.wanted.resource());
+                    visit(part.requested.resource());
                 }
             }
         }

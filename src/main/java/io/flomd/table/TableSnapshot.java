@@ -71,7 +71,7 @@ final class TableSnapshot implements Iterator<byte[]> {
 
     private final LockTable table;
     private final Contents contents;
-    private final long commandsTaken;
+    private final long acceptedCommands;
     private final SnapshotWriter out = new SnapshotWriter();
     private final Iterator<Resource> resources;
     private final Iterator<Session> sessions;
@@ -106,18 +106,18 @@ final class TableSnapshot implements Iterator<byte[]> {
         this(
                 table,
                 new Contents(
-                        table.resources.values(),
-                        table.sessions.values(),
+                        table.resources.all(),
+                        table.sessions.all(),
                         session -> session.attachments().values(),
-                        table.families.byParent.values(),
+                        table.families.all(),
                         table.creationWaits.all(),
-                        table.leases.ended.all()));
+                        table.leases.ended()));
     }
 
     TableSnapshot(LockTable table, Contents contents) {
         this.table = table;
         this.contents = contents;
-        this.commandsTaken = table.commandsTaken;
+        this.acceptedCommands = table.acceptedCommands;
         this.resources = contents.resources.iterator();
         this.sessions = contents.sessions.iterator();
         this.claims = contents.resources.iterator();
@@ -137,7 +137,7 @@ final class TableSnapshot implements Iterator<byte[]> {
         if (ended) {
             throw new NoSuchElementException("the snapshot is complete");
         }
-        if (table.commandsTaken != commandsTaken) {
+        if (table.acceptedCommands != acceptedCommands) {
             throw new IllegalStateException("the table has changed since the snapshot began");
         }
         out.clear();
@@ -211,7 +211,7 @@ final class TableSnapshot implements Iterator<byte[]> {
         out.writeLong(resource.order);
         out.writeInt(resource.lifespanMillis);
         out.writeLong(resource.idleDeadlineMicros);
-        out.writeLong(resource.deadlineMicros);
+        out.writeLong(resource.deadlineMicros());
         resource.writeState(out);
         if (resource.source != null) {
             out.writeByte(CREATOR);
@@ -229,7 +229,7 @@ final class TableSnapshot implements Iterator<byte[]> {
         out.writeInfo(session.info);
         out.writeLong(session.lastNumber);
         out.writeBoolean(session.wasDetached);
-        if (table.lostSessions.containsKey(session.id)) {
+        if (table.sessions.isLost(session.id)) {
             out.writeByte(LOST);
         }
         if (session.lease != null) {
@@ -239,10 +239,10 @@ final class TableSnapshot implements Iterator<byte[]> {
         compounds = session.compounds().iterator();
     }
 
-    private void writeCompound(CompoundRequest whole) {
+    private void writeCompound(CompoundRequest compound) {
         out.writeByte(COMPOUND);
-        CompoundRecords.write(whole, out);
-        writeTimes(COMPOUND_TIMES, whole.session, whole.number);
+        CompoundRecords.write(compound, out);
+        writeTimes(COMPOUND_TIMES, compound.session, compound.number);
     }
 
     private void writeLease(Lease lease) {
@@ -253,7 +253,7 @@ final class TableSnapshot implements Iterator<byte[]> {
         }
         out.writeLong(lease.ttlMicros);
         out.writeLong(lease.order);
-        out.writeLong(lease.deadlineMicros);
+        out.writeLong(lease.deadlineMicros());
         lease.ended.write(out);
         for (Lease.EndReason reason : lease.endReasons) {
             out.writeByte(END_REASON);
@@ -263,7 +263,7 @@ final class TableSnapshot implements Iterator<byte[]> {
     }
 
     private void writeLeaseRequest(Claim claim) {
-        if (claim.whole() == null) {
+        if (claim.compound() == null) {
             writeTimes(LEASE_REQUEST, claim.attachment.session, claim.request);
         }
     }
@@ -274,7 +274,7 @@ final class TableSnapshot implements Iterator<byte[]> {
             out.writeByte(kind);
             out.writeTimes(request.times);
             out.writeLong(request.keptUntilMicros);
-            out.writeLong(request.deadlineMicros);
+            out.writeLong(request.deadlineMicros());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.flomd.table;
 
+import io.flomd.table.timestamp.TableZone;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 

@@ -1,8 +1,10 @@
 package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
+import io.flomd.table.collection.SortedLongSet;
+import io.flomd.table.timestamp.TableZone;
+import io.flomd.table.timestamp.TimestampFormat;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -42,14 +44,14 @@ final class TimestampResource extends SlotResource {
     private long lastTextMicros = NEVER;
     private @Nullable TableZone lastTextZone;
     /** Number of formatted elements; not part of the state. */
-    int textsMade;
+    int formatCount;
 
     private final long longestElementBytes;
     private long rememberedBytes;
 
     TimestampResource(ResourceName name, long order, int lifespanMillis) {
         super(name, order, lifespanMillis, name.capacity());
-        this.format = new TimestampFormat(name.body());
+        this.format = new TimestampFormat(name.body(), MAX_ELEMENT_LENGTH);
         this.resolutionMicros = format.resolutionMicros();
         this.longestElementBytes = MemoryEstimate.longestElement(name);
     }
@@ -58,7 +60,7 @@ final class TimestampResource extends SlotResource {
         if (name.body().length() > MAX_FORMAT_LENGTH) {
             return Refusal.FORMAT_TOO_LONG;
         }
-        TimestampFormat format = new TimestampFormat(name.body());
+        TimestampFormat format = new TimestampFormat(name.body(), MAX_ELEMENT_LENGTH);
         if (format.resolutionMicros() == 0) {
             return Refusal.FORMAT_TOO_COARSE;
         }
@@ -93,7 +95,7 @@ final class TimestampResource extends SlotResource {
     /** Whether there is no new element, or no room to remember one. */
     private boolean isExhausted(ApplyContext context) {
         return issued.size() >= context.state.limits.get(TableLimit.TIMESTAMP_ELEMENTS)
-                || !comesAgain(context.nowMicros, context.state);
+                || !hasNewElementAhead(context.nowMicros, context.state);
     }
 
     /** The limit of remembered elements and the time zone may have changed. */
@@ -167,7 +169,7 @@ final class TimestampResource extends SlotResource {
         return !fingerprints.contains(format.fingerprint(micros, state.zone)) && !issued.contains(text(micros, state));
     }
 
-    private boolean comesAgain(long now, TableState state) {
+    private boolean hasNewElementAhead(long now, TableState state) {
         for (long ahead = 1; ahead <= BUCKETS_AHEAD; ahead++) {
             long moment = now + ahead * resolutionMicros;
             if (isNew(moment, state)) {
@@ -179,10 +181,10 @@ final class TimestampResource extends SlotResource {
 
     private String text(long micros, TableState state) {
         if (micros != lastTextMicros || !state.zone.equals(lastTextZone)) {
-            lastText = format.format(micros, state.zone, state.level);
+            lastText = format.format(micros, state.zone, state.level < LockTable.LEVEL_3);
             lastTextMicros = micros;
             lastTextZone = state.zone;
-            textsMade++;
+            formatCount++;
         }
         return lastText;
     }
@@ -220,38 +222,6 @@ final class TimestampResource extends SlotResource {
         }
         for (int left = in.readCount(); left > 0; left--) {
             fingerprints.add(in.readLong());
-        }
-    }
-
-    /** A sorted array of numbers, which takes eight to sixteen bytes for each. Adding one moves all greater ones. */
-    private static final class SortedLongSet {
-        private long[] sorted = new long[4];
-        private int size;
-
-        int size() {
-            return size;
-        }
-
-        boolean contains(long number) {
-            return Arrays.binarySearch(sorted, 0, size, number) >= 0;
-        }
-
-        void add(long number) {
-            int found = Arrays.binarySearch(sorted, 0, size, number);
-            if (found >= 0) {
-                return;
-            }
-            int at = -found - 1;
-            if (size == sorted.length) {
-                sorted = Arrays.copyOf(sorted, 2 * size);
-            }
-            System.arraycopy(sorted, at, sorted, at + 1, size - at);
-            sorted[at] = number;
-            size++;
-        }
-
-        long get(int index) {
-            return sorted[index];
         }
     }
 }

@@ -1,6 +1,8 @@
 package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
+import io.flomd.table.collection.DoublyLinkedList;
+import io.flomd.table.collection.ShrinkingMap;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;

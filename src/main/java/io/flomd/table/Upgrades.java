@@ -25,12 +25,12 @@ final class Upgrades {
 
     /** Returns the held locks of the claim's resource that it names as its own. */
     static List<Claim> ownLocks(Claim claim) {
-        CompoundRequest whole = claim.whole();
-        if (whole == null || whole.beside().isEmpty()) {
+        CompoundRequest compound = claim.compound();
+        if (compound == null || compound.beside().isEmpty()) {
             return List.of();
         }
         List<Claim> own = new ArrayList<>();
-        for (long token : whole.beside()) {
+        for (long token : compound.beside()) {
             Claim holder = claim.attachment.resource.holder(token);
             if (holder != null && isOwn(holder, claim.task)) {
                 own.add(holder);
@@ -78,16 +78,16 @@ final class Upgrades {
     /** Whether the claim could not wait, because its resource has as many such waiters as it may. */
     boolean isFull(Claim claim) {
         NavigableMap<Long, Claim> ofResource = waiters.get(claim.attachment.resource.order);
-        return ofResource != null && ofResource.size() >= LockTable.MAX_UPGRADES && namesLocks(claim.whole());
+        return ofResource != null && ofResource.size() >= LockTable.MAX_UPGRADES && namesLocks(claim.compound());
     }
 
-    static boolean namesLocks(@Nullable CompoundRequest whole) {
-        return whole != null && !whole.beside().isEmpty();
+    static boolean namesLocks(@Nullable CompoundRequest compound) {
+        return compound != null && !compound.beside().isEmpty();
     }
 
     /** Records a new waiter if its request names locks beside it. */
-    void add(Claim waiter, CompoundRequest whole) {
-        if (namesLocks(whole)) {
+    void add(Claim waiter, CompoundRequest compound) {
+        if (namesLocks(compound)) {
             waiters.computeIfAbsent(waiter.attachment.resource.order, order -> new TreeMap<>())
                     .put(waiter.arrival, waiter);
         }

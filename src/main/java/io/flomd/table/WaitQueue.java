@@ -1,5 +1,6 @@
 package io.flomd.table;
 
+import io.flomd.table.collection.PrefixSums;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -39,7 +40,7 @@ final class WaitQueue {
     /** Fenwick tree, in which an overtaking is added at the last slot that it affects. */
     private int[] overtakes = new int[INITIAL_CAPACITY + 1];
 
-    private int overtakesInAll;
+    private int totalOvertakes;
     private int head;
     private int tail;
     private int size;
@@ -162,7 +163,7 @@ final class WaitQueue {
         int[] oldSummaries = summaries;
         int[] oldOvertakes = overtakes;
         int used = tail;
-        int total = overtakesInAll;
+        int total = totalOvertakes;
         int capacity = used > old / 4 * 3 ? 2 * old : old;
         int room = (capacity - used) / 2;
         PrefixSums.toPlainCounts(oldOvertakes);
@@ -174,9 +175,9 @@ final class WaitQueue {
         head = room;
         tail = room + used;
         firstIndex -= room;
-        overtakesInAll = total;
+        totalOvertakes = total;
         PrefixSums.toSums(overtakes);
-        sumUp();
+        rebuildTrees();
     }
 
     void remove(Claim waiter) {
@@ -228,7 +229,7 @@ final class WaitQueue {
      * the order in which waiters got their priority.
      */
     int overtakesOf(Claim waiter) {
-        return waiter.hasPriority() ? 0 : overtakesInAll - PrefixSums.before(overtakes, slotOf(waiter));
+        return waiter.hasPriority() ? 0 : totalOvertakes - PrefixSums.before(overtakes, slotOf(waiter));
     }
 
     /** Whether the first waiter is a barrier ({@link Resource}). If not, none is. */
@@ -241,7 +242,7 @@ final class WaitQueue {
     }
 
     private boolean isBarrier(int slot, ApplyContext context) {
-        return orders[slot] < 0 || context.isBarrier(overtakesInAll - PrefixSums.before(overtakes, slot));
+        return orders[slot] < 0 || context.isBarrier(totalOvertakes - PrefixSums.before(overtakes, slot));
     }
 
     /** Returns the last barrier before this order, or null. */
@@ -303,7 +304,7 @@ final class WaitQueue {
             allocate(INITIAL_CAPACITY);
         } else {
             Arrays.fill(overtakes, 0);
-            overtakesInAll = 0;
+            totalOvertakes = 0;
             head = 0;
             tail = 0;
         }
@@ -316,11 +317,11 @@ final class WaitQueue {
         waiters = Arrays.copyOf(waiters, 2 * capacity);
         orders = Arrays.copyOf(orders, 2 * capacity);
         overtakes = Arrays.copyOf(overtakes, 2 * capacity + 1);
-        overtakes[2 * capacity] = overtakesInAll;
+        overtakes[2 * capacity] = totalOvertakes;
         summaries = emptyTree(2 * capacity);
         largest = newLargest();
         System.arraycopy(oldSummaries, capacity, summaries, 2 * capacity, capacity);
-        sumUp();
+        rebuildTrees();
     }
 
     /**
@@ -352,10 +353,10 @@ final class WaitQueue {
         }
         others.forEach(this::place);
         for (int place = 1; place <= tail; place++) {
-            overtakesInAll += overtakes[place];
+            totalOvertakes += overtakes[place];
         }
         PrefixSums.toSums(overtakes);
-        sumUp();
+        rebuildTrees();
     }
 
     private void allocate(int capacity) {
@@ -364,7 +365,7 @@ final class WaitQueue {
         summaries = emptyTree(capacity);
         largest = newLargest();
         overtakes = new int[capacity + 1];
-        overtakesInAll = 0;
+        totalOvertakes = 0;
         head = 0;
         tail = 0;
     }
@@ -380,7 +381,7 @@ final class WaitQueue {
     }
 
     /** Computes both trees from their slots. */
-    private void sumUp() {
+    private void rebuildTrees() {
         int capacity = waiters.length;
         if (largest != summaries) {
             for (int node = capacity + head; node < capacity + tail; node++) {
@@ -444,7 +445,7 @@ final class WaitQueue {
     }
 
     private void addOvertakes(int slot, int count) {
-        overtakesInAll += count;
+        totalOvertakes += count;
         PrefixSums.add(overtakes, slot, count);
     }
 

@@ -1,6 +1,7 @@
 package io.flomd.table;
 
 import io.flomd.resource.TaskName;
+import io.flomd.table.collection.ShrinkingMap;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
@@ -46,15 +47,15 @@ final class WaitingTasks {
      * Records that the task makes another request. So it has abandoned its earlier one, even if the table does not know
      * this yet. The tasks around it no longer wait for earlier requests of other tasks within them.
      */
-    void onNewRequest(@Nullable String task, LockTable table) {
+    void onNewRequest(@Nullable String task, MemoryAccount memory) {
         for (Claim earlier : List.copyOf(of(task))) {
             if (earlier.task != null && earlier.task.equals(task)) {
                 Resource resource = earlier.attachment.resource;
                 remove(earlier);
                 resource.countTask(earlier, -1);
                 earlier.task = null;
-                table.count(resource);
-                tellWhole(earlier);
+                memory.recount(resource);
+                updateCompound(earlier);
             }
         }
         for (String around = task; around != null; around = TaskName.outerOf(around)) {
@@ -64,17 +65,17 @@ final class WaitingTasks {
             if (last != null && last.task != null && waits(around, last)) {
                 int end = last.task.indexOf(TaskName.SEPARATOR, around.length() + 1);
                 last.outermostWaiting = end < 0 ? last.task : last.task.substring(0, end);
-                tellWhole(last);
+                updateCompound(last);
             }
         }
     }
 
     /** The next parts of a compound request have the same relation to the task as this one. */
-    private static void tellWhole(Claim waiter) {
-        CompoundRequest whole = waiter.whole();
-        if (whole != null) {
-            whole.task = waiter.task;
-            whole.outermostWaiting = waiter.outermostWaiting;
+    private static void updateCompound(Claim waiter) {
+        CompoundRequest compound = waiter.compound();
+        if (compound != null) {
+            compound.task = waiter.task;
+            compound.outermostWaiting = waiter.outermostWaiting;
         }
     }
 

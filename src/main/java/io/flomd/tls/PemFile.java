@@ -1,6 +1,6 @@
 package io.flomd.tls;
 
-import io.flomd.resource.TextFileDecoder;
+import io.flomd.text.TextFileDecoder;
 import io.flomd.tls.TlsFileException.Role;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -1,7 +1,7 @@
 package io.flomd.wire;
 
 import io.flomd.resource.TaskName;
-import io.flomd.resource.Traceparent;
+import io.flomd.text.Traceparent;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 

@@ -163,27 +163,37 @@ public final class MessageWriter {
         putUnlessNull(sink, TASK, request.task());
         putUnlessNull(sink, TRACEPARENT.attribute, request.traceparent());
         if (lease != null) {
-            putUnlessZero(sink, REQUEST.attribute, lease.request());
-            putUnlessZero(sink, LIMIT.attribute, lease.limitMillis());
-            putUnlessZero(sink, HOLD.attribute, lease.holdMillis());
-            putUnlessZero(sink, KEEP.attribute, lease.keepMillis());
+            leaseRequest(sink, lease);
         }
         if (options != null) {
-            // The priority, also if it is 0, shows the receiver that the request has options.
-            sink.put(PRIORITY.attribute).number(options.priority());
-            putUnlessNull(sink, GROUP.attribute, options.group());
-            putUnlessNull(sink, ELEMENT.attribute, options.element());
-            putUnlessNull(sink, REASON.attribute, options.reason());
-            if (options.waitedMillis() != 0) {
-                sink.put(WAITED.attribute).number(options.waitedMillis());
-            }
+            options(sink, options);
         }
         if (compound != null) {
-            sink.put(MarkupName.PARTS.attribute).escaped(compound.partsText());
-            putUnlessNull(sink, MarkupName.BESIDE.attribute, compound.besideText());
-            putUnlessZero(sink, MarkupName.DOWNGRADE.attribute, compound.downgrades() ? 1 : 0);
+            compound(sink, compound);
         }
         sink.put(CLOSE);
+    }
+
+    private static void leaseRequest(ByteSink sink, LeaseRequestAttributes lease) {
+        putUnlessZero(sink, REQUEST.attribute, lease.request());
+        putUnlessZero(sink, LIMIT.attribute, lease.limitMillis());
+        putUnlessZero(sink, HOLD.attribute, lease.holdMillis());
+        putUnlessZero(sink, KEEP.attribute, lease.keepMillis());
+    }
+
+    private static void options(ByteSink sink, OptionAttributes options) {
+        // The priority is written even if it is 0, because it tells the receiver that the request has options.
+        sink.put(PRIORITY.attribute).number(options.priority());
+        putUnlessNull(sink, GROUP.attribute, options.group());
+        putUnlessNull(sink, ELEMENT.attribute, options.element());
+        putUnlessNull(sink, REASON.attribute, options.reason());
+        putUnlessZero(sink, WAITED.attribute, options.waitedMillis());
+    }
+
+    private static void compound(ByteSink sink, CompoundAttributes compound) {
+        sink.put(MarkupName.PARTS.attribute).escaped(compound.partsText());
+        putUnlessNull(sink, MarkupName.BESIDE.attribute, compound.besideText());
+        putUnlessZero(sink, MarkupName.DOWNGRADE.attribute, compound.downgrades() ? 1 : 0);
     }
 
     private static byte[] base64(String name) {

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Internal:</b> applications should not use it.
  *
- * @deprecated renamed to {@link io.flomd.resource.Traceparent}
+ * @deprecated renamed to {@link io.flomd.text.Traceparent}
  */
 @Deprecated
 public final class Traceparent {
     private Traceparent() {}
 
     public static @Nullable String orNull(@Nullable String text) {
-        return io.flomd.resource.Traceparent.orNull(text);
+        return io.flomd.text.Traceparent.orNull(text);
     }
 }

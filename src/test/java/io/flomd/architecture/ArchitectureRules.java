@@ -25,28 +25,32 @@ import java.util.stream.Stream;
 public final class ArchitectureRules {
     /** Package to the sibling packages that it may use. */
     private static final Map<String, Set<String>> MAY_USE = new TreeMap<>(Map.ofEntries(
-            Map.entry("resource", Set.of()),
+            Map.entry("resource", Set.of("text")),
+            Map.entry("text", Set.of()),
             Map.entry("json", Set.of()),
             Map.entry("http", Set.of("json")),
-            Map.entry("table", Set.of("resource")),
+            Map.entry("table", Set.of("resource", "text")),
             Map.entry("lock", Set.of("resource")),
-            Map.entry("wire", Set.of("resource")),
-            Map.entry("engine", Set.of("resource", "table")),
-            Map.entry("server", Set.of("resource", "table", "wire", "engine", "observability", "tls", "access")),
+            Map.entry("wire", Set.of("resource", "text")),
+            Map.entry("engine", Set.of("resource", "table", "text")),
+            Map.entry(
+                    "server", Set.of("resource", "table", "wire", "engine", "observability", "tls", "access", "text")),
             Map.entry("discovery", Set.of("wire", "observability")),
-            Map.entry("cluster", Set.of("resource", "table", "engine")),
+            Map.entry("cluster", Set.of("resource", "table", "engine", "text")),
             Map.entry("journal", Set.of("resource", "table", "engine")),
-            Map.entry("admin", Set.of("resource", "table", "engine", "cluster", "journal", "observability", "access")),
+            Map.entry(
+                    "admin",
+                    Set.of("resource", "table", "engine", "cluster", "journal", "observability", "access", "text")),
             Map.entry("raft", Set.of("engine", "cluster")),
-            Map.entry("observability", Set.of("resource", "table", "engine", "cluster")),
-            Map.entry("client", Set.of("resource", "wire", "tls", "http", "json")),
-            Map.entry("tls", Set.of("resource")),
+            Map.entry("observability", Set.of("resource", "table", "engine", "cluster", "text")),
+            Map.entry("client", Set.of("resource", "wire", "tls", "http", "json", "text")),
+            Map.entry("tls", Set.of("resource", "text")),
             Map.entry("access", Set.of("resource", "table")),
-            Map.entry("flomconf", Set.of("resource")),
+            Map.entry("flomconf", Set.of("resource", "text")),
             Map.entry("signal", Set.of()),
             Map.entry("spring", Set.of("client", "resource", "tls", "wire")),
             Map.entry("embedded", Set.of("client", "server", "spring")),
-            Map.entry("cli", Set.of("resource", "wire", "client", "tls", "flomconf", "signal", "http", "json")),
+            Map.entry("cli", Set.of("resource", "wire", "client", "tls", "flomconf", "signal", "http", "json", "text")),
             Map.entry(
                     "config",
                     Set.of(
@@ -67,7 +71,8 @@ public final class ArchitectureRules {
                             "flomconf",
                             "signal",
                             "http",
-                            "json"))));
+                            "json",
+                            "text"))));
 
     /** Packages that use few libraries, and which: the others are bound to the frameworks anyway. */
     private static final Map<String, Set<String>> LIBRARIES = new TreeMap<>(Map.ofEntries(

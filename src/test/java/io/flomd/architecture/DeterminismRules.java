@@ -67,7 +67,7 @@ final class DeterminismRules {
 
     /** @param base the package of the product; the lock table and the values it is about are below it */
     DeterminismRules(String base) {
-        this.pure = new String[] {base + ".table..", base + ".resource.."};
+        this.pure = new String[] {base + ".table..", base + ".resource..", base + ".text.."};
         this.replicated = JavaClass.Predicates.resideInAnyPackage(pure)
                 .or(DescribedPredicate.describe(
                         "belong to the table of a cluster",

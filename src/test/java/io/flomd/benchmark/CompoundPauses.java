@@ -8,7 +8,7 @@ import io.flomd.table.LockTable;
 import io.flomd.table.LockTimes;
 import io.flomd.table.SessionInfo;
 import io.flomd.table.TableLimit;
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.TestLimits;
 import io.flomd.testing.Wish;
 import java.lang.management.ManagementFactory;

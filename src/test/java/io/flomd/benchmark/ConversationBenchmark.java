@@ -11,7 +11,7 @@ import io.flomd.server.PlayedConnection;
 import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
 import io.flomd.table.SessionInfo;
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.MessageWriter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;

@@ -8,7 +8,7 @@ import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
 import io.flomd.table.SessionId;
 import io.flomd.table.TableLimit;
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.SessionCommands;
 import io.flomd.testing.TestLimits;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.flomd.engine.SlewingClock;
 import io.flomd.table.LockCommand;
 import io.flomd.table.LockLimits;
 import io.flomd.table.SessionId;
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

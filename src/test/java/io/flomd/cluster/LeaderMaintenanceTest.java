@@ -7,7 +7,7 @@ import io.flomd.table.LockCommand;
 import io.flomd.table.LockEffect;
 import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

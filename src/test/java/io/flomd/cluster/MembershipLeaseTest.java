@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.flomd.engine.SlewingClock;
 import io.flomd.table.LockLimits;
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

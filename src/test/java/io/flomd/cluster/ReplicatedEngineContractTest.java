@@ -5,7 +5,7 @@ import io.flomd.engine.LockEngine;
 import io.flomd.engine.LockEngineContract;
 import io.flomd.table.LockLimits;
 import io.flomd.table.TableLimit;
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 
 /** The engine of a cluster keeps what every engine promises. */
 class ReplicatedEngineContractTest extends LockEngineContract {

@@ -9,7 +9,7 @@ import io.flomd.engine.SlewingClock;
 import io.flomd.table.LockCommand;
 import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import java.time.Duration;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadLocalRandom;

@@ -12,7 +12,7 @@ import io.flomd.table.LockTable;
 import io.flomd.table.SessionId;
 import io.flomd.table.SessionInfo;
 import io.flomd.table.SnapshotWriter;
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -15,8 +15,8 @@ class LibraryJarsIT {
     /** Packages of the lock service, which the jar for tests runs. They are no library. */
     private static final List<String> SERVICE = List.of("access", "engine", "table", "observability", "server");
 
-    /** Packages of the client library that its module does not export. */
-    private static final Set<String> UNEXPORTED = Set.of("http", "json");
+    /** Packages of the client library that are not part of its API. */
+    private static final Set<String> INTERNAL = Set.of("http", "json", "text");
 
     private static Set<String> typesOf(String... jars) throws IOException {
         Set<String> types = new TreeSet<>();
@@ -41,7 +41,7 @@ class LibraryJarsIT {
                 // Only the jar has this class, because it needs Spring Boot 3. Applications can exclude it by name.
                 .contains("io.flomd.spring.FlomHealthBoot3AutoConfiguration")
                 .extracting(type -> type.split("\\.", -1)[2])
-                .allMatch(name ->
-                        PublicApi.PACKAGES.contains(name) || SERVICE.contains(name) || UNEXPORTED.contains(name));
+                .allMatch(
+                        name -> PublicApi.PACKAGES.contains(name) || SERVICE.contains(name) || INTERNAL.contains(name));
     }
 }

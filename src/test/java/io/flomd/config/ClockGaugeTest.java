@@ -9,7 +9,7 @@ import io.flomd.engine.StandaloneEngine;
 import io.flomd.observability.Meters;
 import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;

@@ -17,7 +17,7 @@ import io.flomd.server.TestServer;
 import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
 import io.flomd.table.TableLimit;
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

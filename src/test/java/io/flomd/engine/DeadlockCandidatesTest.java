@@ -12,7 +12,7 @@ import io.flomd.table.LockTable;
 import io.flomd.table.Refusal;
 import io.flomd.table.SessionInfo;
 import io.flomd.table.TableLimit;
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,7 +35,7 @@ class DeadlockCandidatesTest implements DeadlockDetector.Listener {
     private final List<String> ended = new ArrayList<>();
     private final List<String> reported = new ArrayList<>();
     private LockEngine engine = engine(LockTable.NEWEST_LEVEL);
-    private DeadlockCandidates cases =
+    private DeadlockCandidates candidates =
             new DeadlockCandidates(watch, engine, DeadlockDetector.Action.END, this, DeadlockCandidates.MAX_POSSIBLE);
     private long nowNanos;
 
@@ -75,7 +75,7 @@ class DeadlockCandidatesTest implements DeadlockDetector.Listener {
 
     private void pass(Duration time) {
         for (long end = nowNanos + time.toNanos(); nowNanos < end; nowNanos += LOOK.toNanos()) {
-            cases.check(nowNanos);
+            candidates.check(nowNanos);
         }
     }
 
@@ -99,7 +99,7 @@ class DeadlockCandidatesTest implements DeadlockDetector.Listener {
     @ValueSource(ints = {2, 3, 4})
     void twoDeadlocksThroughOneRequest(int level) {
         engine = engine(level);
-        cases = new DeadlockCandidates(
+        candidates = new DeadlockCandidates(
                 watch, engine, DeadlockDetector.Action.END, this, DeadlockCandidates.MAX_POSSIBLE);
         ask("both", "z", LockMode.EX);
         ask("both", "q", LockMode.EX);
@@ -136,7 +136,7 @@ class DeadlockCandidatesTest implements DeadlockDetector.Listener {
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void aGrantToAConnectionThatWaitsClosesOne(int maxPossible) {
-        cases = new DeadlockCandidates(watch, engine, DeadlockDetector.Action.END, this, maxPossible);
+        candidates = new DeadlockCandidates(watch, engine, DeadlockDetector.Action.END, this, maxPossible);
         ask("before", null, "x", LockMode.EX);
         ask("two", null, "y", LockMode.EX);
         ask("one", null, "x", LockMode.EX);

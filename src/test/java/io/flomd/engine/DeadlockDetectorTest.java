@@ -12,7 +12,7 @@ import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
 import io.flomd.table.Refusal;
 import io.flomd.table.SessionInfo;
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;

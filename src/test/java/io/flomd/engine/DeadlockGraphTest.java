@@ -14,7 +14,7 @@ import io.flomd.table.LockTable;
 import io.flomd.table.LockTimes;
 import io.flomd.table.SessionInfo;
 import io.flomd.table.TableLimit;
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ class DeadlockGraphTest {
         private final WaitForGraph graph;
         private final DeadlockDetector watch = new DeadlockDetector(DeadlockDetector.Action.END);
         private final LockEngine engine;
-        private final DeadlockCandidates cases;
+        private final DeadlockCandidates candidates;
         private final List<Client> clients = new ArrayList<>();
         /** Connections that their clients have lost, and the server has not. */
         private final List<AutoCloseable> lost = new ArrayList<>();
@@ -100,7 +100,7 @@ class DeadlockGraphTest {
             engine = new StandaloneEngine(table, clock, new NoTimer(), 0, observer, (where, failure) -> {
                 throw new IllegalStateException(where, failure);
             });
-            cases = new DeadlockCandidates(
+            candidates = new DeadlockCandidates(
                     watch, engine, DeadlockDetector.Action.END, this, DeadlockCandidates.MAX_POSSIBLE);
             TASKS.forEach(task -> clients.add(new Client(task)));
         }
@@ -125,7 +125,7 @@ class DeadlockGraphTest {
             while (lookMicros <= end) {
                 nowMicros = lookMicros;
                 hasNews = false;
-                long restMicros = cases.check(nowMicros * 1_000) / 1_000;
+                long restMicros = candidates.check(nowMicros * 1_000) / 1_000;
                 lookMicros = nowMicros + (hasNews ? LOOK_MICROS : Math.max(LOOK_MICROS, restMicros));
             }
             nowMicros = end;

@@ -10,7 +10,7 @@ import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
 import io.flomd.table.Refusal;
 import io.flomd.table.SessionInfo;
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.flomd.engine;
 import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
 import io.flomd.table.TableLimit;
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 
 /** The engine of a server that stands alone keeps what every engine promises. */
 class StandaloneEngineContractTest extends LockEngineContract {

@@ -13,7 +13,7 @@ import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
 import io.flomd.table.SessionId;
 import io.flomd.table.SessionInfo;
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -202,12 +202,12 @@ class StandaloneEngineTest {
         AcquireRequest plain = request(ResourceName.of("a.b"), LockMode.EX);
         AcquireRequest urgent = plain.with(new AcquireOptions(1, null, null, null, false));
         AcquireRequest both = new AcquireRequest(plain.resource(), LockMode.EX, 2, true, true, 0);
-        assertThat(engine.whyNotYet(urgent)).isNull();
+        assertThat(engine.whyUnsupported(urgent)).isNull();
         engine.close();
         engine = engine(2, EngineClock.WALL);
-        assertThat(engine.whyNotYet(plain)).isNull();
-        assertThat(engine.whyNotYet(urgent)).startsWith("an upgrade is under way");
-        assertThat(engine.whyNotYet(both)).startsWith("an upgrade is under way");
+        assertThat(engine.whyUnsupported(plain)).isNull();
+        assertThat(engine.whyUnsupported(urgent)).startsWith("an upgrade is under way");
+        assertThat(engine.whyUnsupported(both)).startsWith("an upgrade is under way");
     }
 
     private StandaloneEngine engine(EngineClock clock) {

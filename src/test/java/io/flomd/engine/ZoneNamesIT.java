@@ -2,7 +2,7 @@ package io.flomd.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,7 +2,7 @@ package io.flomd.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;

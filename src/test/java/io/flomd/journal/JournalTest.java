@@ -13,7 +13,7 @@ import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
 import io.flomd.table.SessionId;
 import io.flomd.table.SessionInfo;
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -15,7 +15,7 @@ import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
 import io.flomd.table.SessionId;
 import io.flomd.table.SessionInfo;
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.CompoundTraces;
 import io.flomd.testing.Seeds;
 import java.util.ArrayList;

@@ -214,8 +214,8 @@ final class CheckingClients implements AutoCloseable {
     private static @Nullable LeaseStatus ask(EngineNode node, LeaseKey lease, Consumer<LeaseHandle> command) {
         CompletableFuture<LeaseStatus> answer = new CompletableFuture<>();
         EffectSink sink = effect -> {
-            if (effect instanceof LockEffect.LeaseReply reply && reply.standing() != LeaseStatus.UNKNOWN) {
-                answer.complete(reply.standing());
+            if (effect instanceof LockEffect.LeaseReply reply && reply.status() != LeaseStatus.UNKNOWN) {
+                answer.complete(reply.status());
             }
         };
         try (LeaseHandle handle = node.engine.leaseHandle(lease, sink)) {

@@ -10,7 +10,7 @@ import io.flomd.raft.NodeSettings;
 import io.flomd.raft.RatisLog;
 import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

@@ -57,7 +57,7 @@ class EqualTablesIT {
             new Change("src/main/java/io/flomd/table/CreationWaits.java", "cancel", "forget", """
                     $;
                     io.flomd.resource.ResourceName key = wait.request.resource().resource();
-                    if (table.resources.containsKey(key) && !awaited.containsKey(key)) {
+                    if (table.resources.contains(key) && !awaited.containsKey(key)) {
                         System.out.println("%s");
                         System.setProperty("is.hit", "true");
                     }

@@ -15,7 +15,7 @@ import io.flomd.table.LockTable;
 import io.flomd.table.LockTimes;
 import io.flomd.table.SessionInfo;
 import io.flomd.table.TableLimit;
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.lang.reflect.Proxy;
 import java.util.Collections;

@@ -382,7 +382,7 @@ final class ReferenceClients {
         if (request.session.isLease()) {
             succeeds = repeat(request, wanted, LockTimes.NONE).stream()
                     .anyMatch(effect ->
-                            effect instanceof LockEffect.LeaseReply reply && reply.standing() == LeaseStatus.HELD);
+                            effect instanceof LockEffect.LeaseReply reply && reply.status() == LeaseStatus.HELD);
         } else {
             List<RequestPart> changed = weaker.parts().stream()
                     .filter(Part::hasModes)

@@ -45,7 +45,7 @@ final class TableText {
                 connections.remove(ended.session());
                 leases.remove(ended.session());
             } else if (effect instanceof LockEffect.LeaseReply reply
-                    && reply.standing() == LeaseStatus.OPENED
+                    && reply.status() == LeaseStatus.OPENED
                     && command instanceof LeaseCommand.Open open) {
                 leases.put(reply.session(), open.key());
             }

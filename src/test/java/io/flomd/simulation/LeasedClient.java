@@ -114,7 +114,7 @@ final class LeasedClient {
             next();
             return;
         }
-        switch (stands.standing()) {
+        switch (stands.status()) {
             case OPENED, RENEWED -> {
                 aim = Aim.LOCK;
                 ask();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.CompoundInvariants;
 import io.flomd.testing.CompoundTraces;
 import io.flomd.testing.Seeds;

@@ -29,6 +29,7 @@ final class EffectText {
     static String recorded(LockEffect effect) {
         return effect.toString()
                 .replaceFirst("^LeaseReply", "Stands")
+                .replaceFirst(", status=", ", standing=")
                 .replace(", parts=[]", "")
                 .replaceFirst(", options=AcquireOptions\\[[^]]*]", "");
     }
@@ -81,7 +82,7 @@ final class EffectText {
 
         @Override
         public void onLeaseReply(LockEffect.LeaseReply effect) {
-            line = "stands " + effect.request() + " " + effect.standing()
+            line = "stands " + effect.request() + " " + effect.status()
                     + (effect.refusal() == null ? "" : " " + effect.refusal())
                     + (effect.lock() == null || effect.lock().token() == 0
                             ? ""

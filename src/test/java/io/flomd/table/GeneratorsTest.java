@@ -6,6 +6,8 @@ import io.flomd.engine.ZoneTables;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
+import io.flomd.table.collection.DeadlineQueue;
+import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.SessionCommands;
 import io.flomd.testing.TestLimits;
 import java.time.Instant;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.LeaseTraces;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.Trace;
@@ -67,7 +68,7 @@ class LeaseOrderTest {
                 order.add(behind + 1, commands.get(repeated));
                 LockTable table = new LockTable(LIMITS, TableZone.UTC, 1);
                 assertThat(otherEffects(table, order)).as("%s", order).isEqualTo(expected);
-                assertThat(table.sessions).isEmpty();
+                assertThat(table.sessions.all()).isEmpty();
             }
         }
     }
@@ -82,7 +83,7 @@ class LeaseOrderTest {
             order.add(0, conversation().get(0));
             LockTable table = new LockTable(LIMITS, TableZone.UTC, 1);
             requireOneGrantForEachRequest(table, order);
-            assertThat(table.sessions).isEmpty();
+            assertThat(table.sessions.all()).isEmpty();
         });
     }
 
@@ -122,7 +123,7 @@ class LeaseOrderTest {
                                     .add(grant.request()))
                             .as("first %s", grant)
                             .isTrue();
-                } else if (effect instanceof LockEffect.LeaseReply stands && stands.standing() == LeaseStatus.OPENED) {
+                } else if (effect instanceof LockEffect.LeaseReply stands && stands.status() == LeaseStatus.OPENED) {
                     // The table forgets an ended lease only after an hour, or if there are too many.
                     granted.remove(stands.session());
                 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.EndedRequests.SkippedNumbers;
+import io.flomd.table.timestamp.TableZone;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -191,7 +192,7 @@ class LeasesTest {
 
     private static LeaseStatus status(LockTable table, long number) {
         List<LockEffect> effects = table.apply(new LeaseCommand.Release(ANNA, number, 0, false));
-        return ((LockEffect.LeaseReply) effects.get(effects.size() - 1)).standing();
+        return ((LockEffect.LeaseReply) effects.get(effects.size() - 1)).status();
     }
 
     private void releaseAll(int first, int last) {

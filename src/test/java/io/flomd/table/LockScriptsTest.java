@@ -2,6 +2,7 @@ package io.flomd.table;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.GoldenFiles;
 import io.flomd.testing.SessionCommands;
 import io.flomd.testing.TestLimits;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.ReferenceLockTable;
 import io.flomd.testing.SessionCommands;
 import io.flomd.testing.TestLimits;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.SessionCommands;
 import io.flomd.testing.TestLimits;
 import java.util.List;
@@ -67,7 +68,7 @@ class LostNodeSlicesTest {
         lose(2);
         hold(THIRD, 1);
         assertThat(ended(tick())).containsExactly("ended 1-2");
-        assertThat(table.sessions).containsOnlyKeys(THIRD);
+        assertThat(table.sessions.all()).extracting(session -> session.id).containsExactly(THIRD);
     }
 
     @Test

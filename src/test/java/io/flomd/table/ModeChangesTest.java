@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flomd.conformance.Rule;
 import io.flomd.table.Clients.Client;
+import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.TestLimits;
 import io.flomd.testing.Wish;
 import java.util.ArrayList;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.SessionCommands;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

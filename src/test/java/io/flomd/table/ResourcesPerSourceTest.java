@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.SessionCommands;
 import io.flomd.testing.TestLimits;
@@ -66,7 +67,7 @@ class ResourcesPerSourceTest {
         table.apply(commands.close(other, nowMicros));
         table.apply(new LockCommand.Tick(nowMicros + 10_000_000));
         assertThat(table.isIdle()).isTrue();
-        assertThat(table.resourcesPerSource.of("192.0.2.7")).isZero();
+        assertThat(table.resources.countOfSource("192.0.2.7")).isZero();
     }
 
     @Test

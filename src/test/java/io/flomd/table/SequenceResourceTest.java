@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flomd.conformance.Rule;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.collection.DeadlineQueue;
+import io.flomd.table.timestamp.TableZone;
 import org.junit.jupiter.api.Test;
 
 /** A sequence near its maximum value. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.SessionCommands;
 import java.util.List;
 import java.util.Objects;
@@ -29,7 +30,7 @@ class SessionEndTest {
         Session session = Objects.requireNonNull(table.sessions.get(A));
         Attachment broken = Objects.requireNonNull(session.attachments().get(ResourceName.of("broken")));
         // Simulates a lock that is missing among the holders.
-        Objects.requireNonNull(broken.holders.first()).index = -1;
+        broken.resource.holders.remove(Objects.requireNonNull(broken.holders.first()));
 
         assertThatThrownBy(() -> table.apply(commands.close(A, 0)))
                 .isInstanceOf(IllegalStateException.class)

@@ -121,7 +121,7 @@ class SeveralLocksTest {
         job.release();
         assertThat(next.state()).isEqualTo("holds");
         assertThat(clients.table().lostLocks(job.key()))
-                .extracting(LockEffect.LeaseReply::standing)
+                .extracting(LockEffect.LeaseReply::status)
                 .containsExactly(LeaseStatus.REVOKED);
     }
 

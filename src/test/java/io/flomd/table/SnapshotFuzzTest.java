@@ -1,6 +1,7 @@
 package io.flomd.table;
 
 import io.flomd.fuzz.FuzzHarness;
+import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.CompoundTraces;
 import io.flomd.testing.LeaseTraces;
 import io.flomd.testing.Trace;

@@ -6,6 +6,7 @@ import io.flomd.engine.ZoneTables;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
+import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.LeaseTraces;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.TestLimits;

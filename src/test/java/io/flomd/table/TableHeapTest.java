@@ -7,6 +7,7 @@ import io.flomd.observability.Meters;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.EndedRequests.SkippedNumbers;
+import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.TestLimits;
 import io.flomd.testing.UsedHeap;
 import io.flomd.testing.Wish;

@@ -7,13 +7,13 @@ import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
 import io.flomd.table.ViewQuery.Part;
+import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.SessionCommands;
 import io.flomd.testing.Trace;
 import io.flomd.testing.Traces;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -119,7 +119,8 @@ class TableViewTest {
             assertThat(pages.resources()).isEmpty();
             assertThat(pages.awaiting()).containsExactlyInAnyOrderElementsOf(whole.awaitingCreation());
         }
-        for (SessionId session : table.sessions.keySet()) {
+        for (SessionId session :
+                table.sessions.all().stream().map(open -> open.id).toList()) {
             ViewedPages own = ViewedPages.of(table, ViewQuery.ofSession(session, 2));
             assertThat(requests(new LockView(0, own.resources(), own.awaiting())))
                     .isEqualTo(requests(whole, session));
@@ -148,7 +149,7 @@ class TableViewTest {
         TableCounts counts = table.counts();
         assertThat(counts.sessions()).isEqualTo(table.sessions.size());
         assertThat(WholeTable.attachments(table))
-                .isEqualTo(table.resources.values().stream()
+                .isEqualTo(table.resources.all().stream()
                         .mapToInt(resource -> resource.attachedSessions)
                         .sum());
         List<LockView.Waiter> waiters = Stream.concat(
@@ -174,9 +175,10 @@ class TableViewTest {
                         .count());
             }
         }
-        Map<SessionId, Session> sessions = table.sessions;
-        sessions.forEach((id, session) ->
-                assertThat(session.locks()).isEqualTo(requests(view, id).size()));
+        table.sessions
+                .all()
+                .forEach(session -> assertThat(session.locks())
+                        .isEqualTo(requests(view, session.id).size()));
     }
 
     private void fill() {

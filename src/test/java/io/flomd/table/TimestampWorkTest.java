@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.timestamp.TableZone;
+import io.flomd.table.timestamp.TimestampFormat;
 import io.flomd.testing.SessionCommands;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -21,13 +23,6 @@ class TimestampWorkTest {
 
     private final LockTable table = new LockTable(LockLimits.INITIAL, zone("A", "A"), 1);
     private final SessionCommands commands = new SessionCommands();
-
-    @Test
-    void aFormatIsParsedUpToTheFirstCodeThatIsTooMany() {
-        TimestampFormat format = new TimestampFormat("x%S".repeat(100_000));
-        assertThat(format.isTooLong()).isTrue();
-        assertThat(format.parts.size()).isEqualTo(2 * (TimestampFormat.MAX_CODES + 1));
-    }
 
     /** Formats that print the same for nearly all checked times, or repeat soon. */
     @ParameterizedTest
@@ -55,7 +50,7 @@ class TimestampWorkTest {
         for (long now = 0; now < 40 * HOUR; now += 1800 * SECOND) {
             AcquireRequest request = new AcquireRequest(name, LockMode.EX, 0, false, true, 0);
             table.apply(commands.acquire(A, now, request));
-            int texts = ((TimestampResource) table.resources.get(name)).textsMade;
+            int texts = ((TimestampResource) table.resources.get(name)).formatCount;
             assertThat(texts - before).as("texts for the request at %d", now).isLessThanOrEqualTo(MAX_TEXTS);
             before = texts;
         }
@@ -72,12 +67,12 @@ class TimestampWorkTest {
         }
         table.apply(new LockCommand.Configure(1, 0, LockLimits.INITIAL, zone("B", "C")));
         TimestampResource resource = (TimestampResource) table.resources.get(name);
-        int before = resource.textsMade;
+        int before = resource.formatCount;
         // The last of sixty elements.
         assertThat(table.apply(commands.acquire(A, 60 * 59 * SECOND, request)))
                 .singleElement()
                 .isInstanceOf(LockEffect.Granted.class);
-        assertThat(resource.textsMade - before).isLessThanOrEqualTo(MAX_TEXTS);
+        assertThat(resource.formatCount - before).isLessThanOrEqualTo(MAX_TEXTS);
         assertThat(table.apply(commands.acquire(A, 60 * 60 * SECOND, request)))
                 .singleElement()
                 .hasFieldOrPropertyWithValue("refusal", Refusal.IMPOSSIBLE);

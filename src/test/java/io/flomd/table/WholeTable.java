@@ -21,7 +21,7 @@ public final class WholeTable {
 
     /** The number of pairs of a resource and an attached session. */
     static int attachments(LockTable table) {
-        return table.sessions.values().stream()
+        return table.sessions.all().stream()
                 .mapToInt(session -> session.attachments().size())
                 .sum();
     }
@@ -47,7 +47,9 @@ public final class WholeTable {
         byName.awaitingCreation().forEach(wait -> waits.put(List.of(wait.session(), wait.request()), wait));
         return new LockView(
                 byName.atMicros(),
-                table.resources.keySet().stream().map(resources::get).toList(),
+                table.resources.all().stream()
+                        .map(resource -> resources.get(resource.name))
+                        .toList(),
                 table.creationWaits.all().stream()
                         .map(wait -> waits.get(List.of(wait.session.id, wait.number)))
                         .toList());

@@ -55,18 +55,18 @@ final class LeaseInvariants {
             boolean early = until != null && until > monotonicMicros;
             require(!early || ended.reason() != null, "a kept lock was free before its time", effect);
         } else if (effect instanceof LockEffect.LeaseReply stands) {
-            if (stands.standing() == LeaseStatus.OPENED) {
+            if (stands.status() == LeaseStatus.OPENED) {
                 // Its secret may have had a life before, which is forgotten.
                 granted.removeIf(request -> request.session.equals(stands.session()));
                 over.removeIf(request -> request.session.equals(stands.session()));
             }
             Request request = new Request(stands.session(), stands.request());
-            boolean lives = stands.standing() == LeaseStatus.HELD || stands.standing() == LeaseStatus.WAITING;
+            boolean lives = stands.status() == LeaseStatus.HELD || stands.status() == LeaseStatus.WAITING;
             require(!lives || !over.contains(request), "a request is back that was over", effect);
             if (stands.request() > 0
                     && !lives
-                    && stands.standing() != LeaseStatus.OTHER_REQUEST
-                    && stands.standing() != LeaseStatus.NO_LEASE) {
+                    && stands.status() != LeaseStatus.OTHER_REQUEST
+                    && stands.status() != LeaseStatus.NO_LEASE) {
                 over.add(request);
             }
         }

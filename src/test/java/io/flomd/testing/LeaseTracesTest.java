@@ -55,7 +55,7 @@ class LeaseTracesTest {
         }
         news.add(effect.getClass());
         if (effect instanceof LockEffect.LeaseReply stands) {
-            standings.add(stands.standing());
+            standings.add(stands.status());
             if (stands.refusal() != null) {
                 refusals.add(stands.refusal());
             }

@@ -117,7 +117,7 @@ public final class LockInvariants {
 
     private void follow(LockEffect effect) {
         if (effect instanceof LockEffect.LeaseReply stands) {
-            if (stands.standing() == LeaseStatus.OPENED) {
+            if (stands.status() == LeaseStatus.OPENED) {
                 require(openSessions.add(stands.session()), "a lease was opened twice", effect);
             }
             return;

@@ -44,7 +44,7 @@ final class ReferenceLease {
         final AcquireRequest asked;
 
         private LockTimes times;
-        LeaseStatus standing = LeaseStatus.WAITING;
+        LeaseStatus status = LeaseStatus.WAITING;
 
         @Nullable
         Refusal refusal;
@@ -65,7 +65,7 @@ final class ReferenceLease {
         }
 
         boolean isLive() {
-            return standing == LeaseStatus.WAITING || standing == LeaseStatus.HELD;
+            return status == LeaseStatus.WAITING || status == LeaseStatus.HELD;
         }
 
         boolean isCompound() {
@@ -94,7 +94,7 @@ final class ReferenceLease {
             long keep = Math.max(times.keepMicros(), more.keepMicros());
             long hold = Math.max(keep, Math.max(times.holdMicros(), more.holdMicros()));
             times = new LockTimes(times.waitMicros(), times.holdMicros() == 0 ? 0 : hold, keep);
-            if (standing == LeaseStatus.HELD) {
+            if (status == LeaseStatus.HELD) {
                 keptUntilMicros =
                         Math.max(keptUntilMicros, more.keepMicros() == 0 ? 0 : monotonicMicros + more.keepMicros());
                 long longer = more.holdMicros() == 0 ? 0 : monotonicMicros + more.holdMicros();
@@ -104,7 +104,7 @@ final class ReferenceLease {
 
         /** When time changes something. */
         long deadlineMicros() {
-            return switch (standing) {
+            return switch (status) {
                 case WAITING -> waitEndsMicros;
                 case HELD -> holdEndsMicros;
                 default -> Long.MAX_VALUE;
@@ -113,7 +113,7 @@ final class ReferenceLease {
 
         /** What is due and has not ended yet has a microsecond left: nothing would stand for all time. */
         long leftMicros(long monotonicMicros) {
-            if (standing == LeaseStatus.KEPT) {
+            if (status == LeaseStatus.KEPT) {
                 return Math.max(0, keptUntilMicros - monotonicMicros);
             }
             return deadlineMicros() == Long.MAX_VALUE ? 0 : Math.max(1, deadlineMicros() - monotonicMicros);
@@ -194,7 +194,7 @@ final class ReferenceLease {
 
     private void startTimes(long number, long monotonicMicros) {
         Request request = Objects.requireNonNull(request(number));
-        request.standing = LeaseStatus.HELD;
+        request.status = LeaseStatus.HELD;
         request.holdEndsMicros = after(monotonicMicros, request.times.holdMicros());
         request.keptUntilMicros = monotonicMicros + request.times.keepMicros();
     }
@@ -206,11 +206,11 @@ final class ReferenceLease {
     }
 
     /** Nothing that follows changes how a request has ended. */
-    void end(@Nullable Request request, LeaseStatus standing, @Nullable Refusal refusal) {
+    void end(@Nullable Request request, LeaseStatus status, @Nullable Refusal refusal) {
         if (request == null || ended.contains(request)) {
             return;
         }
-        request.standing = standing;
+        request.status = status;
         request.refusal = refusal;
         ended.add(request);
         if (ended.size() > REMEMBERED_REQUESTS) {

@@ -66,7 +66,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         }
         List<LockEffect.LeaseReply> live = lease.requests.stream()
                 .filter(Request::isLive)
-                .map(request -> stands(lease, request, request.standing))
+                .map(request -> stands(lease, request, request.status))
                 .sorted(Comparator.comparingLong(LockEffect.LeaseReply::request))
                 .toList();
         long left = Math.max(0, lease.endsMicros - monotonicMicros);
@@ -148,10 +148,10 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         if (!known.isFor(again)) {
             return false;
         }
-        LockEffect.LeaseReply now = stands(lease, known, known.standing);
+        LockEffect.LeaseReply now = stands(lease, known, known.status);
         List<LockMode> modes = now.locks().stream().map(LeasedLock::mode).toList();
         return modes.equals(again.parts().stream().map(RequestPart::mode).toList())
-                || switch (now.standing()) {
+                || switch (now.status()) {
                     case WAITING -> false;
                     case HELD -> state.downgrades.apply(holders(lease, known), again.parts());
                     default -> true;
@@ -165,7 +165,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
     /** Returns the locks that the client holds by a live request. */
     private List<ReferenceRequest.Holder> holders(ReferenceLease lease, Request request) {
         ReferenceCompound whole = whole(lease, request);
-        if (request.standing != LeaseStatus.HELD) {
+        if (request.status != LeaseStatus.HELD) {
             return List.of();
         }
         return whole == null
@@ -213,7 +213,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
             keep(lease, request);
         } else if (whole != null) {
             state.compounds.release(whole, rollback);
-        } else if (request.standing == LeaseStatus.HELD) {
+        } else if (request.status == LeaseStatus.HELD) {
             state.releaseAndWalk(holders(lease, request).get(0), rollback);
         } else {
             state.endWait(resource(request).waiter(lease.session.id, request.number));
@@ -293,7 +293,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
     /** Keeps a lock for its minimum time after its lease has ended, unless an administrator ended the lease. */
     private void end(ReferenceLease lease, SessionEnd end, @Nullable String reason) {
         List<Request> held = lease.requests.stream()
-                .filter(request -> request.standing == LeaseStatus.HELD)
+                .filter(request -> request.status == LeaseStatus.HELD)
                 .sorted(Comparator.comparingLong(request -> request.number))
                 .toList();
         for (Request request : held) {
@@ -311,7 +311,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
                 .findFirst()
                 .orElseThrow();
         ReferenceCompound whole = whole(lease, request);
-        if (request.standing == LeaseStatus.HELD) {
+        if (request.status == LeaseStatus.HELD) {
             LeaseStatus loss = whole == null ? null : whole.loss;
             List<ReferenceRequest.Holder> holders = holders(lease, request);
             for (ReferenceRequest.Holder holder : holders) {
@@ -342,7 +342,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
     }
 
     private boolean mustBeKept(Request request) {
-        return request.standing == LeaseStatus.HELD && request.keptUntilMicros > monotonicMicros;
+        return request.status == LeaseStatus.HELD && request.keptUntilMicros > monotonicMicros;
     }
 
     private void keep(ReferenceLease lease, Request request) {
@@ -444,19 +444,19 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
     }
 
     private void answer(ReferenceLease lease, Request request) {
-        boolean isFree = request.standing == LeaseStatus.KEPT && request.keptUntilMicros <= monotonicMicros;
-        answer(lease, request, isFree ? LeaseStatus.RELEASED : request.standing);
+        boolean isFree = request.status == LeaseStatus.KEPT && request.keptUntilMicros <= monotonicMicros;
+        answer(lease, request, isFree ? LeaseStatus.RELEASED : request.status);
     }
 
-    private void answer(ReferenceLease lease, Request request, LeaseStatus standing) {
-        state.effects.add(stands(lease, request, standing));
+    private void answer(ReferenceLease lease, Request request, LeaseStatus status) {
+        state.effects.add(stands(lease, request, status));
     }
 
-    private LockEffect.LeaseReply stands(ReferenceLease lease, Request request, LeaseStatus standing) {
+    private LockEffect.LeaseReply stands(ReferenceLease lease, Request request, LeaseStatus status) {
         ReferenceCompound whole = request.isLive() ? whole(lease, request) : null;
         if (whole != null) {
             List<LeasedLock> locks = state.compounds.locks(whole);
-            LeaseStatus shown = standing == LeaseStatus.HELD && whole.loss != null ? whole.loss : standing;
+            LeaseStatus shown = status == LeaseStatus.HELD && whole.loss != null ? whole.loss : status;
             return new LockEffect.LeaseReply(
                     lease.session.id,
                     request.number,
@@ -469,7 +469,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         return new LockEffect.LeaseReply(
                 lease.session.id,
                 request.number,
-                standing,
+                status,
                 request.isLive()
                         ? Objects.requireNonNull(state.resource(request.name()))
                                 .leased(lease.session.id, request.number)
@@ -478,7 +478,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
                 request.leftMicros(monotonicMicros));
     }
 
-    private void answer(LeaseKey key, long number, LeaseStatus standing, @Nullable Refusal refusal, long leftMicros) {
-        state.effects.add(new LockEffect.LeaseReply(key.session(), number, standing, null, refusal, leftMicros));
+    private void answer(LeaseKey key, long number, LeaseStatus status, @Nullable Refusal refusal, long leftMicros) {
+        state.effects.add(new LockEffect.LeaseReply(key.session(), number, status, null, refusal, leftMicros));
     }
 }

@@ -385,7 +385,7 @@ final class ReferenceState {
     /** Describes the client of a request to others. */
     SessionInfo clientOf(ReferenceRequest request) {
         SessionInfo info = infoOf(request.session());
-        return (request.session().isKept() ? info.afterItsEnd() : info)
+        return (request.session().isKept() ? info.asKeeper() : info)
                 .withReason(request.asked().options().reason());
     }
 

@@ -1,7 +1,7 @@
 package io.flomd.testing;
 
 import io.flomd.engine.ZoneTables;
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.flomd.admin.api;
 
 import io.flomd.admin.ApiProblem;
-import io.flomd.resource.TimeWithUnit;
+import io.flomd.text.TimeWithUnit;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.flomd.cluster.ClusterAdmin;
 import io.flomd.cluster.ClusterStatus;
 import io.flomd.cluster.LogStatus;
 import io.flomd.cluster.RefusedChangeException;
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;

@@ -263,7 +263,7 @@ final class EventStreams {
 
         /** Whether this node has lost its cluster. The lease may continue, and its client asks another node. */
         private static boolean isUnknown(SessionEffect effect) {
-            return effect instanceof LeaseReply reply && reply.standing() == LeaseStatus.UNKNOWN;
+            return effect instanceof LeaseReply reply && reply.status() == LeaseStatus.UNKNOWN;
         }
 
         private void open(LeaseKey key, EventLoop loop, FluxSink<SessionEffect> sink, long renewalMillis) {
@@ -281,8 +281,8 @@ final class EventStreams {
 
         private String text(SessionEffect effect) {
             if (effect instanceof LeaseReply reply) {
-                boolean isOpen = reply.standing() == LeaseStatus.RENEWED;
-                return isOpen ? HEARTBEAT : event("ended", null, null, MeterNames.of(reply.standing()));
+                boolean isOpen = reply.status() == LeaseStatus.RENEWED;
+                return isOpen ? HEARTBEAT : event("ended", null, null, MeterNames.of(reply.status()));
             } else if (effect instanceof LockEffect.Granted granted) {
                 return granted(granted.request(), granted.resource(), granted.token(), granted.element());
             } else if (effect instanceof LockEffect.AllGranted all) {

@@ -14,7 +14,6 @@ import io.flomd.engine.OtherPool;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
-import io.flomd.resource.Traceparent;
 import io.flomd.table.AcquireOptions;
 import io.flomd.table.AcquireRequest;
 import io.flomd.table.Compound;
@@ -25,6 +24,7 @@ import io.flomd.table.Obstacle;
 import io.flomd.table.Parent;
 import io.flomd.table.RequestPart;
 import io.flomd.table.SessionInfo;
+import io.flomd.text.Traceparent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,7 +102,7 @@ record LeaseLockHandlers(
                 .flatMap(reply -> call.severalLocks(number)
                         .release()
                         .map(parts -> LeaseResponses.released(parts.stream()
-                                .filter(part -> part.standing() != LeaseStatus.RELEASED)
+                                .filter(part -> part.status() != LeaseStatus.RELEASED)
                                 .findFirst()
                                 .orElse(reply))));
     }
@@ -161,19 +161,19 @@ record LeaseLockHandlers(
     private ApiRoute.Reply respond(
             LeaseHandlers.LeaseCall call, AcquireRequest wanted, List<LeaseReply> replies, @Nullable String warning) {
         LeaseReply last = replies.get(replies.size() - 1);
-        if (last.standing() == LeaseStatus.HELD) {
+        if (last.status() == LeaseStatus.HELD) {
             return LeaseResponses.held(
                     replies.stream().flatMap(reply -> reply.locks().stream()).toList(),
                     last,
                     warning,
                     name -> OtherPool.warning(
                             name, engine, other -> settings.access().maySee(call.subject(), other)));
-        } else if (last.standing() == LeaseStatus.UNKNOWN) {
+        } else if (last.status() == LeaseStatus.UNKNOWN) {
             // The client continues at another node.
             settings.traces().onSessionEnded(last.session());
         }
         Obstacle obstacle = engine.query(table -> table.obstacle(wanted, last.session()::equals));
-        if (last.standing() != LeaseStatus.WAITING) {
+        if (last.status() != LeaseStatus.WAITING) {
             throw LeaseResponses.failed(last, wanted, obstacle, call.endReason(last.request()));
         } else if (wanted.options().takesOver()
                 && !last.locks().get(0).options().takesOver()) {
@@ -213,7 +213,7 @@ record LeaseLockHandlers(
             }
         }
         // Below table level 3, a lease would also take the numbers of several locks for its last ones.
-        String why = engine.whyNotYet(isLoop ? wanted.locks().get(0).with(SeveralLocks.OPTIONS) : wanted);
+        String why = engine.whyUnsupported(isLoop ? wanted.locks().get(0).with(SeveralLocks.OPTIONS) : wanted);
         if (why != null) {
             throw ApiProblem.of(ProblemType.NOT_READY, why);
         }

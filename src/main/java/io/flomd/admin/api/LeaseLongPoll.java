@@ -98,15 +98,15 @@ final class LeaseLongPoll {
             if (waiting != null && endsWait(effect)) {
                 command.accept(open);
             }
-        } else if (reply.standing() == LeaseStatus.WAITING && pollMillis > 0) {
+        } else if (reply.status() == LeaseStatus.WAITING && pollMillis > 0) {
             if (waiting == null) {
                 end = loop.schedule(() -> answer(Objects.requireNonNull(waiting)), pollMillis, TimeUnit.MILLISECONDS);
                 open.renew();
             }
             waiting = reply;
-        } else if (waiting != null && reply.standing() == LeaseStatus.RENEWED) {
+        } else if (waiting != null && reply.status() == LeaseStatus.RENEWED) {
             renewal = loop.schedule(open::renew, reply.leftMicros() / RENEWALS_IN_TTL, TimeUnit.MICROSECONDS);
-        } else if (reply.standing() == LeaseStatus.UNKNOWN) {
+        } else if (reply.status() == LeaseStatus.UNKNOWN) {
             answer(reply);
         } else {
             switch (open.validity()) {

@@ -126,7 +126,7 @@ final class LeaseParameters {
                 LeaseSecret.ALLOWED,
                 "^" + LeaseSecret.FORM + "$",
                 text -> {
-                    if (!LeaseSecret.isOne(text)) {
+                    if (!LeaseSecret.isValid(text)) {
                         throw ApiProblem.parameter(name, text.length() + " characters", LeaseSecret.ALLOWED);
                     }
                     return text;

@@ -42,8 +42,8 @@ record LeaseResponses(EngineClock clock) {
      * @throws ApiProblem if the lease is not open
      */
     static ApiRoute.Reply lease(LeaseReply reply, @Nullable String secret, List<ApiModel.LostLock> lost) {
-        boolean isNew = reply.standing() == LeaseStatus.OPENED;
-        if (!isNew && reply.standing() != LeaseStatus.RENEWED) {
+        boolean isNew = reply.status() == LeaseStatus.OPENED;
+        if (!isNew && reply.status() != LeaseStatus.RENEWED) {
             throw problem(reply);
         }
         return new ApiRoute.Reply(
@@ -54,7 +54,7 @@ record LeaseResponses(EngineClock clock) {
 
     /** @throws ApiProblem if the lease did not exist, or if its state is unknown */
     static ApiRoute.Reply ended(LeaseReply reply) {
-        if (reply.standing() != LeaseStatus.LEASE_OVER) {
+        if (reply.status() != LeaseStatus.LEASE_OVER) {
             throw problem(reply);
         }
         return ok(new ApiModel.EndedLease(reply.session().toString()));
@@ -202,11 +202,11 @@ record LeaseResponses(EngineClock clock) {
 
     /** @throws ApiProblem if the lease does not exist */
     static ApiRoute.Reply released(LeaseReply reply) {
-        return switch (reply.standing()) {
+        return switch (reply.status()) {
             case KEPT -> ok(new ApiModel.ReturnedLock("kept", millisOrNull(reply.leftMicros()), null));
             case RELEASED, REFUSED, FORGOTTEN -> ok(new ApiModel.ReturnedLock("free", null, null));
             case EXPIRED, REVOKED, PARENT_ENDED ->
-                ok(new ApiModel.ReturnedLock("free", null, MeterNames.of(reply.standing())));
+                ok(new ApiModel.ReturnedLock("free", null, MeterNames.of(reply.status())));
             default -> throw problem(reply);
         };
     }
@@ -227,14 +227,14 @@ record LeaseResponses(EngineClock clock) {
                 lock.name().text(),
                 lock.mode().name(),
                 lock.quantity() == 0 ? null : lock.quantity(),
-                MeterNames.of(reply.standing()),
+                MeterNames.of(reply.status()),
                 lock.token() == 0 ? null : Long.toString(lock.token()),
                 lock.element(),
                 ModelWriter.elements(lock.name(), lock.element()),
                 lock.options().reason(),
                 ModelWriter.priority(lock.options()),
                 millisOrNull(reply.leftMicros()),
-                reply.standing() == LeaseStatus.WAITING ? waitedMillis(lock) : null);
+                reply.status() == LeaseStatus.WAITING ? waitedMillis(lock) : null);
     }
 
     private long waitedMillis(LeasedLock lock) {
@@ -259,7 +259,7 @@ record LeaseResponses(EngineClock clock) {
         if (refusal != null) {
             return refused(refusal, reason);
         }
-        return switch (reply.standing()) {
+        return switch (reply.status()) {
             case NO_LEASE ->
                 ApiProblem.of(ProblemType.NO_SUCH_LEASE, "there is no lease with this secret; name a ttl to open it");
             case LEASE_OVER ->
@@ -278,9 +278,9 @@ record LeaseResponses(EngineClock clock) {
             default ->
                 ApiProblem.because(
                         ProblemType.REQUEST_OVER,
-                        MeterNames.of(reply.standing()),
+                        MeterNames.of(reply.status()),
                         "request " + SeveralLocks.clientNumber(reply.request()) + " is over: its lock was "
-                                + describeEnd(reply.standing()) + inBrackets(reason)
+                                + describeEnd(reply.status()) + inBrackets(reason)
                                 + (reply.lock() == null ? "" : "; delete the request when its work has ended")
                                 + "; a new one needs a greater number");
         };

@@ -1,11 +1,11 @@
 package io.flomd.admin.api;
 
 import io.flomd.engine.EngineObserver;
-import io.flomd.table.BoundedText;
 import io.flomd.table.LeaseCommand;
 import io.flomd.table.LockCommand;
 import io.flomd.table.LockEffect;
 import io.flomd.table.SessionId;
+import io.flomd.text.BoundedText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -78,7 +78,7 @@ record SeveralLocks(LeaseHandlers.LeaseCall lease, long number) {
 
     private boolean hasEnded() {
         LeaseReply end = lease.engine().query(table -> table.endedRequest(lease.key(), partNumber(number, 0, 0)));
-        return end != null && end.standing() != LeaseStatus.FORGOTTEN;
+        return end != null && end.status() != LeaseStatus.FORGOTTEN;
     }
 
     /** @throws ApiProblem if this class serves a request with the number, so that no other request can have it */
@@ -130,7 +130,7 @@ record SeveralLocks(LeaseHandlers.LeaseCall lease, long number) {
         List<LeaseReply> others = engine.query(table -> {
             LeaseKey key = table.leaseKey(lost.session());
             LeaseReply end = key == null ? null : table.endedRequest(key, lost.request());
-            return key == null || end == null || end.standing() != LeaseStatus.REVOKED
+            return key == null || end == null || end.status() != LeaseStatus.REVOKED
                     ? List.of()
                     : open(table, key, clientNumber(lost.request()));
         });
@@ -198,7 +198,7 @@ record SeveralLocks(LeaseHandlers.LeaseCall lease, long number) {
                     ? Mono.just(List.of(ended))
                     : Flux.range(0, requests.size())
                             .concatMap(this::request)
-                            .takeUntil(reply -> reply.standing() != LeaseStatus.HELD)
+                            .takeUntil(reply -> reply.status() != LeaseStatus.HELD)
                             .collectList();
         }
 
@@ -235,7 +235,7 @@ record SeveralLocks(LeaseHandlers.LeaseCall lease, long number) {
             LeaseReply ended = ended();
             LeaseReply last = ended == null ? replies.get(replies.size() - 1) : ended;
             mustRepeat = false;
-            return switch (last.standing()) {
+            return switch (last.status()) {
                 case HELD -> {
                     // Counts the times of all locks from now on, and finds out which one was lost during a wait.
                     mustRepeat = !isComplete
@@ -260,8 +260,8 @@ record SeveralLocks(LeaseHandlers.LeaseCall lease, long number) {
         private LeaseReply afterRelease(List<LeaseReply> ends, LeaseReply last) {
             for (LeaseReply end : ends) {
                 if (end.refusal() != null
-                        || end.standing() == LeaseStatus.REVOKED
-                        || end.standing() == LeaseStatus.EXPIRED) {
+                        || end.status() == LeaseStatus.REVOKED
+                        || end.status() == LeaseStatus.EXPIRED) {
                     mustRepeat = end.refusal() == Refusal.DEADLOCK && attempt + 1 < MAX_ATTEMPTS;
                     attempt += mustRepeat ? 1 : 0;
                     return end;
@@ -279,7 +279,7 @@ record SeveralLocks(LeaseHandlers.LeaseCall lease, long number) {
             }
             LeaseReply end = lease.engine().query(table -> table.endedRequest(key, number));
             // A lease also forgets numbers that it has never had.
-            return end == null || (end.standing() != LeaseStatus.RELEASED && !open().isEmpty())
+            return end == null || (end.status() != LeaseStatus.RELEASED && !open().isEmpty())
                     ? null
                     : new LeaseReply(key.session(), number, LeaseStatus.RELEASED, null, null, 0);
         }

@@ -1,6 +1,6 @@
 package io.flomd.admin.credential;
 
-import io.flomd.resource.TextFileDecoder;
+import io.flomd.text.TextFileDecoder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -1,11 +1,15 @@
-package io.flomd.table;
+package io.flomd.table.timestamp;
 
-import static io.flomd.table.LockTable.NEWEST_LEVEL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.engine.ZoneTables;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LockEffect;
+import io.flomd.table.LockLimits;
+import io.flomd.table.LockTable;
+import io.flomd.table.SessionId;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.SessionCommands;
 import java.time.ZoneId;
@@ -15,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Formats of timestamp resources: strftime as the C library prints it, fractions of a second, and the resolution. */
 class TimestampFormatTest {
+    private static final int MAX_LENGTH = 400;
     private static final TableZone ROME = ZoneTables.of(ZoneId.of("Europe/Rome"));
     private static final String CODES = "aAbBcCdDeFgGhHIjklmMpPrRsSTuUVwWxXyYzZ";
 
@@ -35,7 +40,7 @@ class TimestampFormatTest {
         for (char code : CODES.toCharArray()) {
             format.append(format.isEmpty() ? "%" : "|%").append(code);
         }
-        assertThat(new TimestampFormat(format.toString()).format(epochSecond * 1_000_000, ROME, NEWEST_LEVEL))
+        assertThat(parse(format.toString()).format(epochSecond * 1_000_000, ROME, false))
                 .isEqualTo(expected);
     }
 
@@ -72,8 +77,7 @@ class TimestampFormatTest {
                     """)
     void flagsAndWidthsMeanWhatTheyMeanInC(String format, String expected) {
         TableZone india = ZoneTables.of(ZoneId.of("Asia/Kolkata"));
-        assertThat(new TimestampFormat(format).format(1_771_059_845_000_000L, india, NEWEST_LEVEL))
-                .isEqualTo(expected);
+        assertThat(parse(format).format(1_771_059_845_000_000L, india, false)).isEqualTo(expected);
     }
 
     /** Nodes of release 3db6ca8 write zeros, and all nodes of a cluster must grant the same element. */
@@ -97,7 +101,7 @@ class TimestampFormatTest {
         "%d, 0", "S, 0", "%Y%m%d, 0", "%%S, 1000000"
     })
     void theResolutionFollowsFromTheFinestCode(String format, long resolutionMicros) {
-        assertThat(new TimestampFormat(format).resolutionMicros()).isEqualTo(resolutionMicros);
+        assertThat(parse(format).resolutionMicros()).isEqualTo(resolutionMicros);
     }
 
     @ParameterizedTest
@@ -114,8 +118,7 @@ class TimestampFormatTest {
         "%%%S, %19"
     })
     void fractionsAreCutOffAndUnknownCodesStay(String format, String expected) {
-        assertThat(new TimestampFormat(format).format(1_795_402_339_407_999L, ROME, NEWEST_LEVEL))
-                .isEqualTo(expected);
+        assertThat(parse(format).format(1_795_402_339_407_999L, ROME, false)).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -137,13 +140,13 @@ class TimestampFormatTest {
         "%F%T#f, true"
     })
     void aFormatIsCompleteIfEveryMomentLooksDifferent(String format, boolean complete) {
-        assertThat(new TimestampFormat(format).isComplete()).isEqualTo(complete);
+        assertThat(parse(format).isComplete()).isEqualTo(complete);
     }
 
     @ParameterizedTest
     @CsvSource({"%s, true", "%F%T%z, true", "%F%T, false", "%T%z, false", "%F%T%Z, false"})
     void aFormatIsUniversalIfTheRepeatedHourLooksDifferentToo(String format, boolean universal) {
-        assertThat(new TimestampFormat(format).isUniversal()).isEqualTo(universal);
+        assertThat(parse(format).isUniversal()).isEqualTo(universal);
     }
 
     @Test
@@ -151,11 +154,11 @@ class TimestampFormatTest {
         assertThat(isTooLong("%S".repeat(TimestampFormat.MAX_CODES))).isFalse();
         assertThat(isTooLong("%S".repeat(TimestampFormat.MAX_CODES + 1))).isTrue();
         assertThat(isTooLong("#f".repeat(TimestampFormat.MAX_CODES + 1))).isTrue();
-        String literal = "x".repeat(SlotResource.MAX_ELEMENT_LENGTH - 24);
+        String literal = "x".repeat(MAX_LENGTH - 24);
         assertThat(isTooLong("%c" + literal)).isFalse();
         assertThat(isTooLong("%c" + literal + "x")).isTrue();
-        assertThat(isTooLong("%" + SlotResource.MAX_ELEMENT_LENGTH + "S")).isFalse();
-        assertThat(isTooLong("%" + (SlotResource.MAX_ELEMENT_LENGTH + 1) + "S")).isTrue();
+        assertThat(isTooLong("%" + MAX_LENGTH + "S")).isFalse();
+        assertThat(isTooLong("%" + (MAX_LENGTH + 1) + "S")).isTrue();
         assertThat(isTooLong("%99999999999S")).isTrue();
         assertThat(isTooLong("%A".repeat(44))).isFalse();
         assertThat(isTooLong("%A".repeat(45))).isTrue();
@@ -165,8 +168,7 @@ class TimestampFormatTest {
     void noCodeMakesMoreThanItsGreatestLength() {
         for (char code : CODES.toCharArray()) {
             for (long day = 0; day < 400; day++) {
-                String text = new TimestampFormat("%" + code)
-                        .format((1_700_000_000 + day * 86_399) * 1_000_000, ROME, NEWEST_LEVEL);
+                String text = parse("%" + code).format((1_700_000_000 + day * 86_399) * 1_000_000, ROME, false);
                 assertThat(text.length()).as("%%%s", code).isBetween(1, Strftime.maxLength(code, Strftime.Style.PLAIN));
             }
         }
@@ -179,16 +181,16 @@ class TimestampFormatTest {
             for (int codes = 1 + random.nextInt(3); codes > 0; codes--) {
                 text.append('%').append(CODES.charAt(random.nextInt(CODES.length())));
             }
-            TimestampFormat format = new TimestampFormat(text + (random.nextBoolean() ? "#ff" : ""));
+            TimestampFormat format = parse(text + (random.nextBoolean() ? "#ff" : ""));
             // Around the end of summer time of 2024, where most things happen.
             long base = 1_729_990_800_000_000L + random.nextInt(7200) * 1_000_000L - 3_600_000_000L;
             for (int i = 0; i < 200; i++) {
                 long one = base + random.nextInt(1_000) * 10_000L * (random.nextBoolean() ? 1 : 360_000);
                 long other = base + random.nextInt(1_000) * 10_000L * (random.nextBoolean() ? 1 : 360_000);
                 if (format.fingerprint(one, ROME) == format.fingerprint(other, ROME)) {
-                    assertThat(format.format(one, ROME, NEWEST_LEVEL))
+                    assertThat(format.format(one, ROME, false))
                             .as("%s", text)
-                            .isEqualTo(format.format(other, ROME, NEWEST_LEVEL));
+                            .isEqualTo(format.format(other, ROME, false));
                 }
             }
         });
@@ -202,20 +204,31 @@ class TimestampFormatTest {
             for (int codes = 1 + random.nextInt(3); codes > 0; codes--) {
                 text.append('%').append(withoutZone.charAt(random.nextInt(withoutZone.length())));
             }
-            TimestampFormat format = new TimestampFormat(text + (random.nextBoolean() ? "#ff" : ""));
+            TimestampFormat format = parse(text + (random.nextBoolean() ? "#ff" : ""));
             long base = 1_729_990_800_000_000L + random.nextInt(7200) * 1_000_000L;
             for (int i = 0; i < 200; i++) {
                 long other = base + random.nextInt(1_000) * 10_000L * (random.nextBoolean() ? 1 : 360_000);
                 if (format.fingerprint(base, ROME) != format.fingerprint(other, ROME)) {
-                    assertThat(format.format(base, ROME, NEWEST_LEVEL))
+                    assertThat(format.format(base, ROME, false))
                             .as("%s", text)
-                            .isNotEqualTo(format.format(other, ROME, NEWEST_LEVEL));
+                            .isNotEqualTo(format.format(other, ROME, false));
                 }
             }
         });
     }
 
+    @Test
+    void stopsParsingAfterFirstCodeAboveLimit() {
+        TimestampFormat format = parse("x%S".repeat(100_000));
+        assertThat(format.isTooLong()).isTrue();
+        assertThat(format.parts.size()).isEqualTo(2 * (TimestampFormat.MAX_CODES + 1));
+    }
+
     private static boolean isTooLong(String format) {
-        return new TimestampFormat(format).isTooLong();
+        return parse(format).isTooLong();
+    }
+
+    private static TimestampFormat parse(String format) {
+        return new TimestampFormat(format, MAX_LENGTH);
     }
 }

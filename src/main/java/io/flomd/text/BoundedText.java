@@ -1,4 +1,4 @@
-package io.flomd.table;
+package io.flomd.text;
 
 import java.nio.charset.StandardCharsets;
 

@@ -1,15 +1,15 @@
-package io.flomd.table;
+package io.flomd.table.collection;
 
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /** List whose items can be removed in constant time through their {@link Link}. Not thread-safe. */
-class DoublyLinkedList<T> implements Iterable<T> {
+public class DoublyLinkedList<T> implements Iterable<T> {
     private @Nullable Link<T> first;
     private @Nullable Link<T> last;
 
-    static final class Link<T> {
+    public static final class Link<T> {
         private final T item;
         private @Nullable Link<T> before;
         private @Nullable Link<T> after;
@@ -19,7 +19,7 @@ class DoublyLinkedList<T> implements Iterable<T> {
         }
     }
 
-    final Link<T> add(T item) {
+    public final Link<T> add(T item) {
         Link<T> link = new Link<>(item);
         Link<T> end = last;
         if (end == null) {
@@ -33,7 +33,7 @@ class DoublyLinkedList<T> implements Iterable<T> {
     }
 
     /** @throws IllegalStateException if the link is null, because its item is in no list */
-    final void remove(@Nullable Link<T> link) {
+    public final void remove(@Nullable Link<T> link) {
         if (link == null) {
             throw new IllegalStateException("the item is not in the list");
         }
@@ -53,11 +53,11 @@ class DoublyLinkedList<T> implements Iterable<T> {
         link.after = null;
     }
 
-    final @Nullable T first() {
+    public final @Nullable T first() {
         return first == null ? null : first.item;
     }
 
-    final boolean isEmpty() {
+    public final boolean isEmpty() {
         return first == null;
     }
 

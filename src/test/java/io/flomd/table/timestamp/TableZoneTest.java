@@ -1,9 +1,9 @@
-package io.flomd.table;
+package io.flomd.table.timestamp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flomd.table.TableZone.Period;
+import io.flomd.table.timestamp.TableZone.Period;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

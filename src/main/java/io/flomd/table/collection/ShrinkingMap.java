@@ -1,4 +1,4 @@
-package io.flomd.table;
+package io.flomd.table.collection;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A map that releases memory when entries are removed. {@link java.util.HashMap} never shrinks its table. Not
  * thread-safe.
  */
-final class ShrinkingMap<K, V> {
+public final class ShrinkingMap<K, V> {
     /** Maximum size that is not worth shrinking, because the map will probably grow again. */
     private static final int SMALL = 16;
 
@@ -24,32 +24,30 @@ final class ShrinkingMap<K, V> {
         this.copy = copy;
     }
 
-    ShrinkingMap() {
+    public ShrinkingMap() {
         this(new HashMap<>(2), HashMap::new);
     }
 
     /** Creates a map that keeps the order of insertion. */
-    static <K, V> ShrinkingMap<K, V> ordered() {
+    public static <K, V> ShrinkingMap<K, V> ordered() {
         return new ShrinkingMap<>(new LinkedHashMap<>(2), LinkedHashMap::new);
     }
 
     /** Returns the entries, which must not be changed. */
-    Map<K, V> all() {
+    public Map<K, V> all() {
         return map;
     }
 
-    @Nullable
-    V get(K key) {
+    public @Nullable V get(K key) {
         return map.get(key);
     }
 
-    void put(K key, V value) {
+    public void put(K key, V value) {
         map.put(key, value);
         maxSize = Math.max(maxSize, map.size());
     }
 
-    @Nullable
-    V remove(K key) {
+    public @Nullable V remove(K key) {
         V removed = map.remove(key);
         if (maxSize > SMALL && map.size() < maxSize / 4) {
             map = copy.apply(map);
@@ -58,7 +56,7 @@ final class ShrinkingMap<K, V> {
         return removed;
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return map.isEmpty();
     }
 }

@@ -1,5 +1,6 @@
-package io.flomd.table;
+package io.flomd.table.timestamp;
 
+import io.flomd.text.BoundedText;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
@@ -80,7 +81,7 @@ public final class TableZone {
     }
 
     /** Returns the local time as microseconds since 1970-01-01 00:00 local time. */
-    long localMicros(long epochMicros) {
+    public long localMicros(long epochMicros) {
         return epochMicros + offsetMicros(index(Math.floorDiv(epochMicros, SECOND_MICROS)));
     }
 
@@ -92,7 +93,7 @@ public final class TableZone {
      * Returns the first moment, not before the given one, at which the local time is at least the given one; both in
      * microseconds.
      */
-    long firstAtLocal(long notBeforeMicros, long localMicros) {
+    public long firstAtLocal(long notBeforeMicros, long localMicros) {
         int period = index(Math.floorDiv(notBeforeMicros, SECOND_MICROS));
         long earliest = notBeforeMicros;
         while (true) {

@@ -1,4 +1,4 @@
-package io.flomd.table;
+package io.flomd.table.collection;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * List whose entries have ascending numbers. Adding and removing take constant time on average. Searching by number
  * takes logarithmic time, so that a view can continue after its last page. Not thread-safe.
  */
-final class AppendList<T extends AppendList.Entry> implements Iterable<T> {
+public final class AppendList<T extends AppendList.Entry> implements Iterable<T> {
     private static final @Nullable Entry[] NONE = {};
 
     /** Maximum number of entries that are inserted one by one. Sorting the list is faster for more. */
@@ -31,12 +31,12 @@ final class AppendList<T extends AppendList.Entry> implements Iterable<T> {
     private int offset;
 
     /** An entry, which can be in only one list at a time. */
-    abstract static class Entry {
+    public abstract static class Entry {
         int index;
     }
 
     /** Adds entries in order. Adding before others takes at most linear time, however many are added together. */
-    void add(List<T> added, ToLongFunction<T> numberOf) {
+    public void add(List<T> added, ToLongFunction<T> numberOf) {
         if (size == 0 || numberOf.applyAsLong(added.get(0)) >= numberOf.applyAsLong(at(end - 1))) {
             added.forEach(this::add);
         } else if (added.size() <= MAX_INSERTED) {
@@ -85,7 +85,7 @@ final class AppendList<T extends AppendList.Entry> implements Iterable<T> {
         entry.index = slot - offset;
     }
 
-    void add(T entry) {
+    public void add(T entry) {
         if (end == entries.length) {
             if (size > entries.length / 2) {
                 // Entries keep their index, so none of them is touched.
@@ -99,7 +99,7 @@ final class AppendList<T extends AppendList.Entry> implements Iterable<T> {
     }
 
     /** @throws IllegalStateException if the entry is not in this list */
-    void remove(T entry) {
+    public void remove(T entry) {
         int index = entry.index + offset;
         if (index < 0 || index >= end || entries[index] != entry) {
             throw new IllegalStateException(entry + " is not in the list");
@@ -120,11 +120,11 @@ final class AppendList<T extends AppendList.Entry> implements Iterable<T> {
         }
     }
 
-    int size() {
+    public int size() {
         return size;
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return size == 0;
     }
 
@@ -134,7 +134,7 @@ final class AppendList<T extends AppendList.Entry> implements Iterable<T> {
     }
 
     /** Returns the entries with a greater number. */
-    Iterable<T> after(long number, ToLongFunction<T> numberOf) {
+    public Iterable<T> after(long number, ToLongFunction<T> numberOf) {
         return () -> new From(firstAfter(number, numberOf));
     }
 

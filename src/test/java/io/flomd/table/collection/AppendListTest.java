@@ -1,4 +1,4 @@
-package io.flomd.table;
+package io.flomd.table.collection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.flomd.resource;
+package io.flomd.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -35,7 +35,7 @@ class EscapedTextTest {
     void noCharacterOfAnyPlaneEscapesTheEscape() {
         for (int c = 0; c <= Character.MAX_CODE_POINT; c++) {
             String shown = EscapedText.of(new String(Character.toChars(c)));
-            assertThat(shown.codePoints().noneMatch(EscapedText::isShapeless))
+            assertThat(shown.codePoints().noneMatch(EscapedText::isUnprintable))
                     .as("%x", c)
                     .isTrue();
         }

@@ -1,7 +1,7 @@
-package io.flomd.table;
+package io.flomd.table.timestamp;
 
 import io.flomd.resource.ClockCodes;
-import io.flomd.table.TableZone.WallTime;
+import io.flomd.table.timestamp.TableZone.WallTime;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,9 +10,9 @@ import java.util.List;
  * Format of a timestamp resource: C's strftime with the extension {@code #f} to {@code #ffffff} for fractions of a
  * second (FLoM protocol, timestamp resource).
  */
-final class TimestampFormat {
+public final class TimestampFormat {
     /** Maximum number of codes and fractions, each of which takes time at every grant. */
-    static final int MAX_CODES = 64;
+    public static final int MAX_CODES = 64;
 
     private static final int MAX_FRACTION_DIGITS = 6;
     private static final long SECOND = 1_000_000;
@@ -21,6 +21,7 @@ final class TimestampFormat {
     private static final long[] UNITS = {SECOND, 100_000, 10_000, 1_000, 100, 10, 1};
 
     final List<Part> parts = new ArrayList<>();
+    private final int maxLength;
     private final long resolutionMicros;
     private int codes;
     private int fields;
@@ -31,7 +32,8 @@ final class TimestampFormat {
     private long lastDayFingerprint;
 
     /**
-     * A literal, a strftime code with its style, or a fraction of a second. {@link MemoryEstimate} relies on its size.
+     * A literal, a strftime code with its style, or a fraction of a second. The table's memory estimate depends on the
+     * size of this record.
      */
     private record Part(String literal, char code, Strftime.Style style, byte fractionDigits) {
         Part(String literal) {
@@ -51,31 +53,33 @@ final class TimestampFormat {
         }
     }
 
-    TimestampFormat(String format) {
+    /** @param maxLength maximum length of a formatted timestamp; see {@link #isTooLong} */
+    public TimestampFormat(String format, int maxLength) {
+        this.maxLength = maxLength;
         this.resolutionMicros = resolution(format);
         parse(format);
     }
 
     /** Whether the format has too many codes, or makes too long elements. */
-    boolean isTooLong() {
+    public boolean isTooLong() {
         int length = 0;
         for (Part part : parts) {
             length += part.isFraction()
                     ? 1 + part.fractionDigits
                     : part.code != 0 ? Strftime.maxLength(part.code, part.style) : part.literal.length();
         }
-        return codes > MAX_CODES || length > SlotResource.MAX_ELEMENT_LENGTH;
+        return codes > MAX_CODES || length > maxLength;
     }
 
     /** Returns the minimum time between two grants in microseconds; 0 if the format is too coarse. */
-    long resolutionMicros() {
+    public long resolutionMicros() {
         return resolutionMicros;
     }
 
     /**
      * Whether moments in different local buckets always have different texts. A bucket is as long as the resolution.
      */
-    boolean isComplete() {
+    public boolean isComplete() {
         int needed = Strftime.DATE | Strftime.HOUR;
         if (resolutionMicros <= 60 * SECOND) {
             needed |= Strftime.MINUTE;
@@ -91,7 +95,7 @@ final class TimestampFormat {
     }
 
     /** Whether moments have different texts even when the local time repeats. */
-    boolean isUniversal() {
+    public boolean isUniversal() {
         return (fields & Strftime.EPOCH) != 0 || (isComplete() && (fields & Strftime.OFFSET) != 0);
     }
 
@@ -99,7 +103,7 @@ final class TimestampFormat {
      * Returns a fingerprint of the moment's text, which is much faster to compute than the text. Different fingerprints
      * can have the same text if a format is ambiguous.
      */
-    long fingerprint(long epochMicros, TableZone zone) {
+    public long fingerprint(long epochMicros, TableZone zone) {
         long second = Math.floorDiv(zone.localMicros(epochMicros), SECOND);
         long fingerprint = Strftime.mix(dayFingerprint(Math.floorDiv(second, DAY_SECONDS)), clockFingerprint(second));
         if (fractionUnit < SECOND) {
@@ -143,8 +147,13 @@ final class TimestampFormat {
         return fingerprint << 6 | ((fields & Strftime.SECOND) == 0 ? 0 : ofDay % 60);
     }
 
-    /** @param tableLevel before level 3, {@code %12s} has leading zeros instead of blanks */
-    String format(long epochMicros, TableZone zone, int tableLevel) {
+    /**
+     * Formats a moment in the given zone.
+     *
+     * @param padsEpochWithZeros whether {@code %12s} is padded with zeros instead of spaces, as it is below table level
+     *     3
+     */
+    public String format(long epochMicros, TableZone zone, boolean padsEpochWithZeros) {
         WallTime time = zone.at(epochMicros);
         int micros = (int) Math.floorMod(epochMicros, SECOND);
         StringBuilder out = new StringBuilder();
@@ -153,7 +162,7 @@ final class TimestampFormat {
                 Strftime.appendPadded(out.append('.'), micros, MAX_FRACTION_DIGITS, '0');
                 out.setLength(out.length() - (MAX_FRACTION_DIGITS - part.fractionDigits));
             } else if (part.code != 0) {
-                boolean hasZeros = part.code == 's' && tableLevel < LockTable.LEVEL_3;
+                boolean hasZeros = part.code == 's' && padsEpochWithZeros;
                 Strftime.append(out, part.code, hasZeros ? part.style.withZeros() : part.style, time);
             } else {
                 out.append(part.literal);
@@ -231,7 +240,7 @@ final class TimestampFormat {
         return c >= '0' && c <= '9';
     }
 
-    private static Strftime.Style styleIn(String format, int from, int to) {
+    private Strftime.Style styleIn(String format, int from, int to) {
         boolean zeros = false;
         boolean otherCase = false;
         int width = 0;
@@ -240,7 +249,7 @@ final class TimestampFormat {
             otherCase |= c == '#';
             zeros |= c == '0' && width == 0;
             if (isDigit(c)) {
-                width = Math.min(SlotResource.MAX_ELEMENT_LENGTH + 1, width * 10 + c - '0');
+                width = Math.min(maxLength + 1, width * 10 + c - '0');
             }
         }
         return new Strftime.Style(width, zeros, otherCase);

@@ -1,6 +1,6 @@
-package io.flomd.table;
+package io.flomd.table.timestamp;
 
-import io.flomd.table.TableZone.WallTime;
+import io.flomd.table.timestamp.TableZone.WallTime;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.temporal.ChronoField;

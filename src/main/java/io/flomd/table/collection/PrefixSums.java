@@ -1,11 +1,11 @@
-package io.flomd.table;
+package io.flomd.table.collection;
 
 /** Operations on a Fenwick tree, in which adding to a slot and summing the slots before one take logarithmic time. */
-final class PrefixSums {
+public final class PrefixSums {
     private PrefixSums() {}
 
     /** Turns plain counts, from index 1 on, into a tree. */
-    static void toSums(int[] counts) {
+    public static void toSums(int[] counts) {
         for (int i = 1; i < counts.length; i++) {
             int next = i + (i & -i);
             if (next < counts.length) {
@@ -14,7 +14,7 @@ final class PrefixSums {
         }
     }
 
-    static void toPlainCounts(int[] sums) {
+    public static void toPlainCounts(int[] sums) {
         for (int i = sums.length - 1; i > 0; i--) {
             int next = i + (i & -i);
             if (next < sums.length) {
@@ -23,13 +23,13 @@ final class PrefixSums {
         }
     }
 
-    static void add(int[] sums, int slot, int count) {
+    public static void add(int[] sums, int slot, int count) {
         for (int i = slot + 1; i < sums.length; i += i & -i) {
             sums[i] += count;
         }
     }
 
-    static int before(int[] sums, int slot) {
+    public static int before(int[] sums, int slot) {
         int sum = 0;
         for (int i = slot; i > 0; i -= i & -i) {
             sum += sums[i];

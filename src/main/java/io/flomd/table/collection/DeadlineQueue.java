@@ -1,4 +1,4 @@
-package io.flomd.table;
+package io.flomd.table.collection;
 
 import java.util.Arrays;
 import java.util.function.ToIntFunction;
@@ -7,18 +7,23 @@ import java.util.function.ToIntFunction;
  * Binary heap of items by deadline, then by {@link Item#order}. Each item knows its index, so that it can be removed
  * quickly. This happens to most unused resources, because clients request them again before the deadline.
  */
-final class DeadlineQueue<T extends DeadlineQueue.Item> {
+public final class DeadlineQueue<T extends DeadlineQueue.Item> {
     /** An item with a deadline. */
-    abstract static class Item {
+    public abstract static class Item {
         /** Order among items with the same deadline. */
-        final long order;
+        public final long order;
         /** {@link Long#MAX_VALUE} if there is none. */
         long deadlineMicros = Long.MAX_VALUE;
         /** Index in the heap, from 1; 0 if the item is not in it. */
         int heapIndex;
 
-        Item(long order) {
+        protected Item(long order) {
             this.order = order;
+        }
+
+        /** Returns the deadline, or {@link Long#MAX_VALUE} if the item is not scheduled. */
+        public final long deadlineMicros() {
+            return deadlineMicros;
         }
     }
 
@@ -30,7 +35,7 @@ final class DeadlineQueue<T extends DeadlineQueue.Item> {
     private int size;
 
     /** Schedules the item, or removes it if the deadline is {@link Long#MAX_VALUE}. */
-    void schedule(T item, long deadlineMicros) {
+    public void schedule(T item, long deadlineMicros) {
         if (item.deadlineMicros == deadlineMicros) {
             return;
         }
@@ -52,7 +57,7 @@ final class DeadlineQueue<T extends DeadlineQueue.Item> {
      * work.
      */
     @SuppressWarnings("unchecked") // only items of type T are added
-    void runDue(long nowMicros, int maxWork, ToIntFunction<T> action) {
+    public void runDue(long nowMicros, int maxWork, ToIntFunction<T> action) {
         int work = 0;
         while (work < maxWork && isDue(nowMicros)) {
             T item = (T) heap[1];
@@ -61,16 +66,16 @@ final class DeadlineQueue<T extends DeadlineQueue.Item> {
         }
     }
 
-    long next() {
+    public long next() {
         return size == 0 ? Long.MAX_VALUE : heap[1].deadlineMicros;
     }
 
-    boolean isDue(long nowMicros) {
+    public boolean isDue(long nowMicros) {
         return isDue(next(), nowMicros);
     }
 
     /** {@link Long#MAX_VALUE} is never due, even if a damaged command carries that time. */
-    static boolean isDue(long deadlineMicros, long nowMicros) {
+    public static boolean isDue(long deadlineMicros, long nowMicros) {
         return deadlineMicros <= nowMicros && deadlineMicros != Long.MAX_VALUE;
     }
 

@@ -1,4 +1,4 @@
-package io.flomd.resource;
+package io.flomd.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
