@@ -5,6 +5,7 @@ import io.flomd.table.LockView;
 import io.flomd.table.RequestView;
 import io.flomd.table.SessionId;
 import io.flomd.table.SessionInfo;
+import io.flomd.web.ApiJson;
 import org.jspecify.annotations.Nullable;
 
 /**

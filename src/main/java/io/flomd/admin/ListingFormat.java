@@ -6,6 +6,7 @@ import io.flomd.resource.ResourceName;
 import io.flomd.table.AcquireOptions;
 import io.flomd.table.LockView;
 import io.flomd.table.SessionInfo;
+import io.flomd.web.ApiJson;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -19,11 +20,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
-import org.springframework.http.server.reactive.ServerHttpResponse;
 import org.springframework.web.reactive.function.server.ServerRequest;
-import reactor.core.publisher.Mono;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -61,14 +59,6 @@ enum ListingFormat {
                 return writer.apply(page, !pages.hasNext());
             }
         };
-    }
-
-    /** Answers with one line of text instead of locks. */
-    static Mono<Void> refuse(ServerHttpResponse response, HttpStatus status, String line) {
-        response.setStatusCode(status);
-        response.getHeaders().setContentType(TEXT.type);
-        return response.writeWith(
-                Mono.fromSupplier(() -> response.bufferFactory().wrap((line + "\n").getBytes(StandardCharsets.UTF_8))));
     }
 
     static boolean isAcceptable(ServerRequest request) {

@@ -6,6 +6,8 @@ import io.flomd.engine.EngineClock;
 import io.flomd.engine.LockEngine;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.ViewQuery;
+import io.flomd.web.ManagementPath;
+import io.flomd.web.PlainTextError;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
@@ -182,7 +184,7 @@ public record LockRoutes(LockEngine engine, EngineClock clock, Scheduler worker)
             if (!free.tryAcquire()) {
                 onReached.run();
                 exchange.getResponse().getHeaders().set(HttpHeaders.RETRY_AFTER, "1");
-                return ListingFormat.refuse(
+                return PlainTextError.write(
                         exchange.getResponse(),
                         HttpStatus.SERVICE_UNAVAILABLE,
                         "flom.http.max-listings = " + max + ": too many listings are being read; try again");

@@ -1,31 +1,17 @@
 package io.flomd.config;
 
 import io.flomd.access.AccessControl;
-import io.flomd.admin.BrowserSecurityFilter;
-import io.flomd.admin.HttpConnectionLimiter;
-import io.flomd.admin.HttpEvent;
 import io.flomd.admin.LockRoutes;
-import io.flomd.admin.MalformedRequestFilter;
-import io.flomd.admin.ManagementPath;
-import io.flomd.admin.RequestTargetEncoder;
-import io.flomd.admin.ThrottledExecutor;
 import io.flomd.admin.api.LockApi;
-import io.flomd.admin.api.LockApi.LeaseSettings;
 import io.flomd.admin.api.LockApi.ServiceFacts;
 import io.flomd.admin.api.LockApi.ServiceFacts.Environment;
 import io.flomd.admin.api.PendingRevocations;
-import io.flomd.admin.credential.CredentialFilter;
-import io.flomd.admin.credential.LocalOperatorToken;
-import io.flomd.admin.credential.LoopbackTrust;
-import io.flomd.admin.credential.Role;
-import io.flomd.admin.credential.RoleFilter;
-import io.flomd.admin.credential.TokenGuessLimiter;
-import io.flomd.admin.credential.Tokens;
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LockEngine;
 import io.flomd.journal.EffectRingBuffer;
 import io.flomd.journal.Journal;
-import io.flomd.observability.LockMeters;
+import io.flomd.journal.JournalReader;
+import io.flomd.leaseapi.LeaseSettings;
 import io.flomd.observability.LockServiceHealth;
 import io.flomd.observability.LockTableGauges;
 import io.flomd.observability.Meters;
@@ -34,6 +20,20 @@ import io.flomd.resource.ResourceName;
 import io.flomd.server.Drain;
 import io.flomd.server.EventLoops;
 import io.flomd.server.SocketTransport;
+import io.flomd.web.ApiMeters;
+import io.flomd.web.BrowserSecurityFilter;
+import io.flomd.web.HttpConnectionLimiter;
+import io.flomd.web.MalformedRequestFilter;
+import io.flomd.web.ManagementPath;
+import io.flomd.web.RequestTargetEncoder;
+import io.flomd.web.ThrottledExecutor;
+import io.flomd.web.credential.CredentialFilter;
+import io.flomd.web.credential.LocalOperatorToken;
+import io.flomd.web.credential.LoopbackTrust;
+import io.flomd.web.credential.Role;
+import io.flomd.web.credential.RoleFilter;
+import io.flomd.web.credential.TokenGuessLimiter;
+import io.flomd.web.credential.Tokens;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -43,17 +43,9 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
@@ -77,10 +69,10 @@ import reactor.netty.resources.LoopResources;
 /** Beans of the HTTP server and its interfaces. */
 @Configuration(proxyBeanMethods = false)
 @Import({
-    HttpConfiguration.ApiMeters.class,
+    ApiMeters.class,
     EffectRingBuffer.class,
     HttpShutdown.class,
-    HttpConfiguration.JournalReader.class,
+    JournalReader.class,
     LockRoutes.LocksEndpoint.class,
     MalformedRequestFilter.class,
     PendingRevocations.class,
@@ -314,74 +306,5 @@ class HttpConfiguration {
                 () -> decoder != null || tokens.has(Role.OPERATOR)
                         ? null
                         : "nobody may change anything: the service has no token for operators (flom.admin.token-directory, flom.admin.operator-token-file)");
-    }
-
-    /** Keeps the journal up to date on its own thread, even if no client reads it. */
-    static final class JournalReader implements AutoCloseable {
-        private static final Logger LOG = LoggerFactory.getLogger(JournalReader.class);
-
-        private final Journal journal;
-        private final Thread thread = new Thread(this::run, "flomd-journal");
-        private volatile boolean closed;
-
-        JournalReader(Journal journal) {
-            this.journal = journal;
-            thread.setDaemon(true);
-            thread.start();
-        }
-
-        private void run() {
-            while (!closed) {
-                try {
-                    journal.read();
-                } catch (RuntimeException e) {
-                    LOG.error("the journal failed; clients are still served", e);
-                }
-                journal.awaitWork();
-            }
-        }
-
-        @Override
-        public void close() {
-            closed = true;
-            LockSupport.unpark(thread);
-        }
-    }
-
-    /** Counts what happens over HTTP, and who is refused. */
-    static final class ApiMeters implements Consumer<HttpEvent> {
-        private final Map<HttpEvent, Runnable> counts = new EnumMap<>(HttpEvent.class);
-
-        ApiMeters(Meters meters) {
-            count(HttpEvent.CHANGED_LOCK, meters, LockMeters.OPERATOR_CHANGES, "lock");
-            count(HttpEvent.CHANGED_SESSION, meters, LockMeters.OPERATOR_CHANGES, "session");
-            count(HttpEvent.CHANGED_SERVER, meters, LockMeters.OPERATOR_CHANGES, "server");
-            count(HttpEvent.CHANGED_CLUSTER, meters, LockMeters.OPERATOR_CHANGES, "cluster");
-            count(HttpEvent.UNKNOWN_HOST, meters, LockMeters.HTTP_REFUSED, "unknown-host");
-            count(HttpEvent.CROSS_SITE, meters, LockMeters.HTTP_REFUSED, "cross-site");
-            count(HttpEvent.WRONG_TOKEN, meters, LockMeters.HTTP_REFUSED, "wrong-token");
-            count(HttpEvent.FORBIDDEN, meters, LockMeters.HTTP_REFUSED, "forbidden");
-            count(HttpEvent.SLOW_READER, meters, LockMeters.EVENT_STREAMS_LOST);
-            limit(HttpEvent.TOO_MANY_WRONG_TOKENS, meters, "max-wrong-tokens");
-            limit(HttpEvent.TOO_MANY_POLLS, meters, "max-polls");
-            limit(HttpEvent.TOO_MANY_STREAMS, meters, "max-event-streams");
-            AtomicLong streams = meters.gauge(LockMeters.EVENT_STREAMS);
-            counts.put(HttpEvent.STREAM_OPENED, streams::incrementAndGet);
-            counts.put(HttpEvent.STREAM_CLOSED, streams::decrementAndGet);
-        }
-
-        private void count(HttpEvent event, Meters meters, LockMeters meter, String... tagValues) {
-            counts.put(event, meters.counter(meter, tagValues)::increment);
-        }
-
-        private void limit(HttpEvent event, Meters meters, String name) {
-            meters.registerLimit(name);
-            counts.put(event, () -> meters.limitReached(name));
-        }
-
-        @Override
-        public void accept(HttpEvent event) {
-            Objects.requireNonNull(counts.get(event)).run();
-        }
     }
 }

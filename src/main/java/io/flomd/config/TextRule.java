@@ -2,9 +2,9 @@ package io.flomd.config;
 
 import io.flomd.access.IpNetwork;
 import io.flomd.admin.api.LockApi.ServiceFacts.Environment;
-import io.flomd.admin.credential.Tokens;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.TextFileDecoder;
+import io.flomd.web.credential.Tokens;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ enum TextRule {
             "empty (none), or a path of at most 107 bytes",
             text -> text.getBytes(StandardCharsets.UTF_8).length <= 107 && isPath(text)),
     FILE("empty (none), or the path of a file", TextRule::isPath),
-    /** See {@link io.flomd.admin.credential.LocalOperatorToken}. */
+    /** See {@link io.flomd.web.credential.LocalOperatorToken}. */
     TOKEN_FOLDER("auto, empty (no such token), or the path of a folder", TextRule::isPath),
     BUNDLE("empty (none), or the name of a bundle below spring.ssl.bundle", text -> text.equals(text.strip())),
     CLIENT_AUTH("need or none", text -> text.equals("need") || text.equals("none")),

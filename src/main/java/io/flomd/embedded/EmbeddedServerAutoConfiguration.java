@@ -1,7 +1,6 @@
 package io.flomd.embedded;
 
 import io.flomd.client.ServerAddress;
-import io.flomd.server.EmbeddedServer;
 import io.flomd.spring.FlomConnectionDetails;
 import java.net.InetAddress;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.flomd.embedded;
 
-import io.flomd.server.EmbeddedServer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanNameAware;
 import org.springframework.beans.factory.DisposableBean;

@@ -5,21 +5,14 @@ import io.flomd.observability.ClientLog;
 import io.flomd.server.ServerListener.Rejection;
 import io.flomd.table.SessionInfo;
 import io.flomd.tls.PeerNames;
-import io.flomd.wire.FlomMessage;
-import io.flomd.wire.MalformedMessageException;
-import io.flomd.wire.MessageReader;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
-import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.unix.DomainSocketChannel;
 import io.netty.handler.ssl.NotSslRecordException;
-import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -28,8 +21,6 @@ import java.net.SocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.Certificate;
 import java.util.Objects;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
@@ -231,166 +222,5 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
         String peer = remote instanceof InetSocketAddress address ? FlomServer.textOf(address) : unnamed;
         return new SessionInfo(
                 tcp ? "tcp" : "unix", peer, null, server.conversations.clock().nowMicros());
-    }
-
-    /**
-     * Runs the expensive steps of one TLS handshake, which may wait for those of other clients. The client's time limit
-     * starts again after each step. A handshake has few of them, so it always ends. Used on the event loop only.
-     */
-    static final class HandshakeTasks implements Executor {
-        private final Executor tasks;
-        private final Executor eventLoop;
-        private int unfinished;
-        private long clientsTurnNanos = System.nanoTime();
-
-        HandshakeTasks(Executor tasks, Executor eventLoop) {
-            this.tasks = tasks;
-            this.eventLoop = eventLoop;
-        }
-
-        @Override
-        public void execute(Runnable task) {
-            unfinished++;
-            tasks.execute(() -> {
-                try {
-                    task.run();
-                } finally {
-                    finish();
-                }
-            });
-        }
-
-        /** Ends the step after the event loop has handled its result, which Netty has passed on before. */
-        private void finish() {
-            try {
-                eventLoop.execute(() -> {
-                    unfinished--;
-                    clientsTurnNanos = System.nanoTime();
-                });
-            } catch (RejectedExecutionException e) {
-                // The server has stopped and closed the connection.
-            }
-        }
-
-        boolean areRunning() {
-            return unfinished > 0;
-        }
-
-        /** Time that the server has waited for the client, in milliseconds; 0 while a step runs. */
-        long clientMillis() {
-            return areRunning() ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - clientsTurnNanos);
-        }
-    }
-
-    /**
-     * Delays the end of the client's input while a step of the handshake runs. At this event, the TLS handler of Netty
-     * 4.2 drops messages that have arrived behind the handshake.
-     */
-    private static final class InputEndDelay extends ChannelInboundHandlerAdapter {
-        private static final int PAUSE_MILLIS = 10;
-
-        private final HandshakeTasks tasks;
-
-        InputEndDelay(HandshakeTasks tasks) {
-            this.tasks = tasks;
-        }
-
-        @Override
-        public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-            if (event instanceof ChannelInputShutdownEvent && tasks.areRunning()) {
-                ctx.executor().schedule(() -> userEventTriggered(ctx, event), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-            } else {
-                ctx.fireUserEventTriggered(event);
-            }
-        }
-    }
-
-    /**
-     * Connection to a draining server. It has no session and gets no locks. The client may only send a shutdown
-     * message, for example to end the wait for holders. Used on its event loop only.
-     */
-    @SuppressWarnings("FutureReturnValueIgnored") // closing a channel needs no answer
-    private static final class ShutdownOnlyConnection extends SimpleChannelInboundHandler<ByteBuf> {
-        private final FlomServer server;
-        private final SessionInfo info;
-        private final ClientIdentity identity;
-        private final SourceLimits.Permit permit;
-        private final Runnable reject;
-        private final MessageReader reader;
-        private @Nullable ScheduledFuture<?> timeLimit;
-
-        /** @param reject closes the connection and logs the reason */
-        ShutdownOnlyConnection(
-                FlomServer server,
-                SessionInfo info,
-                ClientIdentity identity,
-                SourceLimits.Permit permit,
-                Runnable reject) {
-            this.server = server;
-            this.info = info;
-            this.identity = identity;
-            this.permit = permit;
-            this.reject = reject;
-            this.reader = new MessageReader(server.settings.maxMessageBytes());
-        }
-
-        @Override
-        public void handlerAdded(ChannelHandlerContext ctx) {
-            long millis = server.settings.firstMessageTimeout().toMillis();
-            timeLimit = ctx.channel().eventLoop().schedule(reject, millis, TimeUnit.MILLISECONDS);
-            ctx.read();
-        }
-
-        @Override
-        protected void channelRead0(ChannelHandlerContext ctx, ByteBuf buffer) {
-            try {
-                if (ctx.channel().isOpen()) {
-                    byte[] bytes = ByteBufUtil.getBytes(buffer);
-                    reader.feed(bytes, 0, bytes.length);
-                    FlomMessage message = reader.next();
-                    if (message != null) {
-                        handle(ctx, message);
-                    }
-                }
-            } catch (MalformedMessageException e) {
-                reject.run();
-            }
-        }
-
-        private void handle(ChannelHandlerContext ctx, FlomMessage message) {
-            permit.onFirstMessage();
-            if (message instanceof FlomMessage.Shutdown shutdown && identity.allowsPeerId(shutdown.peerId())) {
-                server.conversations.shutDown(
-                        shutdown, info, identity.subject(info, ctx.channel().remoteAddress()));
-                ctx.close();
-            } else {
-                reject.run();
-            }
-        }
-
-        @Override
-        public void channelReadComplete(ChannelHandlerContext ctx) {
-            ctx.read();
-        }
-
-        @Override
-        public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-            if (event instanceof ChannelInputShutdownEvent || event == SslCloseCompletionEvent.SUCCESS) {
-                ctx.close();
-            }
-        }
-
-        @Override
-        public void channelInactive(ChannelHandlerContext ctx) {
-            if (timeLimit != null) {
-                timeLimit.cancel(false);
-            }
-        }
-
-        @Override
-        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            ctx.close();
-            server.onFailure(info.peerAddress(), cause);
-        }
     }
 }

@@ -14,6 +14,7 @@ import io.flomd.table.SessionInfo;
 import io.flomd.table.TableLimit;
 import io.flomd.table.TableZone;
 import io.flomd.table.ViewQuery;
+import io.flomd.web.ApiJson;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -2,6 +2,7 @@ package io.flomd.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flomd.web.ManagementPath;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

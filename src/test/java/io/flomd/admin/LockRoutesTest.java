@@ -16,6 +16,8 @@ import io.flomd.server.TestServer;
 import io.flomd.table.AcquireRequest;
 import io.flomd.table.SessionInfo;
 import io.flomd.table.ViewQuery;
+import io.flomd.web.MalformedRequestFilter;
+import io.flomd.web.ManagementPath;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LockSession;
+import io.flomd.web.ManagementPath;
 import io.netty.channel.ChannelOption;
 import java.io.IOException;
 import java.io.InputStream;

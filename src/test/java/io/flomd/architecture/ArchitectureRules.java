@@ -36,7 +36,11 @@ public final class ArchitectureRules {
             Map.entry("discovery", Set.of("wire", "observability")),
             Map.entry("cluster", Set.of("resource", "table", "engine")),
             Map.entry("journal", Set.of("resource", "table", "engine")),
-            Map.entry("admin", Set.of("resource", "table", "engine", "cluster", "journal", "observability", "access")),
+            Map.entry("web", Set.of("resource", "table", "observability", "access")),
+            Map.entry("leaseapi", Set.of("resource", "table", "engine", "observability", "access", "web")),
+            Map.entry(
+                    "admin",
+                    Set.of("resource", "table", "engine", "cluster", "journal", "observability", "web", "leaseapi")),
             Map.entry("raft", Set.of("engine", "cluster")),
             Map.entry("observability", Set.of("resource", "table", "engine", "cluster")),
             Map.entry("client", Set.of("resource", "wire", "tls", "http", "json")),
@@ -45,7 +49,7 @@ public final class ArchitectureRules {
             Map.entry("flomconf", Set.of("resource")),
             Map.entry("signal", Set.of()),
             Map.entry("spring", Set.of("client", "resource", "tls", "wire")),
-            Map.entry("embedded", Set.of("client", "server", "spring")),
+            Map.entry("embedded", Set.of("client", "engine", "server", "spring", "table")),
             Map.entry("cli", Set.of("resource", "wire", "client", "tls", "flomconf", "signal", "http", "json")),
             Map.entry(
                     "config",
@@ -60,6 +64,8 @@ public final class ArchitectureRules {
                             "journal",
                             "raft",
                             "admin",
+                            "web",
+                            "leaseapi",
                             "observability",
                             "client",
                             "tls",
@@ -79,12 +85,12 @@ public final class ArchitectureRules {
             Map.entry("json", Set.of("java..")),
             Map.entry("access", Set.of("java..", "io.netty.util")),
             Map.entry("flomconf", Set.of("java..")),
-            Map.entry("journal", Set.of("java..")),
+            Map.entry("journal", Set.of("java..", "org.slf4j")),
             Map.entry("signal", Set.of("java..")),
             Map.entry("cli", Set.of("java..", "javax.."))));
 
     private static final Set<String> SPRING_USERS =
-            Set.of("config", "server", "discovery", "observability", "admin", "spring", "embedded");
+            Set.of("config", "server", "discovery", "observability", "admin", "web", "leaseapi", "spring", "embedded");
 
     /** The one package that Ratis is for; a server without a cluster loads nothing of it. */
     private static final String RATIS_USER = "raft";

@@ -2,8 +2,9 @@ package io.flomd.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flomd.admin.BrowserSecurityFilter;
 import io.flomd.observability.Meters;
+import io.flomd.web.ApiMeters;
+import io.flomd.web.BrowserSecurityFilter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +24,7 @@ class HttpConfigurationTest {
                 .browserSecurityFilter(
                         new FlomProperties.Http(List.of(), 1, 1, Duration.ofSeconds(1), Duration.ofSeconds(1)),
                         ClusterPropertiesTest.node("node-1.example:28017", "", "nodes"),
-                        new HttpConfiguration.ApiMeters(meters));
+                        new ApiMeters(meters));
         MockServerWebExchange exchange =
                 MockServerWebExchange.from(MockServerHttpRequest.get("/").header("Host", host));
         filter.filter(exchange, answered -> {

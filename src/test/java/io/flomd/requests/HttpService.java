@@ -1,13 +1,13 @@
 package io.flomd.requests;
 
-import io.flomd.admin.ManagementPath;
-import io.flomd.admin.api.ApiRoutes;
-import io.flomd.admin.credential.CredentialFilter;
-import io.flomd.admin.credential.LoopbackTrust;
-import io.flomd.admin.credential.Role;
-import io.flomd.admin.credential.RoleFilter;
-import io.flomd.admin.credential.TokenGuessLimiter;
-import io.flomd.admin.credential.Tokens;
+import io.flomd.web.ApiRoutes;
+import io.flomd.web.ManagementPath;
+import io.flomd.web.credential.CredentialFilter;
+import io.flomd.web.credential.LoopbackTrust;
+import io.flomd.web.credential.Role;
+import io.flomd.web.credential.RoleFilter;
+import io.flomd.web.credential.TokenGuessLimiter;
+import io.flomd.web.credential.Tokens;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

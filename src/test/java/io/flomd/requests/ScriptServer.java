@@ -11,6 +11,7 @@ import io.flomd.engine.NoTimer;
 import io.flomd.engine.StandaloneEngine;
 import io.flomd.journal.EffectRingBuffer;
 import io.flomd.journal.Journal;
+import io.flomd.leaseapi.LeaseSettings;
 import io.flomd.observability.Meters;
 import io.flomd.observability.RequestTraces;
 import io.flomd.server.Drain;
@@ -97,7 +98,7 @@ final class ScriptServer implements AutoCloseable, EngineClock {
                 event -> {},
                 null,
                 1,
-                new LockApi.LeaseSettings(BOUNDS, 100, AccessControl.OPEN, RequestTraces.NONE),
+                new LeaseSettings(BOUNDS, 100, AccessControl.OPEN, RequestTraces.NONE),
                 http.worker));
     }
 

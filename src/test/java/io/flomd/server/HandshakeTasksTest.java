@@ -9,8 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class HandshakeTasksTest {
     private final Deque<Runnable> waiting = new ArrayDeque<>();
-    private final AdmissionHandler.HandshakeTasks tasks =
-            new AdmissionHandler.HandshakeTasks(waiting::add, Runnable::run);
+    private final HandshakeTasks tasks = new HandshakeTasks(waiting::add, Runnable::run);
 
     @Test
     void theTimeOfTheServerIsNotThatOfTheClient() {

@@ -2,10 +2,9 @@ package io.flomd.admin.api;
 
 import io.flomd.admin.Claim;
 import io.flomd.admin.Claim.SessionClient;
-import io.flomd.admin.HttpEvent;
-import io.flomd.admin.credential.Caller;
 import io.flomd.engine.LockEngine;
 import io.flomd.journal.Journal;
+import io.flomd.leaseapi.TakeOverAudit;
 import io.flomd.resource.EscapedText;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.AcquireOptions;
@@ -16,6 +15,8 @@ import io.flomd.table.LockView;
 import io.flomd.table.SessionId;
 import io.flomd.table.SessionInfo;
 import io.flomd.table.ViewQuery;
+import io.flomd.web.HttpEvent;
+import io.flomd.web.credential.Caller;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -36,17 +37,13 @@ record AuditLog(
         Journal journal,
         LockEngine engine,
         PendingRevocations revocations,
-        Scheduler worker) {
+        Scheduler worker)
+        implements TakeOverAudit {
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
     /** Time after which the engine has lost the command of a request that takes locks over. */
     private static final Duration TAKE_OVER_TIMEOUT = Duration.ofMinutes(1);
     /** Client that got its lock after the holders were read. */
     private static final SessionInfo NEW_HOLDER = new SessionInfo("", "unknown address", null, 0);
-
-    /** Returns the reason with the operator's name, for the event stream and for clients that lose a lock. */
-    static String signedReason(String reason, Caller caller) {
-        return EscapedText.of(reason) + " (" + EscapedText.of(caller.name()) + ")";
-    }
 
     void released(Caller caller, Claim lock, String reason) {
         LockView.Holder holder = lock.lock();
@@ -86,11 +83,11 @@ record AuditLog(
 
     void drained(Caller caller, String reason) {
         begins(caller, "drains this server", reason);
-        note(HttpEvent.CHANGED_SERVER, "draining", signedReason(reason, caller));
+        note(HttpEvent.CHANGED_SERVER, "draining", caller.signedReason(reason));
     }
 
     void clusterChanged(Caller caller, String what, String reason) {
-        note(HttpEvent.CHANGED_CLUSTER, "cluster-changed", EscapedText.of(what) + ": " + signedReason(reason, caller));
+        note(HttpEvent.CHANGED_CLUSTER, "cluster-changed", EscapedText.of(what) + ": " + caller.signedReason(reason));
     }
 
     /** Logs the start of a change, which may take minutes and may be refused, in words after the operator's name. */
@@ -105,14 +102,32 @@ record AuditLog(
         journal.note(kind, signedReason);
     }
 
-    /** Returns the holders that may lose these locks, read by the worker. */
-    Mono<List<Claim>> holders(List<ResourceName> names) {
-        return Mono.fromSupplier(() -> names.stream()
-                        .map(name -> engine.view(ViewQuery.ofName(name, LockTable.MAX_LOST_PER_COMMAND)
-                                .only(ViewQuery.Part.RESOURCES)))
-                        .flatMap(AuditLog::claims)
-                        .toList())
+    @Override
+    public Mono<TakeOver> prepareTakeOver(List<ResourceName> names, Caller operator, String reason) {
+        return Mono.fromSupplier(() -> takeOverFrom(holders(names), operator, reason))
                 .subscribeOn(worker);
+    }
+
+    private List<Claim> holders(List<ResourceName> names) {
+        return names.stream()
+                .map(name -> engine.view(
+                        ViewQuery.ofName(name, LockTable.MAX_LOST_PER_COMMAND).only(ViewQuery.Part.RESOURCES)))
+                .flatMap(AuditLog::claims)
+                .toList();
+    }
+
+    private TakeOver takeOverFrom(List<Claim> holders, Caller operator, String reason) {
+        return new TakeOver() {
+            @Override
+            public List<LockView.Holder> holders() {
+                return holders.stream().map(Claim::lock).toList();
+            }
+
+            @Override
+            public void expect(SessionId lease, long request) {
+                logRevocations(lease, request, holders, operator, reason + " (taken over by session " + lease + ")");
+            }
+        };
     }
 
     private static Stream<Claim> claims(LockPage page) {
@@ -122,10 +137,7 @@ record AuditLog(
     }
 
     /** Records the locks that the next command for this request revokes. */
-    void expectTakeOver(LeaseHandlers.LeaseCall lease, long request, List<Claim> holders) {
-        SessionId session = lease.key().session();
-        Caller caller = lease.request().caller();
-        String reason = lease.request().get(LeaseParameters.NEEDED_REASON) + " (taken over by session " + session + ")";
+    private void logRevocations(SessionId session, long request, List<Claim> holders, Caller caller, String reason) {
         CompletableFuture<List<LockEffect>> done = revocations.expectTakeOver(session, request);
         Mono.fromFuture(done)
                 .publishOn(worker)

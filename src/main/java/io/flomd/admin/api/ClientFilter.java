@@ -1,6 +1,8 @@
 package io.flomd.admin.api;
 
 import io.flomd.table.SessionInfo;
+import io.flomd.web.ApiParameter;
+import io.flomd.web.ApiRequest;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Function;

@@ -1,14 +1,17 @@
 package io.flomd.admin.api;
 
-import io.flomd.admin.ApiProblem;
-import io.flomd.admin.ProblemType;
 import io.flomd.admin.api.LockApi.ClusterPart;
-import io.flomd.admin.credential.Role;
 import io.flomd.cluster.ClusterAdmin;
 import io.flomd.cluster.ClusterStatus;
 import io.flomd.cluster.LogStatus;
 import io.flomd.cluster.RefusedChangeException;
 import io.flomd.resource.EscapedText;
+import io.flomd.web.ApiParameter;
+import io.flomd.web.ApiProblem;
+import io.flomd.web.ApiRequest;
+import io.flomd.web.ApiRoute;
+import io.flomd.web.ProblemType;
+import io.flomd.web.credential.Role;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -21,12 +24,12 @@ import reactor.core.scheduler.Schedulers;
 record ClusterHandlers(@Nullable ClusterPart part, AuditLog changes) {
     private static final int MAX_NAME = 63;
     private static final ApiParameter<String> NAME =
-            ApiParameter.text("name", "Name of a node", MAX_NAME).needed();
+            ApiParameter.text("name", "Name of a node", MAX_NAME).asRequired();
     private static final ApiParameter<String> NODE =
-            ApiParameter.text("node", "Name of the new leader", MAX_NAME).needed();
+            ApiParameter.text("node", "Name of the new leader", MAX_NAME).asRequired();
     private static final ApiParameter<String> ADDRESS = ApiParameter.text(
                     "address", "Host and port at which the other nodes reach it", 260)
-            .needed();
+            .asRequired();
 
     @FunctionalInterface
     private interface Change {
@@ -93,7 +96,7 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog changes) {
     List<ApiRoute> routes() {
         return List.of(
                 ApiRoute.get("/cluster", "getCluster", "The nodes of the cluster, as this one sees them")
-                        .apart()
+                        .blocking()
                         .problems(ProblemType.NO_CLUSTER)
                         .role(Role.READER)
                         .answers(Cluster.class, request -> report(cluster())),
@@ -131,7 +134,7 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog changes) {
      * @param description change, in words that follow the operator's name
      */
     private ApiRoute changeRoute(ApiRoute route, Function<ApiRequest, String> description, Change change) {
-        return route.apart()
+        return route.blocking()
                 .problems(ProblemType.NO_CLUSTER, ProblemType.NOT_CHANGED)
                 .role(Role.OPERATOR)
                 .takes(ReleaseHandlers.REASON)

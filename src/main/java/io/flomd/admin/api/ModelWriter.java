@@ -1,12 +1,12 @@
 package io.flomd.admin.api;
 
-import io.flomd.admin.ApiJson;
 import io.flomd.admin.Claim;
 import io.flomd.admin.Claim.SessionClient;
 import io.flomd.admin.api.ClientFilter.ClientProgram;
 import io.flomd.journal.JournalEvent;
 import io.flomd.journal.LockStats;
 import io.flomd.journal.Span;
+import io.flomd.leaseapi.SeveralLocks;
 import io.flomd.observability.MeterNames;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
@@ -17,7 +17,8 @@ import io.flomd.table.LockView;
 import io.flomd.table.RequestView;
 import io.flomd.table.SessionId;
 import io.flomd.table.SessionInfo;
-import java.util.List;
+import io.flomd.web.ApiJson;
+import io.flomd.web.LockFields;
 import org.jspecify.annotations.Nullable;
 
 /** Converts views of the lock table to responses of the API, for the requested name if there is one. */
@@ -72,18 +73,6 @@ record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
         return quantity == 0 ? null : quantity;
     }
 
-    /** Returns null for 0. */
-    static @Nullable Integer priority(AcquireOptions options) {
-        return options.priority() == 0 ? null : options.priority();
-    }
-
-    /** @param element one or, of a set, several elements separated by blanks */
-    static @Nullable List<String> elements(ResourceName name, @Nullable String element) {
-        return element == null
-                ? null
-                : name.type() == ResourceType.SET ? List.of(element.split(" ")) : List.of(element);
-    }
-
     ApiModel.Holder holder(Claim claim) {
         LockView.Holder lock = claim.lock();
         return new ApiModel.Holder(
@@ -94,9 +83,9 @@ record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
                 lock.mode().name(),
                 quantity(lock.quantity()),
                 lock.element(),
-                elements(lock.name(), lock.element()),
+                LockFields.elements(lock.name(), lock.element()),
                 lock.options().reason(),
-                priority(lock.options()),
+                LockFields.priority(lock.options()),
                 ApiJson.time(lock.sinceMicros()),
                 millisSince(lock.sinceMicros()),
                 relation(lock.name()),
@@ -160,7 +149,7 @@ record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
                 quantity(lock.quantity()),
                 options.element(),
                 options.reason(),
-                priority(options),
+                LockFields.priority(options),
                 options.group(),
                 ApiJson.time(lock.sinceMicros()),
                 millisSince(lock.sinceMicros()),
@@ -185,7 +174,7 @@ record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
                 ApiJson.time(span.untilMicros()),
                 span.token() == 0 ? null : Long.toString(span.token()),
                 origin.options().reason(),
-                priority(origin.options()),
+                LockFields.priority(origin.options()),
                 locks(origin),
                 origin.isChild() ? true : null,
                 span.refusal() == null ? null : MeterNames.of(span.refusal()),
@@ -273,7 +262,7 @@ record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
                     heldMicros == null ? null : heldMicros / 1000,
                     reason == null ? options.reason() : reason,
                     details,
-                    ModelWriter.priority(options),
+                    LockFields.priority(options),
                     options.group(),
                     origin.options().reason(),
                     locks(origin),

@@ -1,7 +1,9 @@
 package io.flomd.admin.api;
 
-import io.flomd.admin.ApiProblem;
 import io.flomd.table.ViewCursor;
+import io.flomd.web.ApiParameter;
+import io.flomd.web.ApiProblem;
+import io.flomd.web.ApiRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;

@@ -1,14 +1,11 @@
 package io.flomd.admin.api;
 
-import io.flomd.admin.ApiProblem;
 import io.flomd.admin.Claim;
-import io.flomd.admin.ProblemType;
 import io.flomd.admin.api.OverviewCache.Overview;
-import io.flomd.admin.credential.Caller;
-import io.flomd.admin.credential.Role;
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LockEngine;
 import io.flomd.engine.TablePages;
+import io.flomd.leaseapi.SeveralLocks;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.AcquireOptions;
 import io.flomd.table.LockEffect;
@@ -18,6 +15,12 @@ import io.flomd.table.Refusal;
 import io.flomd.table.SessionId;
 import io.flomd.table.TableExcerpt;
 import io.flomd.table.ViewQuery;
+import io.flomd.web.ApiParameter;
+import io.flomd.web.ApiProblem;
+import io.flomd.web.ApiRoute;
+import io.flomd.web.ProblemType;
+import io.flomd.web.credential.Caller;
+import io.flomd.web.credential.Role;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -35,10 +38,10 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog changes) {
 
     private static final ApiParameter<Long> TOKEN = ApiParameter.digits(
                     "token", "The fencing token of the lock", "a whole number")
-            .needed();
+            .asRequired();
     static final ApiParameter<String> REASON = ApiParameter.text(
                     "reason", "The reason, for the log and for clients that lose a lock", 200)
-            .needed();
+            .asRequired();
 
     List<ApiRoute> routes() {
         return List.of(
@@ -138,7 +141,7 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog changes) {
         Claim found = find(token);
         LockView.Holder holder = found.lock();
         ApiModel.Holder released = new ModelWriter(clock.nowMicros()).holder(found);
-        String signedReason = AuditLog.signedReason(reason, caller);
+        String signedReason = caller.signedReason(reason);
         CompletableFuture<List<LockEffect>> done =
                 changes.revocations().expect(holder.session(), holder.request(), signedReason);
         engine.revoke(holder.session(), holder.name(), holder.request(), signedReason);
@@ -158,7 +161,7 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog changes) {
     }
 
     private Mono<ApiModel.EndedSession> end(SessionId id, String reason, Caller caller) {
-        String signedReason = AuditLog.signedReason(reason, caller);
+        String signedReason = caller.signedReason(reason);
         CompletableFuture<List<LockEffect>> done = changes.revocations().expect(id, signedReason);
         engine.revoke(id, signedReason);
         return confirmed(done, effects -> {

@@ -1,6 +1,7 @@
 package io.flomd.admin.api;
 
 import io.flomd.admin.Claim;
+import io.flomd.leaseapi.SeveralLocks;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.LockCommand;
 import io.flomd.table.LockEffect;

@@ -3,6 +3,8 @@ package io.flomd.admin.api;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
 import io.flomd.table.SessionInfo;
+import io.flomd.web.ApiParameter;
+import io.flomd.web.ApiRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,7 +17,7 @@ final class ResourceFilter {
 
     /** Name in a path, percent-encoded. Clients behind a proxy that decodes slashes can send the name in a query. */
     static final ApiParameter<ResourceName> NAME =
-            name("The name, percent-encoded").needed();
+            name("The name, percent-encoded").asRequired();
 
     static final ApiParameter<ResourceName> ONLY = name("Only this resource, or path");
 

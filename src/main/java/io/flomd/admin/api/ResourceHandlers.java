@@ -1,12 +1,8 @@
 package io.flomd.admin.api;
 
-import io.flomd.admin.ApiJson;
-import io.flomd.admin.ApiProblem;
 import io.flomd.admin.Claim;
-import io.flomd.admin.ProblemType;
 import io.flomd.admin.api.OverviewCache.Overview;
 import io.flomd.admin.api.PageOrder.Cursor;
-import io.flomd.admin.credential.Role;
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LockEngine;
 import io.flomd.journal.History;
@@ -18,6 +14,13 @@ import io.flomd.table.LockView;
 import io.flomd.table.ViewCursor;
 import io.flomd.table.ViewCursor.Kind;
 import io.flomd.table.ViewQuery;
+import io.flomd.web.ApiJson;
+import io.flomd.web.ApiParameter;
+import io.flomd.web.ApiProblem;
+import io.flomd.web.ApiRequest;
+import io.flomd.web.ApiRoute;
+import io.flomd.web.ProblemType;
+import io.flomd.web.credential.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

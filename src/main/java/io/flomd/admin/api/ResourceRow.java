@@ -1,6 +1,5 @@
 package io.flomd.admin.api;
 
-import io.flomd.admin.ApiJson;
 import io.flomd.admin.Claim;
 import io.flomd.admin.Claim.SessionClient;
 import io.flomd.resource.ResourceName;
@@ -10,6 +9,7 @@ import io.flomd.table.LockView;
 import io.flomd.table.RequestView;
 import io.flomd.table.SessionId;
 import io.flomd.table.SessionInfo;
+import io.flomd.web.ApiJson;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,9 +1,5 @@
 package io.flomd.admin.api;
 
-import io.flomd.admin.ApiJson;
-import io.flomd.admin.ApiProblem;
-import io.flomd.admin.credential.Caller;
-import io.flomd.admin.credential.Role;
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LockEngine;
 import io.flomd.journal.Journal;
@@ -11,6 +7,13 @@ import io.flomd.journal.LockStats;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceType;
 import io.flomd.table.TableCounts;
+import io.flomd.web.ApiJson;
+import io.flomd.web.ApiParameter;
+import io.flomd.web.ApiProblem;
+import io.flomd.web.ApiRequest;
+import io.flomd.web.ApiRoute;
+import io.flomd.web.credential.Caller;
+import io.flomd.web.credential.Role;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -61,7 +64,7 @@ record ServiceHandlers(
         String reason = request.get(ReleaseHandlers.REASON);
         if (!facts.isDraining().getAsBoolean()) {
             changes.drained(request.caller(), reason);
-            facts.drain().accept(AuditLog.signedReason(reason, request.caller()));
+            facts.drain().accept(request.caller().signedReason(reason));
         }
         return new ApiModel.Draining(true);
     }

@@ -1,13 +1,9 @@
 package io.flomd.admin.api;
 
-import io.flomd.admin.ApiJson;
-import io.flomd.admin.ApiProblem;
 import io.flomd.admin.Claim;
 import io.flomd.admin.Claim.SessionClient;
-import io.flomd.admin.ProblemType;
 import io.flomd.admin.api.OverviewCache.Overview;
 import io.flomd.admin.api.PageOrder.Cursor;
-import io.flomd.admin.credential.Role;
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LockEngine;
 import io.flomd.engine.TablePages;
@@ -19,6 +15,13 @@ import io.flomd.table.SessionInfo;
 import io.flomd.table.ViewCursor;
 import io.flomd.table.ViewQuery;
 import io.flomd.table.ViewQuery.Part;
+import io.flomd.web.ApiJson;
+import io.flomd.web.ApiParameter;
+import io.flomd.web.ApiProblem;
+import io.flomd.web.ApiRequest;
+import io.flomd.web.ApiRoute;
+import io.flomd.web.ProblemType;
+import io.flomd.web.credential.Role;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,7 +42,7 @@ record SessionHandlers(LockEngine engine, EngineClock clock, OverviewCache<Sessi
                     "the number of a node, a dash and a number, such as 0-17",
                     "^[0-9]{1,9}-[0-9]{1,18}$",
                     SessionHandlers::id)
-            .needed();
+            .asRequired();
 
     private static final PageOrder<SessionOverview.Row, SessionId> BY_ID =
             new PageOrder<>("id", null, SessionOverview.Row::id, SessionHandlers::id, false);

@@ -2,9 +2,10 @@ package io.flomd.admin.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flomd.admin.credential.Role;
-import io.flomd.admin.credential.Tokens;
 import io.flomd.resource.LockMode;
+import io.flomd.web.ApiRoute;
+import io.flomd.web.credential.Role;
+import io.flomd.web.credential.Tokens;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
-import io.flomd.admin.ApiJson;
 import io.flomd.client.FlomClient;
 import io.flomd.client.HeldLock;
 import io.flomd.client.LockRequest;
@@ -12,6 +11,10 @@ import io.flomd.engine.LockSession;
 import io.flomd.resource.LockMode;
 import io.flomd.table.LockCommand;
 import io.flomd.table.ViewQuery;
+import io.flomd.web.ApiJson;
+import io.flomd.web.ApiRoutes;
+import io.flomd.web.OpenApi;
+import io.flomd.web.OpenApiValidator;
 import io.swagger.v3.oas.models.media.Schema;
 import io.swagger.v3.parser.OpenAPIV3Parser;
 import io.swagger.v3.parser.core.models.SwaggerParseResult;
@@ -484,7 +487,7 @@ class ApiAnswersTest {
         });
     }
 
-    /** {@link DescribedAnswers} checks the responses in all tests. */
+    /** {@link OpenApiValidator} checks the responses in all tests. */
     @Test
     void everyRouteIsDescribedWithANameForPrograms() {
         List<String> ids = new ArrayList<>();

@@ -2,20 +2,10 @@ package io.flomd.admin.api;
 
 import io.flomd.access.AccessControl;
 import io.flomd.access.AccessRules;
-import io.flomd.admin.BrowserSecurityFilter;
-import io.flomd.admin.HttpEvent;
 import io.flomd.admin.LockRoutes;
-import io.flomd.admin.ManagementPath;
 import io.flomd.admin.api.LockApi.ClusterPart;
-import io.flomd.admin.api.LockApi.LeaseSettings;
 import io.flomd.admin.api.LockApi.ServiceFacts;
 import io.flomd.admin.api.LockApi.ServiceFacts.Environment;
-import io.flomd.admin.credential.CredentialFilter;
-import io.flomd.admin.credential.LoopbackTrust;
-import io.flomd.admin.credential.Role;
-import io.flomd.admin.credential.RoleFilter;
-import io.flomd.admin.credential.TokenGuessLimiter;
-import io.flomd.admin.credential.Tokens;
 import io.flomd.client.ClientSettings;
 import io.flomd.client.FlomClient;
 import io.flomd.client.ServerAddress;
@@ -24,6 +14,7 @@ import io.flomd.engine.LeaseBounds;
 import io.flomd.engine.LockSession;
 import io.flomd.journal.EffectRingBuffer;
 import io.flomd.journal.Journal;
+import io.flomd.leaseapi.LeaseSettings;
 import io.flomd.observability.RequestTraces;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
@@ -34,6 +25,18 @@ import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
 import io.flomd.table.SessionInfo;
 import io.flomd.table.TableLimit;
+import io.flomd.web.ApiRoute;
+import io.flomd.web.ApiRoutes;
+import io.flomd.web.BrowserSecurityFilter;
+import io.flomd.web.HttpEvent;
+import io.flomd.web.ManagementPath;
+import io.flomd.web.OpenApiValidator;
+import io.flomd.web.credential.CredentialFilter;
+import io.flomd.web.credential.LoopbackTrust;
+import io.flomd.web.credential.Role;
+import io.flomd.web.credential.RoleFilter;
+import io.flomd.web.credential.TokenGuessLimiter;
+import io.flomd.web.credential.Tokens;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -69,12 +72,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Lock server with the API and all its filters. */
-final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
-    static final String READER = "reader-token-of-tests";
-    static final String CLIENT = "client-token-of-tests";
-    static final String OPERATOR = "operator-token-of-tests";
-    static final String LOOPBACK = "127.0.0.1";
-    static final String ELSEWHERE = "192.0.2.7";
+public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
+    public static final String READER = "reader-token-of-tests";
+    public static final String CLIENT = "client-token-of-tests";
+    public static final String OPERATOR = "operator-token-of-tests";
+    public static final String LOOPBACK = "127.0.0.1";
+    public static final String ELSEWHERE = "192.0.2.7";
     /** Header with the address from which a request seems to come. */
     private static final String PEER = "Test-Peer";
 
@@ -91,40 +94,40 @@ final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
         }
     };
 
-    static final long FIRST_EVENT = 1_000_000;
-    static final int MAX_STREAMS = 3;
-    static final int MAX_WRONG = 3;
-    static final int MAX_POLLS = 20;
-    static final int MAX_LEASES = 50;
-    static final int MAX_LEASES_OF_SOURCE = 40;
+    public static final long FIRST_EVENT = 1_000_000;
+    public static final int MAX_STREAMS = 3;
+    public static final int MAX_WRONG = 3;
+    public static final int MAX_POLLS = 20;
+    public static final int MAX_LEASES = 50;
+    public static final int MAX_LEASES_OF_SOURCE = 40;
 
-    final List<String> seen = new CopyOnWriteArrayList<>();
-    final EffectRingBuffer effectBuffer = new EffectRingBuffer();
-    final PendingRevocations revocations = new PendingRevocations();
+    public final List<String> seen = new CopyOnWriteArrayList<>();
+    public final EffectRingBuffer effectBuffer = new EffectRingBuffer();
+    public final PendingRevocations revocations = new PendingRevocations();
     /** Number of granted locks. */
-    final AtomicInteger grants = new AtomicInteger();
+    public final AtomicInteger grants = new AtomicInteger();
 
-    final TestServer server;
-    final LeaseWays leases;
-    final Journal journal;
-    final Scheduler worker = Schedulers.newSingle("api-test", true);
+    public final TestServer server;
+    public final TrackingEngine leases;
+    public final Journal journal;
+    public final Scheduler worker = Schedulers.newSingle("api-test", true);
     /** Number of closed HTTP connections. */
-    final AtomicInteger disconnects = new AtomicInteger();
+    public final AtomicInteger disconnects = new AtomicInteger();
 
     private final Tokens tokens;
     private final TokenGuessLimiter guesses = new TokenGuessLimiter(MAX_WRONG, Duration.ofMillis(10), System::nanoTime);
     private final ApiRoutes routes;
-    private final DescribedAnswers described;
+    private final OpenApiValidator described;
     private final DisposableServer http;
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    ApiServer() {
+    public ApiServer() {
         this(LockTable.NEWEST_LEVEL);
     }
 
     /** Creates a server whose table has this level. */
-    ApiServer(int level) {
+    public ApiServer(int level) {
         this(
                 level,
                 new Tokens(List.of(
@@ -134,11 +137,11 @@ final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
                 null);
     }
 
-    ApiServer(Tokens tokens) {
+    public ApiServer(Tokens tokens) {
         this(LockTable.NEWEST_LEVEL, tokens, null);
     }
 
-    ApiServer(ClusterPart cluster) {
+    public ApiServer(ClusterPart cluster) {
         this(LockTable.NEWEST_LEVEL, new Tokens(List.of(Tokens.Source.ofText(Role.OPERATOR, OPERATOR))), cluster);
     }
 
@@ -159,7 +162,7 @@ final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
                             .count());
                 });
         journal = new Journal(effectBuffer, EngineClock.WALL, server.engine::counts, 1_000, FIRST_EVENT);
-        leases = new LeaseWays(server.engine);
+        leases = new TrackingEngine(server.engine);
         routes = LockApi.routes(
                 leases,
                 SCANS_TAKE_NO_TIME,
@@ -180,7 +183,7 @@ final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
                                 (request, rule, isDryRun) -> seen.add("denied " + request.resource())),
                         RequestTraces.NONE),
                 worker);
-        described = new DescribedAnswers(routes.table);
+        described = new OpenApiValidator(routes.table());
         http = HttpServer.create()
                 .host("127.0.0.1")
                 .port(0)
@@ -190,8 +193,8 @@ final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
                 .bindNow();
     }
 
-    List<ApiRoute> table() {
-        return routes.table;
+    public List<ApiRoute> table() {
+        return routes.table();
     }
 
     private HttpHandler handler() {
@@ -215,29 +218,29 @@ final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
     }
 
     /** Returns the origin of the service's own pages, as browsers write it. */
-    String origin() {
+    public String origin() {
         return "http://127.0.0.1:" + http.port();
     }
 
     /** A response; for a stream only its beginning. */
-    record Answer(int status, HttpHeaders headers, JsonNode body) {
-        String header(String name) {
+    public record Answer(int status, HttpHeaders headers, JsonNode body) {
+        public String header(String name) {
             return headers.firstValue(name).orElse("");
         }
     }
 
     /** Sends a request from this address. Fails if OpenAPI does not describe the response. */
-    Answer ask(String address, String method, String path, String... headers) {
+    public Answer ask(String address, String method, String path, String... headers) {
         return askWith(HttpRequest.BodyPublishers.noBody(), address, method, path, headers);
     }
 
     /** Sends a form to a route of the lease, from this host. */
-    Answer askLease(String secret, String method, String path, String form) {
+    public Answer askLease(String secret, String method, String path, String form) {
         return askLease(secret, method, path, form, "Content-Type", "application/x-www-form-urlencoded");
     }
 
     /** Sends a form to a route of the lease, with the token of an operator. */
-    Answer askAsOperator(String secret, String method, String path, String form) {
+    public Answer askAsOperator(String secret, String method, String path, String form) {
         return askLease(secret, method, path, form, "Authorization", "Bearer " + OPERATOR);
     }
 
@@ -254,18 +257,19 @@ final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
     }
 
     /** Sends a request about a lease without reading the response. */
-    Socket beginToAskLease(String secret, String method, String path, String form) throws IOException {
+    public Socket beginToAskLease(String secret, String method, String path, String form) throws IOException {
         return beginToAskLease(secret, method, path, form, form.length());
     }
 
     /** @param length value of {@code Content-Length} */
-    Socket beginToAskLease(String secret, String method, String path, String form, int length) throws IOException {
+    public Socket beginToAskLease(String secret, String method, String path, String form, int length)
+            throws IOException {
         return beginToAsk(
                 method, "/api/v1/lease" + path, "Flom-Lease: " + secret + "\r\nContent-Length: " + length, form);
     }
 
     /** Sends a request with the token of an operator without reading the response. */
-    Socket beginToAskAsOperator(String method, String path) throws IOException {
+    public Socket beginToAskAsOperator(String method, String path) throws IOException {
         return beginToAsk(method, path, "Authorization: Bearer " + OPERATOR, "");
     }
 
@@ -311,38 +315,38 @@ final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
     }
 
     /** Sends a request from this host, with the token of an operator. */
-    Answer askAsOperator(String method, String path) {
+    public Answer askAsOperator(String method, String path) {
         return ask(LOOPBACK, method, path, "Authorization", "Bearer " + OPERATOR);
     }
 
-    FlomClient client() {
+    public FlomClient client() {
         return new FlomClient(ClientSettings.builder(
                         new ServerAddress.Tcp("127.0.0.1", server.address().getPort()))
                 .build());
     }
 
     /** Opens a session without a socket. */
-    LockSession session(String address) {
+    public LockSession session(String address) {
         return session(address, 0);
     }
 
     /** Opens a session that began at this time, in microseconds since the epoch. */
-    LockSession session(String address, long sinceMicros) {
+    public LockSession session(String address, long sinceMicros) {
         SessionInfo info = new SessionInfo("tcp", address, null, sinceMicros);
         return Objects.requireNonNull(server.engine.open(info, effect -> {}));
     }
 
     /** Opens a session whose client has named its process. */
-    LockSession sessionOf(String process) {
+    public LockSession sessionOf(String process) {
         SessionInfo info = new SessionInfo("tcp", "192.0.2.1:1", null, null, process, 0);
         return Objects.requireNonNull(server.engine.open(info, effect -> {}));
     }
 
-    static void lock(LockSession session, String name, LockMode mode) {
+    public static void lock(LockSession session, String name, LockMode mode) {
         session.acquire(new AcquireRequest(ResourceName.of(name), mode, 0, true, true, 0));
     }
 
-    static ServiceFacts facts(Tokens tokens, List<String> drains) {
+    public static ServiceFacts facts(Tokens tokens, List<String> drains) {
         return new ServiceFacts(
                 "test",
                 0,

@@ -3,10 +3,10 @@ package io.flomd.admin.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flomd.admin.ApiProblem;
 import io.flomd.engine.LockSession;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.web.ApiProblem;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,5 +1,0 @@
-/** Authentication over HTTP: bearer tokens, their roles, and what each role may do. */
-@NullMarked
-package io.flomd.admin.credential;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,88 @@
+package io.flomd.embedded;
+
+import io.flomd.engine.DeadlineTimer;
+import io.flomd.engine.DeadlockDetector;
+import io.flomd.engine.EngineClock;
+import io.flomd.engine.LeaseBounds;
+import io.flomd.engine.LockEngine;
+import io.flomd.engine.StandaloneEngine;
+import io.flomd.engine.ZoneTables;
+import io.flomd.server.BlockingSocketServer;
+import io.flomd.table.Deadlock;
+import io.flomd.table.LockLimits;
+import io.flomd.table.LockTable;
+import io.flomd.table.TableLimit;
+import java.time.Duration;
+import java.time.ZoneId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A lock server that runs in the JVM of a test, on a free loopback port. It has the same lock table and deadlock
+ * detection as a standalone server, and serves them through a {@link BlockingSocketServer}.
+ *
+ * <p>Internal: public for technical reasons only. It may change in any release.
+ */
+public final class EmbeddedServer implements AutoCloseable {
+    public static final Duration DEFAULT_MIN_TTL = Duration.ofSeconds(1);
+    public static final Duration DEFAULT_MAX_TTL = Duration.ofDays(1);
+    public static final Duration DEFAULT_MAX_HOLD = Duration.ofDays(7);
+
+    private static final Logger LOG = LoggerFactory.getLogger(BlockingSocketServer.LOGGER_NAME);
+    private static final int MAX_LEASES = 1_000;
+
+    private final DeadlockDetector deadlocks = new DeadlockDetector(DeadlockDetector.Action.END);
+    private final LockEngine engine;
+    private final BlockingSocketServer server;
+
+    /** Creates a service with the default limits for leases. */
+    public EmbeddedServer() {
+        this(DEFAULT_MIN_TTL, DEFAULT_MAX_TTL, DEFAULT_MAX_HOLD);
+    }
+
+    /** Creates a service with these limits, which mean the same as the settings below {@code flom.lease}. */
+    public EmbeddedServer(Duration minTtl, Duration maxTtl, Duration maxHold) {
+        EngineClock clock = EngineClock.WALL;
+        LockTable table = new LockTable(
+                LockLimits.INITIAL.with(TableLimit.LEASES, MAX_LEASES),
+                ZoneTables.of(ZoneId.systemDefault()),
+                StandaloneEngine.firstToken(clock));
+        engine = new StandaloneEngine(
+                table,
+                clock,
+                new DeadlineTimer(clock),
+                0,
+                deadlocks,
+                (where, cause) -> LOG.error("The lock service of this test is broken: {}", where, cause));
+        server = new BlockingSocketServer(engine, clock, new LeaseBounds(minTtl, maxTtl, maxHold));
+        deadlocks.start(engine, new DeadlockLog());
+    }
+
+    public int port() {
+        return server.port();
+    }
+
+    @Override
+    public void close() {
+        server.close();
+        deadlocks.close();
+        engine.close();
+    }
+
+    private static final class DeadlockLog implements DeadlockDetector.Listener {
+        @Override
+        public void onEnded(Deadlock deadlock) {
+            LOG.debug("The lock service of this test has ended a deadlock: {}", deadlock);
+        }
+
+        @Override
+        public void onReported(Deadlock deadlock) {
+            LOG.warn("The lock service of this test has found a deadlock: {}", deadlock);
+        }
+
+        @Override
+        public void onTooManySteps() {
+            LOG.warn("The lock service of this test has too many waiters to find all deadlocks");
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.flomd.leaseapi;
+
+import io.flomd.engine.EngineClock;
+import io.flomd.engine.LockEngine;
+import io.flomd.web.ApiProblem;
+import io.flomd.web.ApiRoute;
+import io.flomd.web.ConcurrencyLimit;
+import io.flomd.web.HttpEvent;
+import io.flomd.web.ProblemType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Creates the routes below {@code /api/v1/lease}. */
+public final class LeaseApi {
+    private LeaseApi() {}
+
+    public static List<ApiRoute> routes(
+            LockEngine engine,
+            EngineClock clock,
+            LeaseSettings settings,
+            TakeOverAudit audit,
+            Consumer<HttpEvent> listener) {
+        ConcurrencyLimit polls = new ConcurrencyLimit(settings.maxPolls(), () -> {
+            listener.accept(HttpEvent.TOO_MANY_POLLS);
+            return ApiProblem.of(
+                    ProblemType.TOO_MANY_POLLS,
+                    "flom.lease.max-polls = " + settings.maxPolls()
+                            + ": too many clients wait for a response; the request keeps its position in the queue, try again");
+        });
+        LeaseParameters parameters = new LeaseParameters(settings.bounds());
+        List<ApiRoute> routes = new ArrayList<>(new LeaseHandlers(engine, clock, parameters).routes());
+        routes.addAll(new LeaseLockHandlers(engine, clock, settings, parameters, polls, audit).routes());
+        routes.add(new LeaseEvents(engine, polls).route());
+        return routes;
+    }
+}

@@ -1,0 +1,111 @@
+package io.flomd.leaseapi;
+
+import io.flomd.access.AccessSubject;
+import io.flomd.engine.EngineClock;
+import io.flomd.engine.LeaseHandle;
+import io.flomd.engine.LeaseSecret;
+import io.flomd.engine.LockEngine;
+import io.flomd.observability.MeterNames;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LeaseKey;
+import io.flomd.table.LockEffect.LeaseReply;
+import io.flomd.table.LockTimes;
+import io.flomd.table.SessionInfo;
+import io.flomd.web.ApiProblem;
+import io.flomd.web.ApiRequest;
+import io.flomd.web.credential.Caller;
+import io.netty.channel.EventLoop;
+import io.netty.util.NetUtil;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** An HTTP request about a lease, whose secret identifies the lease. */
+record LeaseCall(LockEngine engine, EngineClock clock, ApiRequest request, LeaseKey key) {
+    static LeaseCall of(LockEngine engine, EngineClock clock, ApiRequest request) {
+        return of(engine, clock, request, request.get(LeaseParameters.SECRET));
+    }
+
+    static LeaseCall of(LockEngine engine, EngineClock clock, ApiRequest request, String secret) {
+        return new LeaseCall(engine, clock, request, LeaseSecret.keyOf(secret));
+    }
+
+    EventLoop loop() {
+        return request.channel().eventLoop();
+    }
+
+    SessionInfo info() {
+        Caller caller = request.caller();
+        return new SessionInfo(
+                "http",
+                caller.peerAddress(),
+                null,
+                caller.isKnown() ? caller.name() : null,
+                request.find(LeaseParameters.NAME).orElse(null),
+                clock.nowMicros());
+    }
+
+    AccessSubject subject() {
+        Caller caller = request.caller();
+        return new AccessSubject(
+                NetUtil.createInetAddressFromIpAddressString(caller.address()),
+                false,
+                caller.isKnown() ? List.of(caller.name()) : List.of());
+    }
+
+    /** Fails with an {@link ApiProblem} if the server shuts down and the request, or for 0 the lease, is new. */
+    void checkIsAccepted(long number) {
+        if (engine.isTooLateFor(key, number)) {
+            throw LeaseResponses.shuttingDown();
+        }
+    }
+
+    Mono<LeaseReply> ask(Consumer<LeaseHandle> command) {
+        return LeaseLongPoll.ask(engine, key, loop(), command);
+    }
+
+    Mono<LeaseReply> open(Duration ttl, boolean shortens) {
+        SessionInfo info = info();
+        return shortens && engine.knowsCompounds()
+                ? ask(handle -> handle.openOrShorten(info, ttl))
+                : ask(handle -> handle.open(info, ttl));
+    }
+
+    /** Returns why a request was refused or lost; null if that is unknown. */
+    @Nullable
+    String endReason(long number) {
+        return engine.query(table -> table.endReason(key, number));
+    }
+
+    /** Requests the lock, or its state. While the request waits, the reply is delayed for at most the poll time. */
+    Mono<LeaseReply> acquire(long number, AcquireRequest wanted, LockTimes times, Duration poll) {
+        return LeaseLongPoll.ask(engine, key, loop(), number, poll, handle -> handle.acquire(number, wanted, times));
+    }
+
+    SeveralLocks severalLocks(long number) {
+        return new SeveralLocks(this, number);
+    }
+
+    /**
+     * Returns the locks that the lease has lost. Releases what is left of requests that {@link SeveralLocks} serves.
+     */
+    Mono<List<LeaseModel.LostLock>> lost() {
+        List<LeaseReply> lost = engine.query(table -> table.lostLocks(key));
+        return Flux.fromIterable(lost)
+                .map(LeaseReply::request)
+                .filter(SeveralLocks::isOneOfSeveral)
+                .map(SeveralLocks::clientNumber)
+                .distinct()
+                .concatMap(number -> severalLocks(number).release())
+                .then(Mono.just(lost.stream()
+                        .map(lock -> new LeaseModel.LostLock(
+                                SeveralLocks.clientNumber(lock.request()),
+                                MeterNames.of(lock.standing()),
+                                endReason(lock.request())))
+                        .distinct()
+                        .toList()));
+    }
+}

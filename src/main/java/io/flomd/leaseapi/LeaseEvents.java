@@ -1,0 +1,131 @@
+package io.flomd.leaseapi;
+
+import io.flomd.engine.LeaseHandle;
+import io.flomd.engine.LeaseSecret;
+import io.flomd.engine.LockEngine;
+import io.flomd.observability.MeterNames;
+import io.flomd.resource.ResourceName;
+import io.flomd.table.LeaseKey;
+import io.flomd.table.LeaseStatus;
+import io.flomd.table.LockEffect;
+import io.flomd.table.LockEffect.LeaseReply;
+import io.flomd.table.LockEffect.SessionEffect;
+import io.flomd.web.ApiRoute;
+import io.flomd.web.ConcurrencyLimit;
+import io.flomd.web.ProblemType;
+import io.flomd.web.ServerSentEvents;
+import io.flomd.web.credential.Role;
+import io.netty.channel.EventLoop;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.FluxSink;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * Streams the events of one lease. The lease is renewed while the stream is open. That happens on the event loop of the
+ * connection, because a long scan on the worker could outlast the lease.
+ */
+record LeaseEvents(LockEngine engine, ConcurrencyLimit polls) {
+    private static final int RENEWALS_IN_TTL = 3;
+    /** Maximum pause in a stream, because proxies close silent connections. */
+    private static final Duration MAX_SILENCE = Duration.ofSeconds(15);
+
+    private static final int MAX_UNREAD = 10_000;
+
+    private static final String HEARTBEAT = ":\n\n";
+
+    ApiRoute route() {
+        return ApiRoute.get(
+                        "/lease/events",
+                        "streamLeaseEvents",
+                        "Events of the lease, which is renewed while they are read")
+                .role(Role.CLIENT)
+                .header(LeaseParameters.SECRET)
+                .problems(
+                        ProblemType.NO_SUCH_LEASE,
+                        ProblemType.LEASE_OVER,
+                        ProblemType.TOO_MANY_POLLS,
+                        ProblemType.NOT_READY,
+                        ProblemType.NOT_CONFIRMED)
+                .streams(LeaseModel.LeaseEvent.class, request -> {
+                    LeaseKey key = LeaseSecret.keyOf(request.get(LeaseParameters.SECRET));
+                    EventLoop loop = request.channel().eventLoop();
+                    return polls.limit(LeaseLongPoll.ask(engine, key, loop, LeaseHandle::renew)
+                            .subscribeOn(Schedulers.fromExecutor(loop))
+                            .flatMapMany(reply -> events(key, loop, reply)));
+                });
+    }
+
+    /** Returns the events from now on. The first text is sent when none can be missed any more. */
+    private Flux<String> events(LeaseKey key, EventLoop loop, LeaseReply now) {
+        LeaseResponses.lease(now, null, List.of());
+        long renewalMillis = Math.max(1, Math.min(now.leftMicros() / 1_000 / RENEWALS_IN_TTL, MAX_SILENCE.toMillis()));
+        return Flux.<SessionEffect>create(sink -> open(key, loop, sink, renewalMillis))
+                .onBackpressureBuffer(MAX_UNREAD)
+                .publishOn(Schedulers.fromExecutor(loop))
+                .takeWhile(effect -> !isUnknown(effect))
+                .map(this::text)
+                .takeUntil(text -> text.startsWith("event: ended"));
+    }
+
+    /** Whether this node has lost its cluster. The lease may continue, and its client asks another node. */
+    private static boolean isUnknown(SessionEffect effect) {
+        return effect instanceof LeaseReply reply && reply.standing() == LeaseStatus.UNKNOWN;
+    }
+
+    private void open(LeaseKey key, EventLoop loop, FluxSink<SessionEffect> sink, long renewalMillis) {
+        LeaseHandle handle = engine.leaseHandle(key, sink::next);
+        if (handle == null) {
+            sink.error(LeaseResponses.notReady());
+            return;
+        }
+        Future<?> renewals = loop.scheduleWithFixedDelay(handle::renew, 0, renewalMillis, TimeUnit.MILLISECONDS);
+        sink.onDispose(() -> {
+            renewals.cancel(false);
+            handle.close();
+        });
+    }
+
+    private String text(SessionEffect effect) {
+        if (effect instanceof LeaseReply reply) {
+            boolean isOpen = reply.standing() == LeaseStatus.RENEWED;
+            return isOpen ? HEARTBEAT : event("ended", null, null, MeterNames.of(reply.standing()));
+        } else if (effect instanceof LockEffect.Granted granted) {
+            return granted(granted.request(), granted.resource(), granted.token(), granted.element());
+        } else if (effect instanceof LockEffect.AllGranted all) {
+            return all.locks().stream()
+                    .map(lock -> granted(all.request(), lock.name(), lock.token(), lock.element()))
+                    .collect(Collectors.joining());
+        } else if (effect instanceof LockEffect.Lost lost) {
+            return event("lost", lost.request(), lost.resource().text(), lost.reason());
+        } else if (effect instanceof LockEffect.Refused refused) {
+            return event("refused", refused.request(), refused.resource().text(), MeterNames.of(refused.refusal()));
+        } else if (effect instanceof LockEffect.Expired expired) {
+            return event("lost", expired.request(), expired.resource().text(), "expired");
+        } else if (effect instanceof LockEffect.Revoked revoked) {
+            return event("lost", revoked.request(), revoked.resource().text(), revoked.reason());
+        } else if (effect instanceof LockEffect.SessionEnded ended) {
+            return event("ended", null, null, ended.reason() == null ? MeterNames.of(ended.end()) : ended.reason());
+        }
+        return HEARTBEAT;
+    }
+
+    private static String granted(long number, ResourceName name, long token, @Nullable String element) {
+        return ServerSentEvents.format(
+                "granted",
+                null,
+                new LeaseModel.LeaseEvent(
+                        SeveralLocks.clientNumber(number), name.text(), Long.toString(token), element, null));
+    }
+
+    private static String event(
+            String kind, @Nullable Long number, @Nullable String resource, @Nullable String reason) {
+        Long ofClient = number == null ? null : SeveralLocks.clientNumber(number);
+        return ServerSentEvents.format(kind, null, new LeaseModel.LeaseEvent(ofClient, resource, null, null, reason));
+    }
+}

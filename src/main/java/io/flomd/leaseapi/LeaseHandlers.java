@@ -1,0 +1,89 @@
+package io.flomd.leaseapi;
+
+import io.flomd.engine.EngineClock;
+import io.flomd.engine.LeaseHandle;
+import io.flomd.engine.LockEngine;
+import io.flomd.table.LeaseView;
+import io.flomd.web.ApiProblem;
+import io.flomd.web.ApiRequest;
+import io.flomd.web.ApiRoute;
+import io.flomd.web.ProblemType;
+import io.flomd.web.credential.Role;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import org.springframework.http.HttpStatus;
+import reactor.core.publisher.Mono;
+
+/** Opens, renews, shows and ends leases, for clients without a permanent connection. */
+record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters parameters) {
+    private static final Duration USUAL_TTL = Duration.ofSeconds(30);
+    private static final String LEASE = "/lease";
+
+    List<ApiRoute> routes() {
+        return List.of(
+                ApiRoute.post(LEASE, "openLease", "Open a lease, or renew an existing one")
+                        .role(Role.CLIENT)
+                        .header(LeaseParameters.SECRET_OR_NONE)
+                        .body(parameters.ttl, LeaseParameters.NAME)
+                        .problems(
+                                ProblemType.LEASE_OVER,
+                                ProblemType.TOO_MANY_LEASES,
+                                ProblemType.NOT_READY,
+                                ProblemType.NOT_CONFIRMED)
+                        .answer(HttpStatus.CREATED, "The lease is new", LeaseModel.Lease.class)
+                        .answer(HttpStatus.OK, "The lease existed", LeaseModel.Lease.class)
+                        .answersDirectly(this::open),
+                ofLease(ApiRoute.put(LEASE, "renewLease", "Renew the lease, but do not open it"))
+                        .body()
+                        .answer(HttpStatus.OK, "The lease is renewed", LeaseModel.Lease.class)
+                        .answersDirectly(request -> {
+                            LeaseCall call = LeaseCall.of(engine, clock, request);
+                            return call.ask(LeaseHandle::renew)
+                                    .flatMap(reply -> call.lost().map(lost -> LeaseResponses.lease(reply, null, lost)));
+                        }),
+                ofLease(ApiRoute.get(LEASE, "getLease", "Locks and waiting requests of the lease"))
+                        .answer(HttpStatus.OK, "Locks and waiting requests", LeaseModel.LeaseContent.class)
+                        .answersDirectly(this::content),
+                ofLease(ApiRoute.delete(LEASE, "endLease", "End the lease and release its locks"))
+                        .body()
+                        .answer(HttpStatus.OK, "The lease has ended", LeaseModel.EndedLease.class)
+                        .answersDirectly(request -> LeaseCall.of(engine, clock, request)
+                                .ask(LeaseHandle::end)
+                                .map(LeaseResponses::ended)));
+    }
+
+    /** Completes the route of a lease that must exist. */
+    static ApiRoute ofLease(ApiRoute route) {
+        return route.role(Role.CLIENT)
+                .header(LeaseParameters.SECRET)
+                .problems(
+                        ProblemType.NO_SUCH_LEASE,
+                        ProblemType.LEASE_OVER,
+                        ProblemType.NOT_READY,
+                        ProblemType.NOT_CONFIRMED);
+    }
+
+    private Mono<ApiRoute.Reply> open(ApiRequest request) {
+        String given = request.find(LeaseParameters.SECRET_OR_NONE).orElse(null);
+        String made = given == null ? UUID.randomUUID().toString() : null;
+        LeaseCall call = LeaseCall.of(engine, clock, request, given == null ? String.valueOf(made) : given);
+        call.checkIsAccepted(0);
+        Duration ttl = request.find(parameters.ttl).orElse(null);
+        return call.open(ttl == null ? USUAL_TTL : ttl, ttl != null)
+                .flatMap(reply -> call.lost().map(lost -> LeaseResponses.lease(reply, made, lost)));
+    }
+
+    private Mono<ApiRoute.Reply> content(ApiRequest request) {
+        LeaseCall call = LeaseCall.of(engine, clock, request);
+        // Renews the lease first, because the reply says why a lease does not exist.
+        return call.ask(LeaseHandle::renew).map(reply -> {
+            LeaseResponses.lease(reply, null, List.of());
+            LeaseView view = engine.query(table -> table.lease(call.key()));
+            if (view == null) {
+                throw ApiProblem.of(ProblemType.LEASE_OVER, "the lease has just ended");
+            }
+            return new ApiRoute.Reply(HttpStatus.OK, new LeaseResponses(clock).content(view));
+        });
+    }
+}

@@ -1,0 +1,136 @@
+package io.flomd.leaseapi;
+
+import io.flomd.engine.LeaseBounds;
+import io.flomd.engine.LeaseSecret;
+import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceKind;
+import io.flomd.table.AcquireOptions;
+import io.flomd.table.Compound;
+import io.flomd.table.Parent;
+import io.flomd.table.SessionInfo;
+import io.flomd.web.ApiParameter;
+import io.flomd.web.ApiProblem;
+import java.time.Duration;
+import java.util.List;
+
+final class LeaseParameters {
+    /** Maximum delay of a response, because proxies close silent connections. */
+    static final Duration MAX_POLL = Duration.ofMinutes(5);
+    /** Maximum lifespan of an unused resource; the lock table stores milliseconds in 31 bits. */
+    static final Duration MAX_LIFESPAN = Duration.ofDays(24);
+
+    /** Secret that gives access to a lease. Pages of other sites cannot send it. */
+    static final ApiParameter<String> SECRET = secret().asRequired();
+    /** Secret for a new lease; if it is missing, the server chooses one. */
+    static final ApiParameter<String> SECRET_OR_NONE = secret();
+
+    /** Invalid values are ignored, as W3C Trace Context requires. */
+    static final ApiParameter<String> TRACEPARENT = new ApiParameter<>(
+            "traceparent",
+            "The trace of the request, in the form of W3C Trace Context",
+            "any text",
+            false,
+            ApiParameter.schema("string"),
+            text -> text);
+
+    static final ApiParameter<Long> NUMBER = ApiParameter.number(
+            "number",
+            "Number that the client gives to its request; the same number means the same lock",
+            1,
+            Long.MAX_VALUE);
+    static final ApiParameter<String> NAME =
+            ApiParameter.text("name", "Purpose of the lease, as others see it", SessionInfo.MAX_PROCESS_LENGTH);
+    /** {@link LeaseResources} converts the texts to names, because that depends on {@link #KIND}. */
+    static final ApiParameter<String> RESOURCE = new ApiParameter<>(
+                    "resource",
+                    "Name of the resource; with a slash in front, any text is one lock. Several names are locked together",
+                    "a name, such as /backup",
+                    true,
+                    ApiParameter.schema("string").put("minLength", 1),
+                    text -> text)
+            .repeated(Compound.MAX_PARTS);
+
+    static final ApiParameter<ResourceKind> KIND = ApiParameter.choice(
+            "kind",
+            "What each resource is: a lock with any text as its name, a semaphore written as TEXT[PERMITS], or a set."
+                    + " By default the form of the name decides",
+            List.of(ResourceKind.values()));
+    /** Error messages do not show a wrong value, because it may be almost a secret. */
+    static final ApiParameter<Parent> UNDER = new ApiParameter<>(
+                    "under",
+                    "Fencing token of a held lock, or secret of its lease, under which the request runs; once for all"
+                            + " resources, or once for each",
+                    "a fencing token, or the secret of a lease",
+                    false,
+                    ApiParameter.schema("string"),
+                    LeaseParameters::parent)
+            .repeated(Compound.MAX_PARTS);
+
+    static final ApiParameter<LockMode> MODE = ApiParameter.choice(
+            "mode",
+            "Lock mode, EX by default; a weaker mode for a held number downgrades its lock",
+            List.of(LockMode.values()));
+    static final ApiParameter<Long> QUANTITY =
+            ApiParameter.number("quantity", "Units of a pool or elements of a set, 1 by default", 1, Integer.MAX_VALUE);
+    static final ApiParameter<Long> PRIORITY = ApiParameter.number(
+            "priority", "Waiting requests with a higher priority get the lock first", 0, AcquireOptions.MAX_PRIORITY);
+    static final ApiParameter<String> GROUP = ApiParameter.text(
+            "group",
+            "Label; the request replaces the waiting requests for the same name with the same label",
+            AcquireOptions.MAX_LABEL_LENGTH);
+    static final ApiParameter<String> ELEMENT = ApiParameter.text(
+            "element", "The element of the set that the client needs, any by default", AcquireOptions.MAX_LABEL_LENGTH);
+    static final ApiParameter<String> REASON =
+            ApiParameter.text("reason", "What the lock is for, as others see it", AcquireOptions.MAX_REASON_LENGTH);
+    static final ApiParameter<String> REQUIRED_REASON = REASON.asRequired();
+    static final ApiParameter<Duration> LIFESPAN = ApiParameter.time(
+            "lifespan",
+            "How long the resource is kept unused, if this request creates it",
+            Duration.ZERO,
+            MAX_LIFESPAN);
+    static final ApiParameter<Duration> POLL = ApiParameter.time(
+            "poll",
+            "How long this response may take, 25s by default; the request keeps its position in the queue afterwards",
+            Duration.ZERO,
+            MAX_POLL);
+
+    final ApiParameter<Duration> ttl;
+    final ApiParameter<Duration> wait;
+    final ApiParameter<Duration> hold;
+    /** Minimum time before others get the lock, even if it is released or its owner is lost. */
+    final ApiParameter<Duration> keep;
+
+    LeaseParameters(LeaseBounds bounds) {
+        Duration min = Duration.ofMillis(1);
+        ttl = ApiParameter.time(
+                "ttl", "Time after which the lease expires if it is not renewed", bounds.minTtl(), bounds.maxTtl());
+        wait = ApiParameter.time("wait", "Maximum time in the queue, 0 by default", Duration.ZERO, bounds.maxHold());
+        hold = ApiParameter.time("hold", "Maximum time for which the lock is held", min, bounds.maxHold());
+        keep = ApiParameter.time(
+                "keep", "No other client gets the lock before this time is over", min, bounds.maxHold());
+    }
+
+    private static Parent parent(String text) {
+        Parent parent = LeaseSecret.parentOf(text, false);
+        if (parent == null) {
+            throw ApiProblem.parameter("under", text.length() + " characters", UNDER.allowed());
+        }
+        return parent;
+    }
+
+    /** Error messages do not show a wrong secret, because it may be almost right. */
+    private static ApiParameter<String> secret() {
+        String name = "Flom-Lease";
+        return ApiParameter.form(
+                name,
+                "The secret of the lease, chosen by its client; everyone who knows it can use the locks",
+                LeaseSecret.ALLOWED,
+                "^" + LeaseSecret.FORM + "$",
+                text -> {
+                    if (!LeaseSecret.isOne(text)) {
+                        throw ApiProblem.parameter(name, text.length() + " characters", LeaseSecret.ALLOWED);
+                    }
+                    return text;
+                });
+    }
+}

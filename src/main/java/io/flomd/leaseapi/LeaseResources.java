@@ -1,0 +1,76 @@
+package io.flomd.leaseapi;
+
+import io.flomd.resource.AmbiguousSet;
+import io.flomd.resource.ResourceKind;
+import io.flomd.resource.ResourceName;
+import io.flomd.resource.ResourceType;
+import io.flomd.resource.UserInputName;
+import io.flomd.web.ApiProblem;
+import io.flomd.web.ApiRequest;
+import io.flomd.web.ProblemType;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Resources that a lock request names.
+ *
+ * @param warning human-readable, if a name may not mean what the client expects; otherwise null
+ */
+record LeaseResources(List<ResourceName> names, @Nullable String warning) {
+    /** @throws ApiProblem if a name is invalid */
+    static LeaseResources of(ApiRequest request) {
+        List<String> texts = request.getAll(LeaseParameters.RESOURCE);
+        ResourceKind kind = request.find(LeaseParameters.KIND).orElse(null);
+        if (kind != null) {
+            return new LeaseResources(
+                    texts.stream().map(text -> ofKind(text, kind)).toList(), null);
+        }
+        List<ResourceName> names = texts.stream().map(LeaseResources::byForm).toList();
+        boolean asksForElements = request.find(LeaseParameters.ELEMENT).isPresent()
+                || request.find(LeaseParameters.QUANTITY).orElse(1L) > 1;
+        return new LeaseResources(
+                names,
+                names.stream()
+                        .map(name -> warning(name, asksForElements))
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElse(null));
+    }
+
+    private static ResourceName ofKind(String text, ResourceKind kind) {
+        ResourceName name = kind.nameOf(text);
+        if (name == null) {
+            throw ApiProblem.parameter("resource", text, "with kind=" + kind + ", " + kind.allowed());
+        }
+        return name;
+    }
+
+    /** Rejects names that were probably meant differently, because programs do not read warnings. */
+    private static ResourceName byForm(String text) {
+        String mistake = UserInputName.mistake(text);
+        if (mistake == null && AmbiguousSet.elements(UserInputName.of(text)) > 0) {
+            mistake = describeSet(UserInputName.of(text));
+        }
+        if (mistake != null) {
+            throw ApiProblem.of(ProblemType.BAD_PARAMETER, "resource", text, "resource: " + mistake);
+        }
+        return UserInputName.of(text);
+    }
+
+    private static @Nullable String warning(ResourceName name, boolean asksForElements) {
+        if (name.type() == ResourceType.SET) {
+            return asksForElements ? null : describeSet(name);
+        }
+        return UserInputName.semaphoreInsteadOf(name.text()) == null
+                ? null
+                : "'" + name + "' is one lock, because it begins with a slash; add kind=semaphore for a semaphore,"
+                        + " or kind=lock to confirm one lock";
+    }
+
+    private static String describeSet(ResourceName set) {
+        int elements = set.body().split("\\.", -1).length;
+        return "'" + set + "' is a set of " + elements + " elements, of which " + elements + " clients hold one each; /"
+                + set + " is one lock; add kind=lock or kind=set to say which you mean";
+    }
+}

@@ -1,0 +1,347 @@
+package io.flomd.leaseapi;
+
+import io.flomd.engine.EngineClock;
+import io.flomd.observability.MeterNames;
+import io.flomd.resource.ResourceName;
+import io.flomd.resource.ResourceType;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LeaseStatus;
+import io.flomd.table.LeaseView;
+import io.flomd.table.LeasedLock;
+import io.flomd.table.LockEffect.LeaseReply;
+import io.flomd.table.LockTable;
+import io.flomd.table.LockView;
+import io.flomd.table.Obstacle;
+import io.flomd.table.Refusal;
+import io.flomd.table.RequestPart;
+import io.flomd.web.ApiProblem;
+import io.flomd.web.ApiRoute;
+import io.flomd.web.LockFields;
+import io.flomd.web.ProblemType;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpStatus;
+
+/** Converts replies about leases and their requests to HTTP responses. */
+record LeaseResponses(EngineClock clock) {
+    private static final String HELD = "held";
+    private static final String WAITING = "waiting";
+
+    static ApiProblem notReady() {
+        return ApiProblem.of(ProblemType.NOT_READY, "the server accepts no commands now; try again");
+    }
+
+    static ApiProblem shuttingDown() {
+        return ApiProblem.of(ProblemType.NOT_READY, "the server is shutting down and grants no locks");
+    }
+
+    /**
+     * @param secret null if the client has chosen it
+     * @param lost requests whose locks the lease has lost
+     * @throws ApiProblem if the lease is not open
+     */
+    static ApiRoute.Reply lease(LeaseReply reply, @Nullable String secret, List<LeaseModel.LostLock> lost) {
+        boolean isNew = reply.standing() == LeaseStatus.OPENED;
+        if (!isNew && reply.standing() != LeaseStatus.RENEWED) {
+            throw problem(reply);
+        }
+        return new ApiRoute.Reply(
+                isNew ? HttpStatus.CREATED : HttpStatus.OK,
+                new LeaseModel.Lease(
+                        reply.session().toString(), reply.leftMicros() / 1_000, secret, lost.isEmpty() ? null : lost));
+    }
+
+    /** @throws ApiProblem if the lease did not exist, or if its state is unknown */
+    static ApiRoute.Reply ended(LeaseReply reply) {
+        if (reply.standing() != LeaseStatus.LEASE_OVER) {
+            throw problem(reply);
+        }
+        return ok(new LeaseModel.EndedLease(reply.session().toString()));
+    }
+
+    /**
+     * @param locks all locks of the request
+     * @param reply state of the request, which holds them
+     * @param warning about the whole request, or null
+     * @param warnings returns what the client should know about a lock, or null
+     */
+    static ApiRoute.Reply held(
+            List<LeasedLock> locks,
+            LeaseReply reply,
+            @Nullable String warning,
+            Function<ResourceName, @Nullable String> warnings) {
+        LeasedLock last = locks.get(locks.size() - 1);
+        return ok(new LeaseModel.LeasedLock(
+                HELD,
+                Long.toString(locks.stream().mapToLong(LeasedLock::token).max().orElseThrow()),
+                last.element(),
+                LockFields.elements(last.name(), last.element()),
+                last.options().reason(),
+                LockFields.priority(last.options()),
+                millisOrNull(reply.leftMicros()),
+                both(
+                        warning,
+                        locks.stream()
+                                .map(lock -> warnings.apply(lock.name()))
+                                .filter(Objects::nonNull)
+                                .findFirst()
+                                .orElse(null)),
+                locks.size() == 1
+                        ? null
+                        : locks.stream().map(LeaseResponses::oneOfSeveral).toList()));
+    }
+
+    private static @Nullable String both(@Nullable String warning, @Nullable String other) {
+        if (warning == null) {
+            return other;
+        }
+        return other == null ? warning : warning + "; " + other;
+    }
+
+    /**
+     * @param obstacle null if it has just gone
+     * @param warning about the whole request, or null
+     */
+    ApiRoute.Reply waiting(LeaseReply reply, @Nullable Obstacle obstacle, @Nullable String warning) {
+        LockView.Holder own = ownLock(reply, obstacle);
+        return new ApiRoute.Reply(
+                HttpStatus.ACCEPTED,
+                new LeaseModel.AwaitedLock(
+                        WAITING,
+                        waitedMillis(Objects.requireNonNull(reply.lock())),
+                        blocker(obstacle),
+                        obstacle == null || obstacle.position() == 0 ? null : obstacle.position(),
+                        both(
+                                warning,
+                                own == null
+                                        ? null
+                                        : describeOwn(own) + ", so this request waits until the lease releases it")));
+    }
+
+    private static LockView.@Nullable Holder ownLock(LeaseReply reply, @Nullable Obstacle obstacle) {
+        LockView.Holder holder = obstacle == null ? null : obstacle.holder();
+        return holder != null && holder.session().equals(reply.session()) ? holder : null;
+    }
+
+    private static String describeOwn(LockView.Holder own) {
+        return "this lease has " + own.name().text() + " in mode " + own.mode() + " itself, by request "
+                + SeveralLocks.clientNumber(own.request());
+    }
+
+    private static ApiProblem.@Nullable Blocker blocker(@Nullable Obstacle obstacle) {
+        if (obstacle == null || obstacle.holder() == null || obstacle.client() == null) {
+            return null;
+        }
+        return new ApiProblem.Blocker(
+                obstacle.resource().text(),
+                obstacle.client().displayName(),
+                obstacle.holder().options().reason());
+    }
+
+    /**
+     * Returns the problem of a request that neither holds its locks nor waits for them.
+     *
+     * @param obstacle what keeps the request from being granted now, or null
+     * @param reason why the request was refused or lost; null if that is unknown
+     */
+    static ApiProblem failed(
+            LeaseReply reply, AcquireRequest wanted, @Nullable Obstacle obstacle, @Nullable String reason) {
+        Refusal refusal = reply.refusal();
+        LockView.Holder own = refusal == Refusal.BUSY ? ownLock(reply, obstacle) : null;
+        ApiProblem.Blocker holder = blocker(obstacle);
+        if (own != null && own.name().type().hasModes()) {
+            return ApiProblem.because(
+                            ProblemType.BUSY,
+                            MeterNames.of(Refusal.BUSY),
+                            describeOwn(own) + "; send that number again to see it")
+                    .naming(holder, null);
+        } else if (refusal == Refusal.IMPOSSIBLE) {
+            return impossible(wanted);
+        } else if (refusal != null && refusal.kind() == Refusal.Kind.BAD_NAME) {
+            String names =
+                    wanted.parts().stream().map(part -> part.resource().text()).collect(Collectors.joining(", "));
+            return ApiProblem.parameter(
+                    "resource", names, "a name that the lock table takes: " + MeterNames.of(refusal));
+        } else if (refusal == Refusal.REPLACED) {
+            return refused(refusal, reason).naming(holder, reason == null ? null : LockTable.successorIn(reason));
+        } else if (obstacle != null && holder != null && (refusal == Refusal.BUSY || refusal == Refusal.TIMED_OUT)) {
+            return refused(refusal, obstacle.describeHolder() + " holds " + holder.resource())
+                    .naming(holder, null);
+        }
+        return problem(reply, reason);
+    }
+
+    private static ApiProblem impossible(AcquireRequest wanted) {
+        for (RequestPart part : wanted.parts()) {
+            ResourceName name = part.resource();
+            String quantity = Integer.toString(part.quantity());
+            if (name.type() == ResourceType.NUMERIC && part.quantity() > name.capacity()) {
+                return ApiProblem.parameter(
+                        "quantity", quantity, "at most the " + name.capacity() + " units of " + name);
+            } else if (name.type() == ResourceType.SET && part.quantity() > 1) {
+                return ApiProblem.parameter(
+                        "quantity",
+                        quantity,
+                        part.element() == null
+                                ? "at most as many elements as " + name + " has, with up to 400 characters together"
+                                : "1 for a request with an element");
+            }
+        }
+        return ApiProblem.parameter(
+                "resource", wanted.resource().text(), "a resource that has something left to grant");
+    }
+
+    private static LeaseModel.OneOfSeveral oneOfSeveral(LeasedLock lock) {
+        return new LeaseModel.OneOfSeveral(
+                lock.name().text(),
+                Long.toString(lock.token()),
+                lock.element(),
+                LockFields.elements(lock.name(), lock.element()));
+    }
+
+    /** @throws ApiProblem if the lease does not exist */
+    static ApiRoute.Reply released(LeaseReply reply) {
+        return switch (reply.standing()) {
+            case KEPT -> ok(new LeaseModel.ReturnedLock("kept", millisOrNull(reply.leftMicros()), null));
+            case RELEASED, REFUSED, FORGOTTEN -> ok(new LeaseModel.ReturnedLock("free", null, null));
+            case EXPIRED, REVOKED, PARENT_ENDED ->
+                ok(new LeaseModel.ReturnedLock("free", null, MeterNames.of(reply.standing())));
+            default -> throw problem(reply);
+        };
+    }
+
+    LeaseModel.LeaseContent content(LeaseView view) {
+        return new LeaseModel.LeaseContent(
+                view.session().toString(),
+                view.info().process(),
+                view.ttlMicros() / 1_000,
+                view.requests().stream()
+                        .flatMap(reply -> reply.locks().stream().map(lock -> request(reply, lock)))
+                        .toList());
+    }
+
+    private LeaseModel.LeaseRequest request(LeaseReply reply, LeasedLock lock) {
+        return new LeaseModel.LeaseRequest(
+                SeveralLocks.clientNumber(reply.request()),
+                lock.name().text(),
+                lock.mode().name(),
+                lock.quantity() == 0 ? null : lock.quantity(),
+                MeterNames.of(reply.standing()),
+                lock.token() == 0 ? null : Long.toString(lock.token()),
+                lock.element(),
+                LockFields.elements(lock.name(), lock.element()),
+                lock.options().reason(),
+                LockFields.priority(lock.options()),
+                millisOrNull(reply.leftMicros()),
+                reply.standing() == LeaseStatus.WAITING ? waitedMillis(lock) : null);
+    }
+
+    private long waitedMillis(LeasedLock lock) {
+        return Math.max(0, clock.nowMicros() - lock.sinceMicros()) / 1_000;
+    }
+
+    private static ApiRoute.Reply ok(Object body) {
+        return new ApiRoute.Reply(HttpStatus.OK, body);
+    }
+
+    /** Returns at least 1, or null if there is no limit. */
+    private static @Nullable Long millisOrNull(long micros) {
+        return micros == 0 ? null : Math.max(1, micros / 1_000);
+    }
+
+    private static ApiProblem problem(LeaseReply reply) {
+        return problem(reply, null);
+    }
+
+    private static ApiProblem problem(LeaseReply reply, @Nullable String reason) {
+        Refusal refusal = reply.refusal();
+        if (refusal != null) {
+            return refused(refusal, reason);
+        }
+        return switch (reply.standing()) {
+            case NO_LEASE ->
+                ApiProblem.of(ProblemType.NO_SUCH_LEASE, "there is no lease with this secret; name a ttl to open it");
+            case LEASE_OVER ->
+                ApiProblem.of(
+                        ProblemType.LEASE_OVER,
+                        "the lease has ended and its locks are lost; a new one needs a new secret");
+            case UNKNOWN ->
+                ApiProblem.of(
+                        ProblemType.NOT_CONFIRMED,
+                        "this node has lost its cluster and does not know the result: send the same request again, here or to another node");
+            case OTHER_REQUEST ->
+                ApiProblem.of(
+                        ProblemType.OTHER_REQUEST,
+                        "request " + SeveralLocks.clientNumber(reply.request()) + " of this lease is for " + name(reply)
+                                + "; take a number that is greater than all before");
+            default ->
+                ApiProblem.because(
+                        ProblemType.REQUEST_OVER,
+                        MeterNames.of(reply.standing()),
+                        "request " + SeveralLocks.clientNumber(reply.request()) + " is over: its lock was "
+                                + describeEnd(reply.standing()) + inBrackets(reason)
+                                + (reply.lock() == null ? "" : "; delete the request when its work has ended")
+                                + "; a new one needs a greater number");
+        };
+    }
+
+    private static String inBrackets(@Nullable String details) {
+        return details == null ? "" : " (" + details + ")";
+    }
+
+    private static String name(LeaseReply reply) {
+        LeasedLock lock = Objects.requireNonNull(reply.lock());
+        return lock.name().text() + " in mode " + lock.mode();
+    }
+
+    private static String describeEnd(LeaseStatus standing) {
+        return switch (standing) {
+            case EXPIRED -> "held for its maximum time";
+            case REVOKED -> "revoked by an operator";
+            case PARENT_ENDED -> "under a lock that has ended";
+            case FORGOTTEN -> "requested long ago, or after a greater number";
+            default -> "released";
+        };
+    }
+
+    /** @param details human-readable, or null */
+    private static ApiProblem refused(Refusal refusal, @Nullable String details) {
+        String reason = MeterNames.of(refusal);
+        return switch (refusal.kind()) {
+            case NO_LEASE -> ApiProblem.because(ProblemType.TOO_MANY_LEASES, reason, describeLimit(refusal));
+            case IMPOSSIBLE ->
+                ApiProblem.because(
+                        ProblemType.BAD_PARAMETER,
+                        reason,
+                        "under: " + (details == null ? "the held lock does not cover the request" : details));
+            default ->
+                refusal == Refusal.RETIRED
+                        ? shuttingDown()
+                        : ApiProblem.because(
+                                ProblemType.BUSY,
+                                reason,
+                                describeRefusal(refusal) + inBrackets(details)
+                                        + "; a new try needs a greater number, and waits with wait=10m");
+        };
+    }
+
+    private static String describeRefusal(Refusal refusal) {
+        return switch (refusal) {
+            case TIMED_OUT -> "the request has waited for its maximum time";
+            case REVOKED -> "an operator has removed the request from the queue";
+            case REPLACED -> "a later request of the same group has replaced this one";
+            case DEADLOCK -> "the request was the latest one of a deadlock";
+            case PARENT_ENDED -> "the lock under which the request was to run has ended";
+            case TOO_MANY_CHILDREN -> "at most " + LockTable.MAX_CHILDREN + " locks can run under one lock";
+            default -> refusal.limit() == null ? "another client has the lock" : describeLimit(refusal);
+        };
+    }
+
+    private static String describeLimit(Refusal refusal) {
+        return "there are as many as flom.locking."
+                + Objects.requireNonNull(refusal.limit()).key() + " allows";
+    }
+}

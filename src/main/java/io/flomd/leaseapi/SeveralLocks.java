@@ -1,0 +1,294 @@
+package io.flomd.leaseapi;
+
+import io.flomd.engine.LockEngine;
+import io.flomd.table.AcquireOptions;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LeaseKey;
+import io.flomd.table.LeaseStatus;
+import io.flomd.table.LockEffect.LeaseReply;
+import io.flomd.table.LockTable;
+import io.flomd.table.LockTimes;
+import io.flomd.table.LockView;
+import io.flomd.table.Refusal;
+import io.flomd.web.ApiProblem;
+import io.flomd.web.ProblemType;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * Serves requests for several locks while a cluster is below table level 4, and those that began there. Nodes of the
+ * previous release serve the same requests, so their numbers must not change.
+ *
+ * <p>The locks are acquired one after the other, in the order of their names. After a deadlock all are released, and
+ * acquired again. In the lock table each has a number of its own, which follows from the client's number. So any node
+ * can continue what another one has begun.
+ */
+public final class SeveralLocks {
+    /** Maximum number of locks; fits the index in {@link #partNumber}. */
+    private static final int MAX_LOCKS = 16;
+    /** Maximum number of attempts. The lease remembers how the locks of all of them have ended. */
+    private static final int MAX_ATTEMPTS = 4;
+    /** Maximum number of a request for several locks; milliseconds since the epoch fit. */
+    static final long MAX_NUMBER = (1L << 47) - 2;
+    /** First request number that stands for one of several locks. No client counts so far. */
+    private static final long PARTS = Long.MAX_VALUE - (1L << 53) + 1;
+    /** Stands for the options of requests, because several locks need the same table level. */
+    static final AcquireOptions OPTIONS = new AcquireOptions(0, null, null, "several locks", false);
+    /** Minimum time after which the maximum hold time of granted locks is extended, while others are awaited. */
+    private static final Duration MIN_EXTENSION = Duration.ofMillis(100);
+
+    private final LeaseCall lease;
+    private final long number;
+
+    /** @param number the request number that the client chose */
+    SeveralLocks(LeaseCall lease, long number) {
+        this.lease = lease;
+        this.number = number;
+    }
+
+    /** @param request number in the lock table */
+    static boolean isOneOfSeveral(long request) {
+        return request >= PARTS && (request - PARTS) / (MAX_ATTEMPTS * MAX_LOCKS) <= MAX_NUMBER;
+    }
+
+    /** Returns the number that the client has given to a request of the lock table. */
+    public static long clientNumber(long request) {
+        return isOneOfSeveral(request) ? (request - PARTS) / (MAX_ATTEMPTS * MAX_LOCKS) : request;
+    }
+
+    private static long partNumber(long number, int attempt, int index) {
+        return PARTS + (number * MAX_ATTEMPTS + attempt) * MAX_LOCKS + index;
+    }
+
+    /**
+     * Whether this class must serve the request, because the lock table cannot.
+     *
+     * @throws ApiProblem if it must, and the number is too large
+     */
+    boolean isResponsibleFor(AcquireRequest request) {
+        if (request.compound() == null || request.parts().stream().anyMatch(part -> part.parent() != null)) {
+            return false;
+        } else if (lease.engine().knowsCompounds()) {
+            return number <= MAX_NUMBER && (!open().isEmpty() || hasEnded());
+        } else if (number > MAX_NUMBER) {
+            throw ApiProblem.parameter("number", Long.toString(number), "1 to " + MAX_NUMBER + " for several locks");
+        }
+        return true;
+    }
+
+    private boolean hasEnded() {
+        LeaseReply end = lease.engine().query(table -> table.endedRequest(lease.key(), partNumber(number, 0, 0)));
+        return end != null && end.standing() != LeaseStatus.FORGOTTEN;
+    }
+
+    /** @throws ApiProblem if this class serves a request with the number, so that no other request can have it */
+    void checkIsUnused() {
+        boolean isOfSeveral = number <= MAX_NUMBER
+                && lease.engine()
+                        .query(table -> IntStream.range(0, MAX_ATTEMPTS)
+                                .anyMatch(attempt -> table.lease(lease.key(), partNumber(number, attempt, 0)) != null));
+        if (isOfSeveral) {
+            throw ApiProblem.of(
+                    ProblemType.OTHER_REQUEST,
+                    "request " + number
+                            + " of this lease is for several locks; take a number that is greater than all before");
+        }
+    }
+
+    /** Releases the locks that the request has or waits for. Returns how these have ended, and those that were lost. */
+    Mono<List<LeaseReply>> release() {
+        return Flux.fromIterable(open())
+                .concatMap(part -> release(part.request()))
+                .concatWith(Flux.defer(
+                        () -> Flux.fromIterable(lease.engine().query(table -> table.lostLocks(lease.key())))))
+                .filter(part -> isOneOfSeveral(part.request()) && clientNumber(part.request()) == number)
+                .collectList();
+    }
+
+    private Mono<LeaseReply> release(long part) {
+        return lease.ask(handle -> handle.release(part, false));
+    }
+
+    /** Returns the locks that the request has or waits for. */
+    private List<LeaseReply> open() {
+        return number > MAX_NUMBER ? List.of() : lease.engine().query(table -> open(table, lease.key(), number));
+    }
+
+    private static List<LeaseReply> open(LockTable table, LeaseKey key, long number) {
+        long first = partNumber(number, 0, 0);
+        return LongStream.range(first, first + MAX_ATTEMPTS * MAX_LOCKS)
+                .mapToObj(part -> table.lease(key, part))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** Revokes the other locks of a request if an operator has revoked this one of several. */
+    public static void revokeOthers(LockEngine engine, LockView.Holder lost, String reason) {
+        if (!isOneOfSeveral(lost.request())) {
+            return;
+        }
+        List<LeaseReply> others = engine.query(table -> {
+            LeaseKey key = table.leaseKey(lost.session());
+            LeaseReply end = key == null ? null : table.endedRequest(key, lost.request());
+            return key == null || end == null || end.standing() != LeaseStatus.REVOKED
+                    ? List.of()
+                    : open(table, key, clientNumber(lost.request()));
+        });
+        for (LeaseReply other : others) {
+            engine.revoke(lost.session(), Objects.requireNonNull(other.resource()), other.request(), reason);
+        }
+    }
+
+    /**
+     * Acquires all locks or none.
+     *
+     * @param requests in the order of their names
+     * @param poll maximum delay of the answer
+     * @param onRequest called before each request, with its number in the lock table
+     * @return the locks that the lease has. The last one may be awaited; if it has ended, the others were released
+     */
+    Mono<List<LeaseReply>> acquire(
+            List<AcquireRequest> requests, LockTimes times, Duration poll, ObjLongConsumer<AcquireRequest> onRequest) {
+        return Mono.defer(() -> new Acquisition(requests, times, poll, onRequest).run());
+    }
+
+    private final class Acquisition {
+        private final List<AcquireRequest> requests;
+        private final LockTimes times;
+        private final ObjLongConsumer<AcquireRequest> onRequest;
+        private final long pollUntilMicros;
+        /** End of the time limit of all attempts, in microseconds since the epoch. */
+        private long waitUntilMicros;
+
+        private int attempt;
+        private boolean isComplete;
+        private boolean mustRepeat;
+
+        Acquisition(
+                List<AcquireRequest> requests,
+                LockTimes times,
+                Duration poll,
+                ObjLongConsumer<AcquireRequest> onRequest) {
+            // While one lock is awaited, no other one is released: that is what a task means.
+            String task = lease.key().session() + "." + number;
+            this.requests =
+                    requests.stream().map(request -> request.ofTask(task)).toList();
+            this.times = times;
+            this.onRequest = onRequest;
+            long nowMicros = nowMicros();
+            this.waitUntilMicros = nowMicros + times.waitMicros();
+            this.pollUntilMicros = nowMicros + poll.toNanos() / 1_000;
+            this.attempt = open().stream()
+                    .mapToInt(part -> (int) ((part.request() - PARTS) / MAX_LOCKS % MAX_ATTEMPTS))
+                    .max()
+                    .orElse(0);
+        }
+
+        Mono<List<LeaseReply>> run() {
+            return Mono.defer(this::pass)
+                    .flatMap(this::decide)
+                    .repeat(() -> mustRepeat)
+                    .last();
+        }
+
+        /** Requests each lock, or asks for its state, up to the first one that the lease does not have. */
+        private Mono<List<LeaseReply>> pass() {
+            LeaseReply ended = ended();
+            return ended != null
+                    ? Mono.just(List.of(ended))
+                    : Flux.range(0, requests.size())
+                            .concatMap(this::request)
+                            .takeUntil(reply -> reply.standing() != LeaseStatus.HELD)
+                            .collectList();
+        }
+
+        private Mono<LeaseReply> request(int index) {
+            AcquireRequest request = requests.get(index);
+            long part = partNumber(number, attempt, index);
+            // A server that shuts down waits for the locks that the request already has.
+            if (index == 0) {
+                lease.checkIsAccepted(part);
+            }
+            onRequest.accept(request, part);
+            long nowMicros = nowMicros();
+            LockTimes left = new LockTimes(
+                    times.waitMicros() == 0 ? 0 : Math.max(1, waitUntilMicros - nowMicros),
+                    times.holdMicros(),
+                    // A lock that is given back because another one is busy must not be kept.
+                    isComplete ? times.keepMicros() : 0);
+            return lease.acquire(part, request, left, poll(nowMicros))
+                    .doOnNext(reply -> waitUntilMicros = Math.min(
+                            waitUntilMicros, lease.engine().query(table -> table.waitUntilMicros(lease.key(), part))));
+        }
+
+        private long nowMicros() {
+            return lease.clock().nowMicros();
+        }
+
+        private Duration poll(long nowMicros) {
+            long micros = Math.max(0, pollUntilMicros - nowMicros);
+            long extension = Math.max(times.holdMicros() / 3, MIN_EXTENSION.toNanos() / 1_000);
+            return Duration.ofNanos(1_000 * (times.holdMicros() == 0 ? micros : Math.min(micros, extension)));
+        }
+
+        private Mono<List<LeaseReply>> decide(List<LeaseReply> replies) {
+            LeaseReply ended = ended();
+            LeaseReply last = ended == null ? replies.get(replies.size() - 1) : ended;
+            mustRepeat = false;
+            return switch (last.standing()) {
+                case HELD -> {
+                    // Counts the times of all locks from now on, and finds out which one was lost during a wait.
+                    mustRepeat = !isComplete
+                            && (times.holdMicros() > 0 || times.keepMicros() > 0 || open().size() < requests.size());
+                    isComplete = true;
+                    yield Mono.just(replies);
+                }
+                case WAITING -> {
+                    mustRepeat = times.holdMicros() > 0 && nowMicros() < pollUntilMicros;
+                    yield Mono.just(replies);
+                }
+                case NO_LEASE, LEASE_OVER, OTHER_REQUEST, UNKNOWN -> Mono.just(List.of(last));
+                default ->
+                    Flux.range(0, requests.size())
+                            .concatMap(index -> release(partNumber(number, attempt, index)))
+                            .collectList()
+                            .map(ends -> List.of(afterRelease(ends, last)));
+            };
+        }
+
+        /** Begins again if others have waited for a lock that is released now. */
+        private LeaseReply afterRelease(List<LeaseReply> ends, LeaseReply last) {
+            for (LeaseReply end : ends) {
+                if (end.refusal() != null
+                        || end.standing() == LeaseStatus.REVOKED
+                        || end.standing() == LeaseStatus.EXPIRED) {
+                    mustRepeat = end.refusal() == Refusal.DEADLOCK && attempt + 1 < MAX_ATTEMPTS;
+                    attempt += mustRepeat ? 1 : 0;
+                    return end;
+                }
+            }
+            return last;
+        }
+
+        /** Returns the state of the client's number if it was released, or stands for a single lock; else null. */
+        private @Nullable LeaseReply ended() {
+            LeaseKey key = lease.key();
+            LeaseReply single = lease.engine().query(table -> table.lease(key, number));
+            if (single != null) {
+                return new LeaseReply(key.session(), number, LeaseStatus.OTHER_REQUEST, single.lock(), null, 0);
+            }
+            LeaseReply end = lease.engine().query(table -> table.endedRequest(key, number));
+            // A lease also forgets numbers that it has never had.
+            return end == null || (end.standing() != LeaseStatus.RELEASED && !open().isEmpty())
+                    ? null
+                    : new LeaseReply(key.session(), number, LeaseStatus.RELEASED, null, null, 0);
+        }
+    }
+}

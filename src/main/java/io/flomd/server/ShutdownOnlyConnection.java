@@ -1,0 +1,100 @@
+package io.flomd.server;
+
+import io.flomd.table.SessionInfo;
+import io.flomd.wire.FlomMessage;
+import io.flomd.wire.MalformedMessageException;
+import io.flomd.wire.MessageReader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connection to a draining server. It has no session and gets no locks. The client may only send a shutdown message,
+ * for example to end the wait for holders. Used on its event loop only.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // closing a channel needs no answer
+final class ShutdownOnlyConnection extends SimpleChannelInboundHandler<ByteBuf> {
+    private final FlomServer server;
+    private final SessionInfo info;
+    private final ClientIdentity identity;
+    private final SourceLimits.Permit permit;
+    private final Runnable reject;
+    private final MessageReader reader;
+    private @Nullable ScheduledFuture<?> timeLimit;
+
+    /** @param reject closes the connection and logs the reason */
+    ShutdownOnlyConnection(
+            FlomServer server, SessionInfo info, ClientIdentity identity, SourceLimits.Permit permit, Runnable reject) {
+        this.server = server;
+        this.info = info;
+        this.identity = identity;
+        this.permit = permit;
+        this.reject = reject;
+        this.reader = new MessageReader(server.settings.maxMessageBytes());
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        long millis = server.settings.firstMessageTimeout().toMillis();
+        timeLimit = ctx.channel().eventLoop().schedule(reject, millis, TimeUnit.MILLISECONDS);
+        ctx.read();
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext ctx, ByteBuf buffer) {
+        try {
+            if (ctx.channel().isOpen()) {
+                byte[] bytes = ByteBufUtil.getBytes(buffer);
+                reader.feed(bytes, 0, bytes.length);
+                FlomMessage message = reader.next();
+                if (message != null) {
+                    handle(ctx, message);
+                }
+            }
+        } catch (MalformedMessageException e) {
+            reject.run();
+        }
+    }
+
+    private void handle(ChannelHandlerContext ctx, FlomMessage message) {
+        permit.onFirstMessage();
+        if (message instanceof FlomMessage.Shutdown shutdown && identity.allowsPeerId(shutdown.peerId())) {
+            server.conversations.shutDown(
+                    shutdown, info, identity.subject(info, ctx.channel().remoteAddress()));
+            ctx.close();
+        } else {
+            reject.run();
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) {
+        ctx.read();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof ChannelInputShutdownEvent || event == SslCloseCompletionEvent.SUCCESS) {
+            ctx.close();
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        if (timeLimit != null) {
+            timeLimit.cancel(false);
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        ctx.close();
+        server.onFailure(info.peerAddress(), cause);
+    }
+}

@@ -1,0 +1,44 @@
+package io.flomd.web;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.flomd.resource.EscapedText;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HexFormat;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Writes JSON without members that are null. */
+public final class ApiJson {
+    private static final JsonMapper MAPPER = JsonMapper.builder()
+            .changeDefaultPropertyInclusion(old -> old.withValueInclusion(JsonInclude.Include.NON_NULL))
+            .build();
+
+    private ApiJson() {}
+
+    /** Returns the time in ISO format (UTC). */
+    public static String time(long micros) {
+        return Instant.EPOCH.plus(micros, ChronoUnit.MICROS).toString();
+    }
+
+    public static String write(Object answer) {
+        return visible(MAPPER.writeValueAsString(answer));
+    }
+
+    /** Escapes characters that could move the cursor or turn text around, in JSON without whitespace. */
+    public static String visible(String json) {
+        if (json.codePoints().noneMatch(EscapedText::isShapeless)) {
+            return json;
+        }
+        StringBuilder out = new StringBuilder(json.length() + 64);
+        json.codePoints().forEach(c -> {
+            if (EscapedText.isShapeless(c)) {
+                for (char unit : Character.toChars(c)) {
+                    out.append("\\u").append(HexFormat.of().toHexDigits(unit));
+                }
+            } else {
+                out.appendCodePoint(c);
+            }
+        });
+        return out.toString();
+    }
+}

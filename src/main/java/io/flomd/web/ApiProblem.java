@@ -1,0 +1,150 @@
+package io.flomd.web;
+
+import java.io.Serializable;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.CacheControl;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.http.server.reactive.ServerHttpResponse;
+import reactor.core.publisher.Mono;
+
+/** Error response in the format of RFC 9457: what is wrong, the value, and what is allowed. */
+public final class ApiProblem extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final HttpStatus status;
+    private final Body body;
+
+    /** JSON form of the problem. The type is an URN, the reason a word for programs if the type has several. */
+    public record Body(
+            String type,
+            String title,
+            int status,
+            @Nullable String detail,
+            @Nullable String parameter,
+            @Nullable String value,
+            @Nullable String allowed,
+            @Nullable String reason,
+            @Nullable Blocker holder,
+            @Nullable String successor)
+            implements Serializable {}
+
+    /**
+     * A client whose lock blocks a request.
+     *
+     * @param resource the requested name that is not free
+     * @param client the client as it describes itself, or its address
+     * @param reason what the lock is for; absent if the client gave no reason
+     */
+    public record Blocker(
+            String resource, String client, @Nullable String reason) implements Serializable {}
+
+    private ApiProblem(HttpStatus status, Body body) {
+        super(body.detail(), null, false, false);
+        this.status = status;
+        this.body = body;
+    }
+
+    private ApiProblem(
+            ProblemType type,
+            String detail,
+            @Nullable String parameter,
+            @Nullable String value,
+            @Nullable String allowed,
+            @Nullable String reason) {
+        super(detail, null, false, false);
+        this.status = type.status();
+        this.body = new Body(
+                type.uri(),
+                status.getReasonPhrase(),
+                status.value(),
+                detail,
+                parameter,
+                value,
+                allowed,
+                reason,
+                null,
+                null);
+    }
+
+    /**
+     * Returns a copy that names other clients.
+     *
+     * @param successor client whose request has replaced the refused one, or null
+     */
+    public ApiProblem naming(@Nullable Blocker holder, @Nullable String successor) {
+        return new ApiProblem(
+                status,
+                new Body(
+                        body.type,
+                        body.title,
+                        body.status,
+                        body.detail,
+                        body.parameter,
+                        body.value,
+                        body.allowed,
+                        body.reason,
+                        holder,
+                        successor));
+    }
+
+    public static ApiProblem of(ProblemType type, String detail) {
+        return new ApiProblem(type, detail, null, null, null, null);
+    }
+
+    /** Returns a problem whose type has several reasons. */
+    public static ApiProblem because(ProblemType type, String reason, String detail) {
+        return new ApiProblem(type, detail, null, null, null, reason);
+    }
+
+    public static final String HOW_TO_GET_A_TOKEN =
+            "flom --console, run on the host of the service or in its container, prints a link to the console with one";
+
+    /** Returns the problem of a caller that lacks a role, and is known if it has sent a credential. */
+    public static ApiProblem needs(String role, boolean known) {
+        return known
+                ? of(ProblemType.ROLE, "this needs the role " + role)
+                : of(ProblemType.NO_TOKEN, "this needs a token of the role " + role + ": " + HOW_TO_GET_A_TOKEN);
+    }
+
+    /** Returns the problem of an unknown or wrong parameter, or of a missing one, whose value is null. */
+    public static ApiProblem parameter(String name, @Nullable String value, String allowed) {
+        String detail =
+                name + (value == null ? " is missing" : " = " + value + " is not possible") + ". Allowed: " + allowed;
+        return new ApiProblem(ProblemType.BAD_PARAMETER, detail, name, value, allowed, null);
+    }
+
+    /** Returns a problem with the value of a parameter, for example an id that does not exist. */
+    public static ApiProblem of(ProblemType type, String parameter, String value, String detail) {
+        return new ApiProblem(type, detail, parameter, value, null, null);
+    }
+
+    public HttpStatus status() {
+        return status;
+    }
+
+    public Body body() {
+        return body;
+    }
+
+    public Mono<Void> answer(ServerHttpResponse response) {
+        byte[] text = ApiJson.write(body).getBytes(StandardCharsets.UTF_8);
+        response.setStatusCode(status);
+        HttpHeaders headers = response.getHeaders();
+        headers.setContentType(MediaType.APPLICATION_PROBLEM_JSON);
+        headers.setContentLength(text.length);
+        headers.setCacheControl(CacheControl.noStore());
+        switch (status) {
+            case UNAUTHORIZED -> headers.set(HttpHeaders.WWW_AUTHENTICATE, "Bearer realm=\"flomd\"");
+            case TOO_MANY_REQUESTS -> headers.set(HttpHeaders.RETRY_AFTER, "60");
+            case SERVICE_UNAVAILABLE -> headers.set(HttpHeaders.RETRY_AFTER, "1");
+            default -> {
+                // Other responses need no extra header.
+            }
+        }
+        return response.writeWith(
+                Mono.fromSupplier(() -> response.bufferFactory().wrap(text)));
+    }
+}

@@ -1,0 +1,100 @@
+package io.flomd.web;
+
+import io.flomd.web.ApiRoute.Location;
+import io.flomd.web.credential.Caller;
+import io.netty.channel.Channel;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.springframework.http.server.reactive.ServerHttpRequestDecorator;
+import org.springframework.util.LinkedMultiValueMap;
+import org.springframework.util.MultiValueMap;
+import org.springframework.web.reactive.function.server.ServerRequest;
+import reactor.netty.http.server.HttpServerRequest;
+
+/** Reads the parameters of a request. The route must declare each of them. */
+public final class ApiRequest {
+    private final ApiRoute route;
+    private final ServerRequest request;
+    private final Channel channel;
+    private final Map<Location, MultiValueMap<String, String>> given = new EnumMap<>(Location.class);
+
+    ApiRequest(ApiRoute route, ServerRequest request) {
+        this.route = route;
+        this.request = request;
+        // The framework does not offer the connection.
+        HttpServerRequest read =
+                ServerHttpRequestDecorator.getNativeRequest(request.exchange().getRequest());
+        AtomicReference<Channel> found = new AtomicReference<>();
+        read.withConnection(connection -> found.set(connection.channel()));
+        this.channel = Objects.requireNonNull(found.get());
+    }
+
+    /** Reads the parameters in the path, the query and the headers. None may be unknown or repeated. */
+    void takeHead() {
+        given.put(Location.PATH, MultiValueMap.fromSingleValue(request.pathVariables()));
+        take(Location.QUERY, request.queryParams());
+        MultiValueMap<String, String> headers = new LinkedMultiValueMap<>();
+        for (ApiParameter<?> parameter : route.parameters(Location.HEADER)) {
+            headers.addAll(parameter.name(), request.headers().header(parameter.name()));
+        }
+        take(Location.HEADER, headers);
+    }
+
+    /** Stores the parameters that the request has in this place, unless one is unknown or repeated. */
+    void take(Location location, MultiValueMap<String, String> parameters) {
+        given.put(location, parameters);
+        parameters.forEach((name, values) -> {
+            // Headers may contain secrets, so the message does not show them.
+            String value = location == Location.HEADER ? values.size() + " values" : String.join(", ", values);
+            int max = route.maxValues(location, name);
+            if (max == 0) {
+                boolean isOfBody = location == Location.QUERY && route.maxValues(Location.BODY, name) > 0;
+                throw ApiProblem.parameter(
+                        name, value, isOfBody ? "in the body, not in the address" : route.allowedParameters(location));
+            } else if (values.size() > max) {
+                throw ApiProblem.parameter(name, value, max == 1 ? "one value" : "at most " + max + " values");
+            }
+        });
+    }
+
+    public Channel channel() {
+        return channel;
+    }
+
+    public Caller caller() {
+        return Caller.of(request.exchange());
+    }
+
+    /** @throws ApiProblem if the value is invalid, or if a required parameter is missing */
+    public <T> Optional<T> find(ApiParameter<T> parameter) {
+        Location location = route.locationOf(parameter);
+        MultiValueMap<String, String> there = given.get(location);
+        String text = there == null ? null : there.getFirst(parameter.name());
+        // Search forms also send fields that are empty.
+        boolean isLeftOut = text == null || (text.isEmpty() && location == Location.QUERY && !parameter.required());
+        if (text == null || isLeftOut) {
+            if (parameter.required()) {
+                throw ApiProblem.parameter(parameter.name(), null, parameter.allowed());
+            }
+            return Optional.empty();
+        }
+        return Optional.of(parameter.read(text));
+    }
+
+    /** Returns the values of a required parameter in the body. */
+    public <T> List<T> getAll(ApiParameter<T> parameter) {
+        get(parameter);
+        return Objects.requireNonNull(given.get(Location.BODY)).getOrDefault(parameter.name(), List.of()).stream()
+                .map(parameter::read)
+                .toList();
+    }
+
+    /** Returns the value of a required parameter. */
+    public <T> T get(ApiParameter<T> parameter) {
+        return find(parameter).orElseThrow(() -> ApiProblem.parameter(parameter.name(), null, parameter.allowed()));
+    }
+}

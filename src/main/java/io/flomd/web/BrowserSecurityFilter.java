@@ -1,0 +1,111 @@
+package io.flomd.web;
+
+import io.flomd.resource.EscapedText;
+import io.netty.util.NetUtil;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpMethod;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.server.reactive.ServerHttpRequest;
+import org.springframework.web.server.ServerWebExchange;
+import org.springframework.web.server.WebFilter;
+import org.springframework.web.server.WebFilterChain;
+import reactor.core.publisher.Mono;
+
+/**
+ * Protects the service from pages of other sites that use the browser of an authorized user.
+ *
+ * <p>Rejects unknown values of {@code Host}. A page can point its own host name to this service (DNS rebinding) and
+ * would then read the locks. IP addresses are always accepted, because they cannot be rebound.
+ *
+ * <p>Rejects cross-site requests without a token. On a host that needs no token they could open leases and streams
+ * until no client gets one. Links to the console work. A page cannot add a token without a CORS permission, which this
+ * service never grants.
+ *
+ * <p>Adds security headers to each response: pages load their content from this service only, run no inline scripts,
+ * and cannot be framed.
+ */
+@Order(Ordered.HIGHEST_PRECEDENCE)
+public final class BrowserSecurityFilter implements WebFilter {
+    private static final Map<String, String> HEADERS = Map.ofEntries(
+            Map.entry(
+                    "Content-Security-Policy",
+                    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; font-src 'self'; connect-src 'self'; "
+                            + "manifest-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"),
+            Map.entry("X-Content-Type-Options", "nosniff"),
+            Map.entry("X-Frame-Options", "DENY"),
+            Map.entry("Referrer-Policy", "no-referrer"),
+            Map.entry("Cross-Origin-Opener-Policy", "same-origin"),
+            Map.entry("Cross-Origin-Resource-Policy", "same-origin"));
+    /** Trailing dot of a fully qualified name, and the port. */
+    private static final Pattern NAME_SUFFIX = Pattern.compile("\\.?(:[0-9]*)?$");
+
+    private final Set<String> names = new TreeSet<>(Set.of("localhost"));
+    private final Consumer<HttpEvent> listener;
+
+    /** @param names accepted host names, in addition to {@code localhost} and IP addresses; case is ignored */
+    public BrowserSecurityFilter(Collection<String> names, Consumer<HttpEvent> listener) {
+        this.listener = listener;
+        names.forEach(name -> this.names.add(name.replaceFirst("\\.$", "").toLowerCase(Locale.ROOT)));
+    }
+
+    @Override
+    public Mono<Void> filter(ServerWebExchange exchange, WebFilterChain chain) {
+        ServerHttpRequest request = exchange.getRequest();
+        HEADERS.forEach(exchange.getResponse().getHeaders()::set);
+        for (String host : request.getHeaders().getOrDefault(HttpHeaders.HOST, List.of())) {
+            if (!isAnswered(host)) {
+                listener.accept(HttpEvent.UNKNOWN_HOST);
+                return PlainTextError.write(
+                        exchange.getResponse(),
+                        HttpStatus.MISDIRECTED_REQUEST,
+                        "Host = " + EscapedText.of(host) + ": not answered. Allowed: IP addresses, "
+                                + String.join(", ", names) + " (flom.http.allowed-hosts)");
+            }
+        }
+        if (isCrossSite(request.getMethod(), request.getHeaders())) {
+            listener.accept(HttpEvent.CROSS_SITE);
+            return ApiProblem.of(
+                            ProblemType.CROSS_SITE,
+                            "a page of another site has sent this; programs leave out Origin and Sec-Fetch-Site, or send a token")
+                    .answer(exchange.getResponse());
+        }
+        return chain.filter(exchange);
+    }
+
+    private boolean isAnswered(String host) {
+        String name = NAME_SUFFIX.matcher(host).replaceFirst("");
+        boolean bracketed = name.startsWith("[") && name.endsWith("]");
+        String address = bracketed ? name.substring(1, name.length() - 1) : name;
+        return (bracketed ? NetUtil.isValidIpV6Address(address) : NetUtil.isValidIpV4Address(address))
+                || names.contains(name.toLowerCase(Locale.ROOT));
+    }
+
+    private static boolean isCrossSite(HttpMethod method, HttpHeaders headers) {
+        if (headers.containsHeader(HttpHeaders.AUTHORIZATION)) {
+            return false;
+        }
+        return switch (String.valueOf(headers.getFirst("Sec-Fetch-Site"))) {
+            // A proxy may change Host, but not this header.
+            case "same-origin" -> false;
+            // For a browser, services at other ports of this host are the same site.
+            case "same-site", "cross-site" ->
+                !(method.equals(HttpMethod.GET) && "navigate".equals(headers.getFirst("Sec-Fetch-Mode")));
+            default -> !isOwn(headers.getOrigin(), headers.getFirst(HttpHeaders.HOST));
+        };
+    }
+
+    private static boolean isOwn(@Nullable String origin, @Nullable String host) {
+        return origin == null || origin.replaceFirst("^https?://", "").equalsIgnoreCase(host);
+    }
+}

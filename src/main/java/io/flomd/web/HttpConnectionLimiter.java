@@ -1,0 +1,310 @@
+package io.flomd.web;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.unix.Errors;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpStatusClass;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.util.ReferenceCountUtil;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import reactor.netty.NettyPipeline;
+
+/**
+ * Limits the number of HTTP connections and their idle time, to leave descriptors and memory to lock clients.
+ * Thread-safe.
+ *
+ * <p>At the limit, a new connection replaces the one that has been idle longest, so that idle connections cannot lock
+ * out operators or probes. If all are busy, the next request is refused. A new connection has a second for its first
+ * request, because many clients can connect at once.
+ *
+ * <p>A connection is not idle while the service works on an answer, which may take minutes. If its client awaits an
+ * event, it is not counted either. The code that lets clients wait calls {@link #answerIsAwaited}, and limits their
+ * number.
+ */
+public final class HttpConnectionLimiter {
+    private static final long NEW_NANOS = 1_000_000_000;
+
+    /** Linux error number of a connection that the system has given up. */
+    private static final int ETIMEDOUT = 110;
+
+    private final int max;
+    private final int maxAwaiting;
+    private final Duration idleTimeout;
+    private final Runnable onTooMany;
+    private final Runnable onUnread;
+    private final Set<Watch> open = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger awaiting = new AtomicInteger();
+    /** Connections with a request that is not answered, including those that await an event. */
+    private final AtomicInteger answering = new AtomicInteger();
+
+    /**
+     * @param max maximum number of connections, without those that await an event
+     * @param maxAwaiting maximum number of connections that await an event; if there are fewer, new connections may
+     *     exceed {@code max} for a second
+     * @param idleTimeout longest time in which a client neither sends a request nor reads its answer
+     * @param onTooMany called for each connection that is closed, and each request that is refused, at the limit
+     * @param onUnread called for each connection that is closed because its client does not read the response
+     */
+    public HttpConnectionLimiter(
+            int max, int maxAwaiting, Duration idleTimeout, Runnable onTooMany, Runnable onUnread) {
+        this.max = max;
+        this.maxAwaiting = maxAwaiting;
+        this.idleTimeout = idleTimeout;
+        this.onTooMany = onTooMany;
+        this.onUnread = onUnread;
+    }
+
+    /** Watches a connection that is not active yet. */
+    public void watch(Channel channel) {
+        // Without a limit, the system accepts events for a vanished client for a quarter of an hour. This timeout can
+        // still come before the idle check: it begins when the client's buffer is full, while ours may have room.
+        channel.config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, 2 * (int) idleTimeout.toMillis());
+        Watch watch = new Watch(channel);
+        channel.pipeline().addFirst("flomd-http-connections", watch);
+        if (channel.pipeline().get(NettyPipeline.HttpCodec) != null) {
+            channel.pipeline().addAfter(NettyPipeline.HttpCodec, "flomd-http-requests", new Requests(watch));
+        }
+    }
+
+    public static void answerIsAwaited(Channel channel) {
+        setAwaiting(channel, true);
+    }
+
+    public static void answerIsThere(Channel channel) {
+        setAwaiting(channel, false);
+    }
+
+    private static void setAwaiting(Channel channel, boolean awaits) {
+        Watch watch = channel.pipeline().get(Watch.class);
+        if (watch != null) {
+            watch.setAwaiting(awaits);
+        }
+    }
+
+    private boolean areTooMany() {
+        return open.size() - awaiting.get() > max;
+    }
+
+    /**
+     * Closes the connection that has been idle longest. If none may be closed yet, tries again after
+     * {@link #NEW_NANOS}.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // the result of closing is not needed
+    private void makeRoom(Watch newest, boolean isNew) {
+        boolean isFull = open.size() > max + maxAwaiting;
+        long nowNanos = System.nanoTime();
+        Watch longestIdle = null;
+        for (Watch watch : open) {
+            long idleNanos = nowNanos - watch.lastNanos;
+            boolean mayGo = !(isNew && watch == newest)
+                    && !watch.answers.get()
+                    && !watch.awaits.get()
+                    && (isFull || watch.hasRequested || idleNanos >= NEW_NANOS);
+            if (mayGo && (longestIdle == null || idleNanos > nowNanos - longestIdle.lastNanos)) {
+                longestIdle = watch;
+            }
+        }
+        if (longestIdle == null && isFull) {
+            longestIdle = newest;
+        }
+        if (longestIdle == null) {
+            Runnable again = () -> {
+                if (open.contains(newest) && areTooMany()) {
+                    makeRoom(newest, false);
+                }
+            };
+            newest.channel.eventLoop().schedule(again, NEW_NANOS, TimeUnit.NANOSECONDS);
+        } else if (open.remove(longestIdle)) {
+            // Closing takes a moment, but the connection no longer counts.
+            onTooMany.run();
+            longestIdle.channel.close();
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the result of closing is not needed
+    private final class Watch extends IdleStateHandler {
+        private final Channel channel;
+        private final AtomicBoolean awaits = new AtomicBoolean();
+        private final AtomicBoolean answers = new AtomicBoolean();
+        private final ChannelFutureListener afterWrite = written -> onFailure(written.cause());
+        private boolean isCounted;
+        private volatile boolean isRemoved;
+        private volatile boolean hasRequested;
+        /** Time of the last request, because a busy machine may finish answers in another order. */
+        private volatile long lastNanos = System.nanoTime();
+
+        Watch(Channel channel) {
+            super(true, 0, 0, idleTimeout.toNanos(), TimeUnit.NANOSECONDS);
+            this.channel = channel;
+        }
+
+        @Override
+        public void channelActive(ChannelHandlerContext context) throws Exception {
+            open.add(this);
+            if (areTooMany()) {
+                makeRoom(this, true);
+            }
+            super.channelActive(context);
+        }
+
+        void setAwaiting(boolean now) {
+            lastNanos = System.nanoTime();
+            if (awaits.compareAndSet(!now, now)) {
+                awaiting.addAndGet(now ? 1 : -1);
+            }
+            if (now && isRemoved) {
+                // The connection was closed while another thread began to wait.
+                setAwaiting(false);
+            }
+        }
+
+        void setAnswering(boolean now) {
+            hasRequested = true;
+            if (answers.compareAndSet(!now, now)) {
+                answering.addAndGet(now ? 1 : -1);
+            }
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
+            lastNanos = System.nanoTime();
+            super.channelRead(context, message);
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) throws Exception {
+            open.remove(this);
+            super.channelInactive(context);
+        }
+
+        /** Clears the counts, because later calls of {@link #answerIsThere} do not find this handler. */
+        @Override
+        public void handlerRemoved(ChannelHandlerContext context) throws Exception {
+            isRemoved = true;
+            setAwaiting(false);
+            setAnswering(false);
+            super.handlerRemoved(context);
+        }
+
+        @Override
+        public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) throws Exception {
+            super.write(context, message, promise.unvoid().addListener(afterWrite));
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            onFailure(cause);
+            context.fireExceptionCaught(cause);
+        }
+
+        /**
+         * Counts a connection that the system has given up. Whichever of a read and a write comes first reports that.
+         */
+        private void onFailure(@Nullable Throwable cause) {
+            if (cause instanceof Errors.NativeIoException failure && -failure.expectedErr() == ETIMEDOUT) {
+                countUnread();
+            }
+        }
+
+        private void countUnread() {
+            if (!isCounted) {
+                isCounted = true;
+                onUnread.run();
+            }
+        }
+
+        @Override
+        protected void channelIdle(ChannelHandlerContext context, IdleStateEvent event) {
+            ChannelOutboundBuffer written = context.channel().unsafe().outboundBuffer();
+            boolean isUnread = written != null && written.totalPendingWriteBytes() > 0;
+            if (isUnread) {
+                countUnread();
+            }
+            if (isUnread || !(answers.get() || awaits.get())) {
+                context.close();
+            }
+        }
+    }
+
+    /** Records when a request arrives and when its response is written. Refuses requests above the limit. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the promise reports the result
+    private final class Requests extends ChannelDuplexHandler {
+        private final Watch watch;
+        private boolean hasRefused;
+        /** Whether the response was written before the request had arrived completely. */
+        private boolean isAnswered;
+
+        Requests(Watch watch) {
+            this.watch = watch;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            if (message instanceof HttpRequest && !hasRefused && answering.get() - awaiting.get() >= max) {
+                hasRefused = true;
+                onTooMany.run();
+                context.writeAndFlush(refusal()).addListener(ChannelFutureListener.CLOSE);
+            }
+            if (hasRefused) {
+                ReferenceCountUtil.release(message);
+                return;
+            }
+            if (message instanceof HttpRequest) {
+                isAnswered = false;
+            }
+            if (message instanceof LastHttpContent) {
+                watch.setAnswering(!isAnswered);
+            }
+            context.fireChannelRead(message);
+        }
+
+        @Override
+        public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+            boolean isInterim = message instanceof HttpResponse response
+                    && response.status().codeClass() == HttpStatusClass.INFORMATIONAL;
+            if (isInterim || !(message instanceof LastHttpContent)) {
+                context.write(message, promise);
+                return;
+            }
+            isAnswered = true;
+            context.write(message, promise.unvoid().addListener(written -> watch.setAnswering(false)));
+        }
+
+        private FullHttpResponse refusal() {
+            byte[] text = ("flom.http.max-http-connections = " + max
+                            + ": too many requests are being answered; try again\n")
+                    .getBytes(StandardCharsets.US_ASCII);
+            FullHttpResponse response = new DefaultFullHttpResponse(
+                    HttpVersion.HTTP_1_1, HttpResponseStatus.SERVICE_UNAVAILABLE, Unpooled.wrappedBuffer(text));
+            response.headers()
+                    .set(HttpHeaderNames.CONTENT_TYPE, "text/plain;charset=UTF-8")
+                    .set(HttpHeaderNames.CONTENT_LENGTH, text.length)
+                    .set(HttpHeaderNames.RETRY_AFTER, 1)
+                    .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+            return response;
+        }
+    }
+}

@@ -1,0 +1,24 @@
+package io.flomd.web;
+
+/** Events of the HTTP interfaces, which are counted. Listeners must not block. */
+public enum HttpEvent {
+    CHANGED_LOCK,
+    CHANGED_SESSION,
+    CHANGED_SERVER,
+    CHANGED_CLUSTER,
+
+    UNKNOWN_HOST,
+    CROSS_SITE,
+    WRONG_TOKEN,
+    FORBIDDEN,
+
+    TOO_MANY_WRONG_TOKENS,
+    /** A long poll or an event stream of a lease was refused at the limit. */
+    TOO_MANY_POLLS,
+    TOO_MANY_STREAMS,
+
+    STREAM_OPENED,
+    STREAM_CLOSED,
+    /** An event stream was closed because its client reads too slowly. */
+    SLOW_READER
+}

@@ -1,0 +1,16 @@
+package io.flomd.web;
+
+import org.springframework.web.util.pattern.PathPattern;
+import org.springframework.web.util.pattern.PathPatternParser;
+
+/**
+ * Path of the management endpoints.
+ *
+ * @param text such as {@code /actuator}, or {@code /}; the framework ignores a trailing slash, so filters must, too
+ */
+public record ManagementPath(String text) {
+    /** Returns a pattern for paths below the management endpoints. The given part begins with a slash. */
+    public PathPattern below(String pattern) {
+        return PathPatternParser.defaultInstance.parse(text.replaceFirst("/+$", "") + pattern);
+    }
+}

@@ -1,0 +1,60 @@
+package io.flomd.web;
+
+import java.util.Locale;
+import org.springframework.http.HttpStatus;
+
+/** Problem types of the API, for programs. */
+public enum ProblemType {
+    BAD_PARAMETER(HttpStatus.BAD_REQUEST, "A parameter is missing, unknown or invalid"),
+    NO_TOKEN(HttpStatus.UNAUTHORIZED, "This needs a token"),
+    WRONG_TOKEN(HttpStatus.UNAUTHORIZED, "The token is unknown, or not valid now"),
+    ROLE(HttpStatus.FORBIDDEN, "The token does not have the role"),
+    CROSS_SITE(HttpStatus.FORBIDDEN, "A page of another site has sent the request"),
+    DENIED(HttpStatus.FORBIDDEN, "The access rules do not allow it"),
+    NO_CHANGES(HttpStatus.FORBIDDEN, "The service has no operator token, so no client can change anything"),
+    NO_SUCH_ROUTE(HttpStatus.NOT_FOUND, "The address does not exist"),
+    NO_SUCH_RESOURCE(HttpStatus.NOT_FOUND, "The resource does not exist, and did not in the last hour"),
+    NO_SUCH_LOCK(HttpStatus.NOT_FOUND, "No client holds the lock"),
+    NO_SUCH_SESSION(HttpStatus.NOT_FOUND, "The session is not open, or has no locks"),
+    NO_CLUSTER(HttpStatus.NOT_FOUND, "The server belongs to no cluster"),
+    NO_SUCH_LEASE(HttpStatus.NOT_FOUND, "There is no lease with this secret"),
+    METHOD(HttpStatus.METHOD_NOT_ALLOWED, "The address does not support the method"),
+    NOT_CHANGED(HttpStatus.CONFLICT, "The cluster refuses the change"),
+    BUSY(HttpStatus.CONFLICT, "The lock was not granted; a new request needs a new number"),
+    OTHER_REQUEST(HttpStatus.CONFLICT, "This number was used for another lock"),
+    LEASE_OVER(HttpStatus.GONE, "The lease has ended, and its locks are lost; a new one needs a new secret"),
+    REQUEST_OVER(HttpStatus.GONE, "The lock of this number was released or lost; a new one needs a new number"),
+    TOO_MANY_LEASES(HttpStatus.TOO_MANY_REQUESTS, "Too many leases are open, here or from this address"),
+    TOO_MANY_WRONG_TOKENS(HttpStatus.TOO_MANY_REQUESTS, "Too many wrong tokens came from this address"),
+    FAULT(HttpStatus.INTERNAL_SERVER_ERROR, "An internal error, which the server has logged"),
+    NO_IDENTITY_PROVIDER(HttpStatus.SERVICE_UNAVAILABLE, "The identity provider cannot check the token now"),
+    TOO_MANY_STREAMS(HttpStatus.SERVICE_UNAVAILABLE, "Too many event streams are open"),
+    TOO_MANY_POLLS(HttpStatus.SERVICE_UNAVAILABLE, "Too many clients wait for a response"),
+    NOT_READY(HttpStatus.SERVICE_UNAVAILABLE, "The server does not accept clients now"),
+    NOT_CONFIRMED(HttpStatus.GATEWAY_TIMEOUT, "The change was not confirmed in time, but may have been made");
+
+    private final HttpStatus status;
+    private final String meaning;
+
+    ProblemType(HttpStatus status, String meaning) {
+        this.status = status;
+        this.meaning = meaning;
+    }
+
+    public HttpStatus status() {
+        return status;
+    }
+
+    public String meaning() {
+        return meaning;
+    }
+
+    /** Returns the last part of the URN, such as {@code bad-parameter}. */
+    public String word() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    public String uri() {
+        return "urn:flomd:problem:" + word();
+    }
+}

@@ -1,0 +1,78 @@
+package io.flomd.web.credential;
+
+import io.flomd.resource.EscapedText;
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Set;
+import org.springframework.web.server.ServerWebExchange;
+
+/**
+ * Client that sent an HTTP request.
+ *
+ * @param name name for the log: the role of the token, or the subject that an identity provider names
+ * @param isKnown whether the request had a credential
+ */
+public record Caller(String name, String address, int port, Set<Role> roles, boolean isKnown) {
+    private static final String ATTRIBUTE = Caller.class.getName();
+
+    /**
+     * Returns the caller that {@link CredentialFilter} found, or one without roles if the request did not pass the
+     * filter.
+     */
+    public static Caller of(ServerWebExchange exchange) {
+        Caller known = exchange.getAttribute(ATTRIBUTE);
+        return known == null ? anonymous(exchange, Set.of()) : known;
+    }
+
+    static Caller anonymous(ServerWebExchange exchange, Set<Role> roles) {
+        return new Caller("nobody", addressOf(exchange).getHostAddress(), portOf(exchange), roles, false);
+    }
+
+    static Caller known(ServerWebExchange exchange, String name, Set<Role> roles) {
+        return new Caller(name, addressOf(exchange).getHostAddress(), portOf(exchange), roles, true);
+    }
+
+    public boolean may(Role needed) {
+        return needed.isIn(roles);
+    }
+
+    public Role role() {
+        return Role.first(roles);
+    }
+
+    /** Returns the reason followed by the caller's name, as it appears in events and in messages to clients. */
+    public String signedReason(String reason) {
+        return EscapedText.of(reason) + " (" + EscapedText.of(name) + ")";
+    }
+
+    void storeIn(ServerWebExchange exchange) {
+        exchange.getAttributes().put(ATTRIBUTE, this);
+    }
+
+    /** Returns address and port, with brackets around an IPv6 address. */
+    public String peerAddress() {
+        return (address.indexOf(':') < 0 ? address : "[" + address + "]") + ":" + port;
+    }
+
+    private static int portOf(ServerWebExchange exchange) {
+        InetSocketAddress remote = exchange.getRequest().getRemoteAddress();
+        return remote == null ? 0 : remote.getPort();
+    }
+
+    static InetAddress addressOf(ServerWebExchange exchange) {
+        InetSocketAddress remote = exchange.getRequest().getRemoteAddress();
+        if (remote == null) {
+            return InetAddress.getLoopbackAddress();
+        }
+        return remote.isUnresolved() ? named(remote.getHostString()) : remote.getAddress();
+    }
+
+    /** Returns the address in a header, which may have a port; 0.0.0.0 if it is invalid. */
+    private static InetAddress named(String text) {
+        // The framework puts brackets around every text with a colon.
+        String host = text.replaceFirst("^\\[(.*)]$", "$1").replaceFirst("^([^:]*|\\[.*]):[0-9]+$", "$1");
+        InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);
+        return address == null ? new InetSocketAddress(0).getAddress() : address;
+    }
+}

@@ -1,0 +1,155 @@
+package io.flomd.web.credential;
+
+import io.flomd.web.ApiProblem;
+import io.flomd.web.HttpEvent;
+import io.flomd.web.ProblemType;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+import org.springframework.http.HttpHeaders;
+import org.springframework.security.authentication.AuthenticationServiceException;
+import org.springframework.security.authentication.BadCredentialsException;
+import org.springframework.security.authentication.LockedException;
+import org.springframework.security.authentication.ReactiveAuthenticationManager;
+import org.springframework.security.core.AuthenticationException;
+import org.springframework.security.oauth2.server.resource.authentication.BearerTokenAuthenticationToken;
+import org.springframework.web.server.ServerWebExchange;
+import org.springframework.web.server.WebFilter;
+import org.springframework.web.server.WebFilterChain;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * Identifies callers by their bearer token. Refuses requests with an unknown token, even if the route needs none.
+ *
+ * @param provider checks tokens that are not configured; null if there is no identity provider
+ */
+@Order(Ordered.HIGHEST_PRECEDENCE + 10)
+public record CredentialFilter(
+        Tokens tokens,
+        LoopbackTrust loopback,
+        TokenGuessLimiter guesses,
+        @Nullable ReactiveAuthenticationManager provider,
+        Consumer<HttpEvent> listener)
+        implements WebFilter {
+    /** Keeps the name that earlier releases used, because logging settings may refer to it. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.flomd.admin.credential.CredentialFilter");
+
+    private static final String BEARER = "Bearer";
+    /** Maximum time for the identity provider, because too many requests that wait for it would keep out probes. */
+    private static final Duration PROVIDER_TIMEOUT = Duration.ofSeconds(10);
+
+    @Override
+    public Mono<Void> filter(ServerWebExchange exchange, WebFilterChain chain) {
+        loopback.caller(exchange).storeIn(exchange);
+        String header = exchange.getRequest().getHeaders().getFirst(HttpHeaders.AUTHORIZATION);
+        if (header == null || !header.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
+            return chain.filter(exchange);
+        }
+        return authenticate(header.substring(BEARER.length()), exchange)
+                .map(caller -> {
+                    caller.storeIn(exchange);
+                    return chain.filter(exchange);
+                })
+                .onErrorResume(
+                        AuthenticationException.class,
+                        why -> Mono.just(problem(why).answer(exchange.getResponse())))
+                .flatMap(Function.identity());
+    }
+
+    /** Accepts more characters than the framework's own filter, see {@link Tokens.Source#TOKEN}. */
+    private Mono<Caller> authenticate(String credential, ServerWebExchange exchange) {
+        if (!credential.startsWith(" ") || credential.isBlank()) {
+            return Mono.error(new BadCredentialsException("there is no token"));
+        }
+        String token = credential.strip();
+        InetAddress address = Caller.addressOf(exchange);
+        return check(token, exchange)
+                .flatMap(known -> pause(address).thenReturn(known))
+                .onErrorResume(
+                        CredentialFilter::isWrong,
+                        wrong -> guesses.wrong(address, token)
+                                ? pause(address).then(Mono.error(new LockedException("too many wrong tokens")))
+                                : Mono.error(wrong));
+    }
+
+    private Mono<Void> pause(InetAddress address) {
+        return Mono.defer(() -> {
+            Duration time = guesses.beginPause(address);
+            return time.isZero()
+                    ? Mono.empty()
+                    : Mono.delay(time)
+                            .doFinally(end -> guesses.endPause(address))
+                            .then();
+        });
+    }
+
+    private Mono<Caller> check(String token, ServerWebExchange exchange) {
+        return Mono.defer(() -> {
+                    CompletableFuture<Set<Role>> roles = tokens.rolesOf(token);
+                    // Later work must not block the thread that read a file.
+                    return roles.isDone()
+                            ? Mono.just(roles.join())
+                            : Mono.fromFuture(roles).publishOn(Schedulers.boundedElastic());
+                })
+                .filter(roles -> !roles.isEmpty())
+                .map(roles -> Caller.known(exchange, Role.first(roles).word(), roles))
+                .switchIfEmpty(Mono.defer(() -> byProvider(token, exchange)));
+    }
+
+    private Mono<Caller> byProvider(String token, ServerWebExchange exchange) {
+        if (provider == null) {
+            return Mono.error(new BadCredentialsException("the token is nobody's"));
+        }
+        return limited(provider, PROVIDER_TIMEOUT)
+                .authenticate(new BearerTokenAuthenticationToken(token))
+                .map(who -> {
+                    Set<Role> roles = EnumSet.noneOf(Role.class);
+                    who.getAuthorities().forEach(authority -> roles.add(Role.ofAuthority(authority.getAuthority())));
+                    // An identity provider may name no subject, for example for a program.
+                    return Caller.known(
+                            exchange, who.getName().isEmpty() ? "somebody without a name" : who.getName(), roles);
+                });
+    }
+
+    /** Returns a provider that fails if this one does not answer in time. */
+    static ReactiveAuthenticationManager limited(ReactiveAuthenticationManager provider, Duration limit) {
+        return given -> provider.authenticate(given)
+                .timeout(
+                        limit,
+                        Mono.error(() ->
+                                new AuthenticationServiceException("no answer within " + limit.toSeconds() + " s")));
+    }
+
+    /** Whether the token was checked and is invalid. */
+    private static boolean isWrong(Throwable failure) {
+        return failure instanceof AuthenticationException
+                && !(failure instanceof LockedException)
+                && !(failure instanceof AuthenticationServiceException);
+    }
+
+    private ApiProblem problem(AuthenticationException why) {
+        if (why instanceof LockedException) {
+            listener.accept(HttpEvent.TOO_MANY_WRONG_TOKENS);
+            return ApiProblem.of(
+                    ProblemType.TOO_MANY_WRONG_TOKENS,
+                    "the token is unknown, and too many were wrong (flom.admin.max-wrong-tokens): for a minute, answers to tokens are delayed");
+        }
+        if (why instanceof AuthenticationServiceException) {
+            LOG.warn("the identity provider cannot check a token: {}", why.getMessage());
+            return ApiProblem.of(
+                    ProblemType.NO_IDENTITY_PROVIDER, "the identity provider cannot check the token now; try again");
+        }
+        listener.accept(HttpEvent.WRONG_TOKEN);
+        return ApiProblem.of(ProblemType.WRONG_TOKEN, "the token is nobody's, or is not valid now");
+    }
+}

@@ -1,0 +1,181 @@
+package io.flomd.web.credential;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.web.server.context.WebServerInitializedEvent;
+import org.springframework.context.event.EventListener;
+
+/**
+ * Operator token for the service's own user. Each process writes a new token to a file that only this user and root can
+ * read. The {@code flom} command finds it there. Thread-safe.
+ */
+public final class LocalOperatorToken {
+    /** Keeps the name that earlier releases used, because logging settings may refer to it. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.flomd.admin.credential.LocalOperatorToken");
+
+    private static final int USUAL_PORT = 8080;
+    private static final Executor LATER = CompletableFuture.delayedExecutor(1, TimeUnit.HOURS);
+    private static final int RANDOM_BYTES = 32;
+    /** Directory that systemd creates for a unit with {@code RuntimeDirectory=flomd}. */
+    private static final Path OF_SYSTEMD = Path.of("/run/flomd");
+
+    private static final FileAttribute<Set<PosixFilePermission>> OWN_FOLDER = permissions("rwx------");
+    private static final FileAttribute<Set<PosixFilePermission>> OWN_FILE = permissions("rw-------");
+
+    private final SecureRandom random = new SecureRandom();
+    private final String token;
+    private final List<Path> folders;
+    private volatile @Nullable Path file;
+    private int port;
+
+    /** @param folders the first writable one gets the file; empty if there is no such token */
+    public LocalOperatorToken(List<Path> folders) {
+        byte[] bytes = new byte[RANDOM_BYTES];
+        random.nextBytes(bytes);
+        this.token = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+        this.folders = List.copyOf(folders);
+    }
+
+    /**
+     * Returns the folders in which the command looks for the file. Home directories are not among them: hosts can share
+     * one and would replace each other's files.
+     */
+    public static List<Path> defaultFolders() {
+        Path ofUser = Path.of(System.getProperty("java.io.tmpdir"), "flomd-" + user());
+        return Files.isDirectory(OF_SYSTEMD) ? List.of(OF_SYSTEMD, ofUser) : List.of(ofUser);
+    }
+
+    /** Returns the user id if Java knows no name (a question mark), as in some pods. */
+    private static String user() {
+        String name = System.getProperty("user.name");
+        try {
+            return name.equals("?") ? String.valueOf(Files.getAttribute(Path.of("/proc/self"), "unix:uid")) : name;
+        } catch (IOException | UnsupportedOperationException noNumber) {
+            return name;
+        }
+    }
+
+    /** Returns the token, or an empty text while it is not in a file. Does not block. */
+    public String token() {
+        return file == null ? "" : token;
+    }
+
+    /** Writes the file while HTTP is available. Logs how to use the token, but never the token. */
+    @EventListener
+    void onHttp(WebServerInitializedEvent event) {
+        boolean isOfManagement = event.getApplicationContext().getServerNamespace() != null;
+        if (isOfManagement || folders.isEmpty()) {
+            return;
+        }
+        int httpPort = event.getWebServer().getPort();
+        try {
+            write(httpPort);
+            LOG.info(
+                    "to see and end locks run, on this host or in this container: flom --console{}",
+                    httpPort == USUAL_PORT ? "" : " --show-url=http://127.0.0.1:" + httpPort);
+            LATER.execute(this::renewAgain);
+        } catch (IOException e) {
+            LOG.warn(
+                    "flom --console and flom --release have no token of this service, because it cannot be written ({});"
+                            + " make /run/flomd or the temporary folder writable for its user, or name a folder in"
+                            + " flom.admin.token-directory",
+                    e.getMessage());
+        }
+    }
+
+    private void renewAgain() {
+        if (file == null) {
+            return;
+        }
+        try {
+            renew();
+        } catch (IOException e) {
+            LOG.warn("the token for flom --console and flom --release cannot be written again: {}", e.getMessage());
+        }
+        LATER.execute(this::renewAgain);
+    }
+
+    /**
+     * Writes the file and returns its path.
+     *
+     * @param httpPort part of the file name, because a host can have several services
+     * @throws IOException if no folder is writable; the message has the reason for each
+     */
+    public synchronized Path write(int httpPort) throws IOException {
+        StringBuilder reasons = new StringBuilder();
+        for (Path folder : folders) {
+            try {
+                file = write(folder, "token-" + httpPort);
+                port = httpPort;
+                return file;
+            } catch (IOException | UnsupportedOperationException e) {
+                reasons.append(reasons.isEmpty() ? "" : "; ").append(e);
+            }
+        }
+        throw new IOException(reasons.toString());
+    }
+
+    private Path write(Path folder, String name) throws IOException {
+        if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
+            // Fails for a symbolic link, which another user may have made.
+            Files.createDirectory(folder, OWN_FOLDER);
+        }
+        Path whole = folder.resolve(name);
+        Path part = folder.resolve("." + name + "." + Long.toUnsignedString(random.nextLong()));
+        try {
+            // The file is new, and opened before another user can replace it.
+            try (SeekableByteChannel channel = Files.newByteChannel(
+                    part, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OWN_FILE)) {
+                ByteBuffer text = ByteBuffer.wrap((token + "\n").getBytes(StandardCharsets.US_ASCII));
+                while (text.hasRemaining()) {
+                    channel.write(text);
+                }
+            }
+            return Files.move(part, whole, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(part);
+        }
+    }
+
+    /** Writes the file again if it was written before, because systems delete old temporary files. */
+    public synchronized void renew() throws IOException {
+        if (file != null) {
+            write(port);
+        }
+    }
+
+    /** Deletes the file, unless a later process has replaced it. The token is invalid from now on. */
+    public synchronized void delete() throws IOException {
+        Path written = file;
+        file = null;
+        if (written != null
+                && Files.exists(written)
+                && Files.readString(written).strip().equals(token)) {
+            Files.delete(written);
+        }
+    }
+
+    private static FileAttribute<Set<PosixFilePermission>> permissions(String text) {
+        return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text));
+    }
+}

@@ -1,0 +1,101 @@
+package io.flomd.web.credential;
+
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.server.reactive.ServerHttpRequest;
+import org.springframework.http.server.reactive.ServerHttpRequestDecorator;
+import org.springframework.web.server.ServerWebExchange;
+import reactor.netty.http.server.HttpServerRequest;
+
+/**
+ * Decides what clients without a credential may do: programs on this host may see and take locks, unless that is
+ * switched off. Requests of a proxy on this host look the same, so the log warns once if there seems to be one.
+ * Thread-safe.
+ */
+public final class LoopbackTrust {
+    /** Keeps the name that earlier releases used, because logging settings may refer to it. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.flomd.admin.credential.LoopbackTrust");
+
+    private static final String FORWARDED_BY = "X-Forwarded-";
+
+    /**
+     * The source addresses that Linux gives to connections within a host. Other loopback addresses have to be chosen on
+     * purpose, as an Istio sidecar does: it forwards all remote clients from 127.0.0.6.
+     */
+    private static final Set<InetAddress> LOCAL_SOURCES = Set.of(NetUtil.LOCALHOST4, NetUtil.LOCALHOST6);
+
+    private final boolean isOn;
+    private final String hostName;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+
+    /** @param hostName name that programs on this host may use for it; empty if it has none */
+    public LoopbackTrust(boolean isOn, String hostName) {
+        this.isOn = isOn;
+        this.hostName = firstLabel(hostName);
+    }
+
+    Caller caller(ServerWebExchange exchange) {
+        ServerHttpRequest request = exchange.getRequest();
+        // If the framework takes the address from a header, it removes the header and does not resolve the address.
+        boolean isNamed =
+                request.getRemoteAddress() != null && request.getRemoteAddress().isUnresolved();
+        InetAddress address = Caller.addressOf(exchange);
+        if (!isOn || isNamed || !LOCAL_SOURCES.contains(address)) {
+            return Caller.anonymous(exchange, Set.of());
+        }
+        String header = forwardingHeader(request.getHeaders());
+        if (!hasWarned.get()) {
+            warnOfProxy(header == null ? signOfProxy(request) : "it has the header " + header);
+        }
+        return Caller.anonymous(exchange, header == null ? Set.of(Role.READER, Role.CLIENT) : Set.of());
+    }
+
+    private void warnOfProxy(@Nullable String sign) {
+        if (sign != null && hasWarned.compareAndSet(false, true)) {
+            LOG.warn(
+                    "an HTTP request from this host may come from a proxy: {}. Clients of a proxy on this host can see and take locks without a token. To end that, set flom.admin.trust-loopback=false",
+                    sign);
+        }
+    }
+
+    /** Returns the name of a header that only proxies send, or null. */
+    private static @Nullable String forwardingHeader(HttpHeaders headers) {
+        for (String name : headers.headerNames()) {
+            if (name.regionMatches(true, 0, FORWARDED_BY, 0, FORWARDED_BY.length())
+                    || name.equalsIgnoreCase("Forwarded")
+                    || name.equalsIgnoreCase("X-Real-IP")
+                    || name.equalsIgnoreCase(HttpHeaders.VIA)) {
+                return name;
+            }
+        }
+        return null;
+    }
+
+    /** Returns what indicates that a proxy sent the request, or null. */
+    private @Nullable String signOfProxy(ServerHttpRequest request) {
+        HttpServerRequest read = ServerHttpRequestDecorator.getNativeRequest(request);
+        String given = request.getHeaders().getFirst(HttpHeaders.HOST);
+        if (read.version().equals(HttpVersion.HTTP_1_0)) {
+            return "it uses HTTP/1.0, as nginx does";
+        } else if (given == null) {
+            return null;
+        }
+        String host = given.replaceFirst(":[0-9]*$", "").replaceFirst("^\\[(.*)]$", "$1");
+        InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);
+        boolean isHere = address == null
+                ? host.equalsIgnoreCase("localhost") || firstLabel(host).equalsIgnoreCase(hostName)
+                : address.isLoopbackAddress() || address.isAnyLocalAddress();
+        return isHere ? null : "it is for the host " + host;
+    }
+
+    private static String firstLabel(String name) {
+        return name.replaceFirst("\\..*", "");
+    }
+}

@@ -1,0 +1,118 @@
+package io.flomd.web.credential;
+
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Slows down clients that guess tokens. Counts the different wrong tokens per minute from each source, an IPv4 address
+ * or the first 64 bits of an IPv6 address.
+ *
+ * <p>Above the limit, answers to new tokens of the source are delayed. Valid tokens are delayed as well, because the
+ * difference would reveal them, but never refused. Thread-safe.
+ */
+public final class TokenGuessLimiter {
+    static final Duration PERIOD = Duration.ofMinutes(1);
+    /** Maximum number of sources; the oldest are forgotten first. */
+    static final int MAX_SOURCES = 10_000;
+    /** Maximum number of wrong tokens that are remembered for one source; others count each time. */
+    static final int MAX_TOKENS = 100;
+    /** Number of tokens of one source that are answered per pause, however many arrive at once. */
+    static final int MAX_PER_PAUSE = 10;
+
+    private static final int NETWORK_BYTES = 8;
+
+    private final int max;
+    private final Duration pause;
+    private final LongSupplier nanoTime;
+    private final Map<ByteBuffer, Source> sources = new LinkedHashMap<>() {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<ByteBuffer, Source> eldest) {
+            return size() > MAX_SOURCES;
+        }
+    };
+
+    private static final class Source {
+        private final long beginNanos;
+        /** Fingerprints of wrong tokens. */
+        private final Set<Long> tokens = new HashSet<>();
+
+        private int wrong;
+        private int pausing;
+
+        Source(long beginNanos) {
+            this.beginNanos = beginNanos;
+        }
+    }
+
+    /** Answers this many wrong tokens of a source at once, and further ones after this pause or a longer one. */
+    public TokenGuessLimiter(int max, Duration pause, LongSupplier nanoTime) {
+        this.max = max;
+        this.pause = pause;
+        this.nanoTime = nanoTime;
+    }
+
+    /**
+     * Returns the delay before a token from this address is answered. If the delay is not zero, the caller must call
+     * {@link #endPause} afterwards.
+     */
+    synchronized Duration beginPause(InetAddress address) {
+        Source source = current(address);
+        if (source == null || source.wrong < max) {
+            return Duration.ZERO;
+        }
+        source.pausing++;
+        return pause.multipliedBy(Math.max(MAX_PER_PAUSE, source.pausing)).dividedBy(MAX_PER_PAUSE);
+    }
+
+    private @Nullable Source current(InetAddress address) {
+        Source source = sources.get(key(address));
+        if (source != null && nanoTime.getAsLong() - source.beginNanos >= PERIOD.toNanos()) {
+            sources.remove(key(address));
+            return null;
+        }
+        return source;
+    }
+
+    synchronized void endPause(InetAddress address) {
+        Source source = sources.get(key(address));
+        if (source != null && source.pausing > 0) {
+            source.pausing--;
+        }
+    }
+
+    /** Counts a wrong token. Returns whether it exceeds the limit. */
+    synchronized boolean wrong(InetAddress address, String token) {
+        Source source = current(address);
+        if (source == null) {
+            source = new Source(nanoTime.getAsLong());
+            sources.put(key(address), source);
+        }
+        long fingerprint = Tokens.fingerprint(token);
+        if (source.tokens.contains(fingerprint)) {
+            return false;
+        } else if (source.wrong >= max) {
+            return true;
+        }
+        source.wrong++;
+        if (source.tokens.size() < MAX_TOKENS) {
+            source.tokens.add(fingerprint);
+        }
+        return false;
+    }
+
+    private static ByteBuffer key(InetAddress address) {
+        byte[] bytes = address.getAddress();
+        return ByteBuffer.wrap(bytes, 0, address instanceof Inet6Address ? NETWORK_BYTES : bytes.length)
+                .slice();
+    }
+}

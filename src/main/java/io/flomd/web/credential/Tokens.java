@@ -1,0 +1,202 @@
+package io.flomd.web.credential;
+
+import io.flomd.resource.TextFileDecoder;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.scheduler.Schedulers;
+
+/** Bearer tokens of the roles. Thread-safe. */
+public record Tokens(List<Source> sources) {
+    public Tokens {
+        sources = List.copyOf(sources);
+    }
+
+    /** Reads the token files once, so that the log reports missing tokens at startup. Does not block. */
+    @SuppressWarnings("FutureReturnValueIgnored") // each request reads the files again
+    public void reload() {
+        rolesOf("");
+    }
+
+    /**
+     * Returns the roles that have this token; none if it is unknown. The time does not show how much of a token is
+     * right.
+     */
+    public CompletableFuture<Set<Role>> rolesOf(String token) {
+        byte[] digest = digest(token);
+        CompletableFuture<Set<Role>> found = CompletableFuture.completedFuture(EnumSet.noneOf(Role.class));
+        for (Source source : sources) {
+            found = found.thenCombine(source.token().get(), (roles, expected) -> {
+                boolean same = MessageDigest.isEqual(digest, digest(expected));
+                if (same && !expected.isEmpty()) {
+                    roles.add(source.role());
+                }
+                return roles;
+            });
+        }
+        return found;
+    }
+
+    /** Returns a fingerprint, which does not reveal the token. */
+    static long fingerprint(String token) {
+        return ByteBuffer.wrap(digest(token)).getLong();
+    }
+
+    public boolean has(Role role) {
+        return sources.stream()
+                .anyMatch(source -> source.role() == role && source.isSet().getAsBoolean());
+    }
+
+    private static byte[] digest(String token) {
+        try {
+            return MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java has SHA-256", e);
+        }
+    }
+
+    /**
+     * Source of a role's token: the configuration, a file or the service itself. Thread-safe.
+     *
+     * @param token returns the current token; empty if there is none
+     * @param isSet whether the role is to have a token
+     */
+    public record Source(Role role, Supplier<CompletableFuture<String>> token, BooleanSupplier isSet) {
+        /** Form of a token: hard to guess, and allowed in a header. */
+        public static final Pattern TOKEN = Pattern.compile("[!-~]{16,256}");
+
+        private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
+
+        /** Keeps the name that earlier releases used, because logging settings may refer to it. */
+        private static final Logger LOG = LoggerFactory.getLogger("io.flomd.admin.credential.Tokens$Source");
+
+        /** Returns the source of a configured token, which may be empty. */
+        public static Source ofText(Role role, String token) {
+            warnOfQuotes(role, token);
+            return ofMemory(role, () -> token);
+        }
+
+        public static Source ofHost(LocalOperatorToken token) {
+            return ofMemory(Role.OPERATOR, token::token);
+        }
+
+        private static Source ofMemory(Role role, Supplier<String> text) {
+            return new Source(
+                    role,
+                    () -> CompletableFuture.completedFuture(text.get()),
+                    () -> !text.get().isEmpty());
+        }
+
+        /** Returns the source of a token in a file, which may have whitespace around it. */
+        public static Source ofFile(Role role, Path file) {
+            TokenFile read = new TokenFile(role, file, Schedulers.boundedElastic()::schedule, READ_TIMEOUT);
+            return new Source(role, read::token, () -> true);
+        }
+
+        /** Warns if the token has quotes, which were probably meant for a shell. Does not log the token. */
+        static void warnOfQuotes(Role role, String token) {
+            if (TextFileDecoder.isQuoted(token)) {
+                LOG.warn("the token of the {} has quotes around it, which are a part of it", role.word());
+            }
+        }
+    }
+
+    /**
+     * File with a token, which may be replaced at any time. While the disk does not answer, the last token stays valid,
+     * and only the first requests wait for the disk. Thread-safe.
+     */
+    static final class TokenFile {
+        /** Keeps the name that earlier releases used, because logging settings may refer to it. */
+        private static final Logger LOG = LoggerFactory.getLogger("io.flomd.admin.credential.Tokens$TokenFile");
+
+        private static final int MAX_FILE = 4_096;
+
+        private final Role role;
+        private final Path path;
+        private final Executor readers;
+        private final Duration timeout;
+        /** Token at the last read; empty if it was invalid. */
+        private volatile String token = "";
+        /** Reason why the token is invalid; empty if it is valid or was not read yet. */
+        private String problem = "";
+        /** Result of the current read; null if there is none. */
+        private @Nullable CompletableFuture<String> reading;
+
+        /** @param readers reads the file; a thread is blocked while the disk does not answer */
+        TokenFile(Role role, Path path, Executor readers, Duration timeout) {
+            this.role = role;
+            this.path = path;
+            this.readers = readers;
+            this.timeout = timeout;
+        }
+
+        /**
+         * Returns the current token, or an empty text. Always reads the file, because its modification time may not
+         * change with the content: a copy can preserve it, and two writes can happen within one tick of the clock.
+         */
+        synchronized CompletableFuture<String> token() {
+            if (reading == null) {
+                CompletableFuture<String> found = new CompletableFuture<>();
+                reading = found.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                        .exceptionallyAsync(late -> lastToken(), readers);
+                readers.execute(() -> read(found));
+            }
+            return reading;
+        }
+
+        private String lastToken() {
+            LOG.warn("{} cannot be read now: the token of the {} is the one that was read last", path, role.word());
+            return token;
+        }
+
+        private void read(CompletableFuture<String> found) {
+            String text = "";
+            String now = "one has 16 to 256 visible characters of ASCII";
+            try (InputStream in = Files.newInputStream(path)) {
+                byte[] bytes = in.readNBytes(MAX_FILE + 1);
+                String stripped = TextFileDecoder.of(bytes).strip();
+                if (bytes.length <= MAX_FILE
+                        && Tokens.Source.TOKEN.matcher(stripped).matches()) {
+                    text = stripped;
+                    now = "";
+                }
+            } catch (IOException | RuntimeException e) {
+                now = e.toString();
+            }
+            note(text, now);
+            found.complete(text);
+        }
+
+        private synchronized void note(String text, String now) {
+            reading = null;
+            if (!text.equals(token) || !now.equals(problem)) {
+                token = text;
+                problem = now;
+                if (text.isEmpty()) {
+                    LOG.warn("{} has no token of the {}: {}", path, role.word(), now);
+                } else {
+                    LOG.info("the token of the {} is that of {}", role.word(), path);
+                    Tokens.Source.warnOfQuotes(role, text);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.flomd.admin.api;
+
+import io.flomd.engine.EffectSink;
+import io.flomd.engine.EngineDecorator;
+import io.flomd.engine.LeaseHandle;
+import io.flomd.engine.LockEngine;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LeaseKey;
+import io.flomd.table.LockCommand;
+import java.lang.reflect.Proxy;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Engine that knows which lease handles are open. */
+public final class TrackingEngine extends EngineDecorator {
+    public final Set<LeaseHandle> open = ConcurrentHashMap.newKeySet();
+
+    /** Refuses requests that need table level 3, as in a cluster that is being upgraded. */
+    public volatile boolean isOld;
+    /** Number of handles that the engine still opens. */
+    public final AtomicInteger handlesLeft = new AtomicInteger(Integer.MAX_VALUE);
+
+    public final AtomicInteger renewals = new AtomicInteger();
+    /** Commands of operators that are not applied yet, as in a cluster; null if each is applied at once. */
+    public volatile @Nullable Queue<LongFunction<LockCommand>> unapplied;
+
+    public TrackingEngine(LockEngine engine) {
+        super(engine);
+    }
+
+    @Override
+    public @Nullable String whyNotYet(AcquireRequest request) {
+        return isOld && request.needsLevel3() ? "an upgrade is under way" : engine.whyNotYet(request);
+    }
+
+    @Override
+    public boolean knowsCompounds() {
+        return !isOld && engine.knowsCompounds();
+    }
+
+    @Override
+    public void submit(LongFunction<LockCommand> command) {
+        Queue<LongFunction<LockCommand>> later = unapplied;
+        if (later == null) {
+            super.submit(command);
+        } else {
+            later.add(command);
+        }
+    }
+
+    @Override
+    public @Nullable LeaseHandle leaseHandle(LeaseKey lease, EffectSink sink) {
+        LeaseHandle handle = handlesLeft.getAndDecrement() > 0 ? super.leaseHandle(lease, sink) : null;
+        if (handle == null) {
+            return null;
+        }
+        open.add(handle);
+        return (LeaseHandle) Proxy.newProxyInstance(
+                LeaseHandle.class.getClassLoader(), new Class<?>[] {LeaseHandle.class}, (proxy, called, given) -> {
+                    Object result = called.invoke(handle, given);
+                    if (called.getName().equals("close")) {
+                        open.remove(handle);
+                    } else if (called.getName().equals("renew")) {
+                        renewals.incrementAndGet();
+                    }
+                    return result;
+                });
+    }
+}

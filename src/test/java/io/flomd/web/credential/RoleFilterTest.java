@@ -1,0 +1,33 @@
+package io.flomd.web.credential;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flomd.web.ManagementPath;
+import java.net.InetSocketAddress;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.http.HttpStatus;
+import org.springframework.mock.http.server.reactive.MockServerHttpRequest;
+import org.springframework.mock.web.server.MockServerWebExchange;
+import reactor.core.publisher.Mono;
+
+class RoleFilterTest {
+    @ParameterizedTest
+    @CsvSource({
+        "/actuator, /actuator/flomconf, true",
+        "/actuator, /actuator/health/readiness, false",
+        "/manage/, /manage/flomconf, true",
+        "/manage/, /manage/health, false",
+        "/, /flomconf, true",
+        "/, /health/liveness, false",
+        "/, /prometheus, false"
+    })
+    void settingsAreForReadersWhereverTheManagementIs(String managementPath, String path, boolean refused) {
+        MockServerWebExchange exchange = MockServerWebExchange.from(
+                MockServerHttpRequest.get(path).remoteAddress(new InetSocketAddress("192.0.2.1", 4711)));
+        new RoleFilter(new ManagementPath(managementPath), event -> {})
+                .filter(exchange, passed -> Mono.empty())
+                .block();
+        assertThat(exchange.getResponse().getStatusCode()).isEqualTo(refused ? HttpStatus.UNAUTHORIZED : null);
+    }
+}
