@@ -6,10 +6,10 @@
 set -euo pipefail
 repository=$1
 export COMMIT=$2
-pages=$(realpath "$(dirname "$0")/../../docs")
+root=$(realpath "$(dirname "$0")/../../..")
 work=$(mktemp -d)
 cd "$work"
-ln -s "$pages/../../helm" helm
+ln -s "$root/helm" helm
 kubectl config view --minify --flatten >config
 export KUBECONFIG=$work/config
 kubectl config set-context --current --namespace locks >/dev/null
@@ -37,7 +37,7 @@ block() {
     awk -v text="$2" '
         !/^```/ { block = block $0 "\n"; next }
         inside && index(block, text) { printf "%s", block; exit }
-        { inside = !inside; block = "" }' "$pages/$1" |
+        { inside = !inside; block = "" }' "$root/$1" |
         sed "s|registry.example.com/flomd:TAG|$repository:$COMMIT|; s|registry.example.com/flomd|$repository|"
 }
 
@@ -87,19 +87,19 @@ tested() {
 gone() { [ -z "$(kubectl get all,pvc -o name)" ]; }
 allowed() { ask -H "Authorization: Bearer $(kubectl get secret flomd-tokens -o jsonpath='{.data.operator-token}' | base64 -d)" localhost:8080/api/v1/info; }
 
-step 'a server is installed and tested' install.md 'helm install flomd' true
-block security.md 'openssl req' | bash -e >>log 2>&1
-step 'it gets TLS' security.md 'create secret generic flomd-tls' tested
-step 'it is uninstalled' cluster.md 'helm uninstall' gone
-step 'three nodes are installed' cluster.md 'cluster.enabled=true' tested
-step 'a client takes a lock' cluster.md 'change()' take
-step 'three nodes become five' cluster.md 'cluster.nodes=5' ready 5
-step 'five nodes become three' cluster.md 'cluster.nodes=3' ready 3
-step 'a lost volume is replaced' cluster.md 'delete pvc data-flomd-2' ready 3
-step 'two lost volumes are replaced' cluster.md 'delete pvc data-flomd-1 data-flomd-2' recovered
-step 'one node is backed up' cluster.md 'kubectl debug' ready 3
-block cluster.md 'initContainers:' >restore.yaml
-step 'three lost volumes are restored' cluster.md '-f restore.yaml' recovered
-step 'operators get another token' ../../helm/flomd/README.md 'patch secret flomd-tokens' allowed
-step 'the nodes get another secret' cluster.md 'delete secret flomd-nodes' ready 3
-step 'the cluster is uninstalled' cluster.md 'helm uninstall' gone
+step 'a server is installed and tested' helm/flomd/README.md 'helm install flomd' true
+block src/docs/security.md 'openssl req' | bash -e >>log 2>&1
+step 'it gets TLS' helm/flomd/README.md 'create secret generic flomd-tls' tested
+step 'it is uninstalled' helm/flomd/README.md 'helm uninstall' gone
+step 'three nodes are installed' helm/flomd/README.md '--create-namespace --set cluster.enabled=true' tested
+step 'a client takes a lock' helm/flomd/README.md 'change()' take
+step 'three nodes become five' helm/flomd/README.md 'cluster.nodes=5' ready 5
+step 'five nodes become three' helm/flomd/README.md 'cluster.nodes=3' ready 3
+step 'a lost volume is replaced' helm/flomd/README.md 'delete pvc data-flomd-2' ready 3
+step 'two lost volumes are replaced' helm/flomd/README.md 'delete pvc data-flomd-1 data-flomd-2' recovered
+step 'one node is backed up' helm/flomd/README.md 'kubectl debug' ready 3
+block helm/flomd/README.md 'initContainers:' >restore.yaml
+step 'three lost volumes are restored' helm/flomd/README.md '-f restore.yaml' recovered
+step 'operators get another token' helm/flomd/README.md 'patch secret flomd-tokens' allowed
+step 'the nodes get another secret' helm/flomd/README.md 'delete secret flomd-nodes' ready 3
+step 'the cluster is uninstalled' helm/flomd/README.md 'helm uninstall' gone

@@ -118,7 +118,7 @@ rotate_and_roll_back() {
     revision=$(helm history flomd --max 1 | awk 'NR == 2 {print $1}')
     before=$(secrets)
     follow helm/flomd/README.md 'patch secret flomd-tokens'
-    follow src/docs/cluster.md 'delete secret flomd-nodes'
+    follow helm/flomd/README.md 'delete secret flomd-nodes'
     rotated=$(secrets)
     [ -z "$(comm -12 <(tr ' ' '\n' <<<"$before" | sort) <(tr ' ' '\n' <<<"$rotated" | sort))" ]
     helm rollback flomd "$revision"

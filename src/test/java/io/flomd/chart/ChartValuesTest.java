@@ -45,7 +45,7 @@ class ChartValuesTest {
         assertThat(Yamls.load(Chart.read(Chart.DIRECTORY.resolve("Chart.yaml"))))
                 .containsEntry("version", version)
                 .containsEntry("appVersion", version);
-        assertThat(Chart.read(Path.of("src/docs/install.md")))
+        assertThat(Chart.read(README))
                 .as("the tag that is pulled without another one")
                 .contains("uses its own version, `" + version + "`");
     }

@@ -80,7 +80,7 @@ class HelmUpgradeIT {
     @Test
     void allPodsOfTheFirstReleaseEndBeforeTheNextOneStarts() {
         installEarlier(FIRST, " --set cluster.enabled=true --set cluster.secretName=nodes");
-        String commands = block("src/docs/upgrading.md", "image.tag=NEW-TAG");
+        String commands = block("helm/flomd/README.md", "replicaCount=0 --set-string image.tag=NEW-TAG");
         int switchedOff = commands.indexOf("\n") + 1;
         succeed(commands.substring(0, switchedOff));
         assertThat(api.takeChanges())
@@ -132,7 +132,7 @@ class HelmUpgradeIT {
     void helmMakesAnotherSecretWhenTheOldOneIsDeletedAndARollbackKeepsIt() {
         succeed("helm install flomd helm/flomd --set cluster.enabled=true" + OPTIONS);
         Object nodes = api.objects().get("Secret/flomd-nodes").get("data");
-        succeed(block("src/docs/cluster.md", "kubectl delete secret flomd-nodes"));
+        succeed(block("helm/flomd/README.md", "kubectl delete secret flomd-nodes"));
         assertThat(api.objects().get("Secret/flomd-nodes").get("data")).isNotEqualTo(nodes);
 
         api.takeChanges();

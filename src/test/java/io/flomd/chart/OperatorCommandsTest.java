@@ -42,7 +42,7 @@ class OperatorCommandsTest {
                 .toList();
         assertThat(steps)
                 .hasSizeGreaterThan(10)
-                .allSatisfy(step -> assertThat(PageBlocks.with(step.group(2), PAGES.resolve(step.group(1))))
+                .allSatisfy(step -> assertThat(PageBlocks.with(step.group(2), Path.of(step.group(1))))
                         .isNotEmpty());
     }
 

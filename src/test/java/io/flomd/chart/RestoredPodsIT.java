@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What cluster.md says of volumes and the secret in Kubernetes, with three processes: what Kubernetes does with
+ * What the chart's README says of volumes and the secret in Kubernetes, with three processes: what Kubernetes does with
  * volumes, this test does with their folders.
  */
 @Tag("system")
@@ -31,7 +31,7 @@ class RestoredPodsIT {
 
     private static final String AFTER = "3f0c6c52-7f0a-4a52-9d70-5f5c6a0b7f12";
 
-    private static final Path PAGE = Path.of("src/docs/cluster.md");
+    private static final Path PAGE = Chart.DIRECTORY.resolve("README.md");
 
     @Test
     void aVolumeIsReplacedAllAreRestoredFromOneAndTheSecretIsChanged(@TempDir Path root) throws IOException {
