@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Spliterators;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -275,11 +276,12 @@ final class ClusterState {
      * Returns operations that expire the nodes whose lease is over.
      *
      * @param elapsedMicros time for which the leader has led
+     * @param isExempt whether a node must not be expired yet
      */
-    byte[] expirations(long elapsedMicros) {
+    byte[] expirations(long elapsedMicros, Predicate<KnownNode> isExempt) {
         SnapshotWriter out = new SnapshotWriter();
         for (KnownNode node : nodes) {
-            if (node.open && node.leaseEndMicros <= termZeroMicros + elapsedMicros) {
+            if (node.open && node.leaseEndMicros <= termZeroMicros + elapsedMicros && !isExempt.test(node)) {
                 EntryOperations.writeExpireNode(out, node.number, node.epoch);
             }
         }

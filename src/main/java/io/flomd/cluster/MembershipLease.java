@@ -20,7 +20,7 @@ final class MembershipLease {
     /** The host may sleep unnoticed for one part in this number of a lease. */
     private static final int SLEEPS_IN_LEASE = 50;
 
-    private static final Confirmation NONE = new Confirmation(Long.MIN_VALUE / 2, 0, 0);
+    private static final Confirmation NONE = new Confirmation(Long.MIN_VALUE / 2, 0, 0, Long.MIN_VALUE / 2);
 
     private final SlewingClock clock;
     /** Heartbeats from the last confirmed one on. */
@@ -30,7 +30,9 @@ final class MembershipLease {
 
     private record Heartbeat(long sentMicros, long wallOffsetMicros) {}
 
-    private record Confirmation(long endMicros, long wallOffsetMicros, long toleranceMicros) {}
+    /** @param suspendedUntilMicros end of a {@linkplain #suspend suspended} lease, which is not confirmed */
+    private record Confirmation(
+            long endMicros, long wallOffsetMicros, long toleranceMicros, long suspendedUntilMicros) {}
 
     MembershipLease(SlewingClock clock) {
         this.clock = clock;
@@ -39,6 +41,23 @@ final class MembershipLease {
     /** Ends the lease. Heartbeats that were already sent may begin the next one. */
     void reset() {
         confirmation = NONE;
+    }
+
+    /**
+     * Withdraws the confirmation, but keeps the lease from ending for its usual length. The node then accepts requests,
+     * and delivers nothing until a later heartbeat is applied. Allowed only while no client of this node holds a lock.
+     */
+    void suspend(long leaseMicros) {
+        heartbeats.clear();
+        confirmation = new Confirmation(NONE.endMicros, 0, 0, clock.monotonicMicros() + usablePart(leaseMicros));
+    }
+
+    boolean isSuspended() {
+        return clock.monotonicMicros() < confirmation.suspendedUntilMicros;
+    }
+
+    private static long usablePart(long leaseMicros) {
+        return leaseMicros / PARTS * (PARTS - 1);
     }
 
     /**
@@ -59,9 +78,10 @@ final class MembershipLease {
         Heartbeat confirmed = heartbeats.peek();
         if (confirmed != null && confirmed.sentMicros == sentMicros) {
             confirmation = new Confirmation(
-                    Math.max(confirmation.endMicros, sentMicros + leaseMicros / PARTS * (PARTS - 1)),
+                    Math.max(confirmation.endMicros, sentMicros + usablePart(leaseMicros)),
                     confirmed.wallOffsetMicros,
-                    leaseMicros / SLEEPS_IN_LEASE);
+                    leaseMicros / SLEEPS_IN_LEASE,
+                    NONE.suspendedUntilMicros);
         }
     }
 
@@ -78,6 +98,7 @@ final class MembershipLease {
 
     /** Remaining time; 0 if the lease is over. */
     long leftMicros() {
-        return Math.max(0, confirmation.endMicros - clock.monotonicMicros());
+        Confirmation last = confirmation;
+        return Math.max(0, Math.max(last.endMicros, last.suspendedUntilMicros) - clock.monotonicMicros());
     }
 }

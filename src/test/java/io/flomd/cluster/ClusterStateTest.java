@@ -130,10 +130,10 @@ class ClusterStateTest {
     void aNodeIsExpiredWhenItsLeaseIsOverAndNotOneMicrosecondBefore() {
         begin();
         table.apply(1, entry(1, 1, commands(1, 1, 1, locks(1, 1, "r"))));
-        assertThat(table.expirations(LEASE - 1)).isEmpty();
+        assertThat(table.expirations(LEASE - 1, node -> false)).isEmpty();
         table.apply(1, entry(1, LEASE - 1, expire(1, 1)));
         assertThat(held()).containsExactly("r");
-        assertThat(table.expirations(LEASE)).isNotEmpty();
+        assertThat(table.expirations(LEASE, node -> false)).isNotEmpty();
         table.apply(1, entry(1, LEASE, expire(1, 1)));
         assertThat(held()).isEmpty();
         assertThat(effects)
@@ -158,8 +158,8 @@ class ClusterStateTest {
         begin();
         table.apply(1, entry(1, LEASE - 1, renew(2, 1)));
         table.apply(2, start(2));
-        assertThat(table.expirations(LEASE - 1)).isEmpty();
-        assertThat(table.expirations(LEASE)).isNotEmpty();
+        assertThat(table.expirations(LEASE - 1, node -> false)).isEmpty();
+        assertThat(table.expirations(LEASE, node -> false)).isNotEmpty();
     }
 
     @Test
@@ -167,10 +167,10 @@ class ClusterStateTest {
         begin();
         table.apply(2, start(2, LEASE / 5));
         table.apply(2, entry(2, 1, renew(1, 1)));
-        assertThat(table.expirations(LEASE - 1)).isEmpty();
+        assertThat(table.expirations(LEASE - 1, node -> false)).isEmpty();
         table.apply(3, start(3, LEASE / 5));
-        assertThat(table.expirations(LEASE - 2)).isEmpty();
-        assertThat(table.expirations(LEASE)).isNotEmpty();
+        assertThat(table.expirations(LEASE - 2, node -> false)).isEmpty();
+        assertThat(table.expirations(LEASE, node -> false)).isNotEmpty();
     }
 
     @Test

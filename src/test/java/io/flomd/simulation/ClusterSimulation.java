@@ -20,6 +20,7 @@ import java.util.Random;
  */
 final class ClusterSimulation implements Servers, LogWitness {
     private static final int CLIENTS = 6;
+    private static final int RARE_CLIENTS = 2;
     private static final int LEASED_CLIENTS = 3;
     private static final long FAULTS_END_MICROS = 40_000_000;
     /** By then what was broken last is whole again. */
@@ -53,6 +54,7 @@ final class ClusterSimulation implements Servers, LogWitness {
     private boolean isReplacing;
 
     private int replaced;
+    private int maxHoldMicros = MAX_HOLD_MICROS;
     private boolean reconfigures;
     private boolean upgrades;
     private boolean hasWrongClock;
@@ -83,7 +85,7 @@ final class ClusterSimulation implements Servers, LogWitness {
                     random,
                     this,
                     () -> scheduler.nowMicros() < FAULTS_END_MICROS + 5_000_000
-                            ? Errand.random(random, names, random.nextInt(4) == 0 ? MAX_HOLD_MICROS : 300_000)
+                            ? Errand.random(random, names, random.nextInt(4) == 0 ? maxHoldMicros : 300_000)
                             : null,
                     outcome -> {}));
         }
@@ -181,6 +183,14 @@ final class ClusterSimulation implements Servers, LogWitness {
         return replaced;
     }
 
+    /** Makes clients so rare that nodes become quiescent between their requests, and lets them hold locks longer. */
+    ClusterSimulation withRareClients() {
+        maxHoldMicros = 3 * MAX_HOLD_MICROS;
+        clients.subList(RARE_CLIENTS, CLIENTS).forEach(client -> client.pauseUpTo((int) FAULTS_END_MICROS * 2));
+        clients.subList(0, RARE_CLIENTS).forEach(client -> client.pauseUpTo((int) FAULTS_END_MICROS / 2));
+        return this;
+    }
+
     /** Lets clients with leases take part, who go to any node with each question. */
     ClusterSimulation withLeases() {
         for (int id = 1; id <= LEASED_CLIENTS; id++) {
@@ -260,7 +270,7 @@ final class ClusterSimulation implements Servers, LogWitness {
      */
     ClusterSimulation run() {
         for (int events = 0; !areDone(); events++) {
-            if (events == MAX_EVENTS || scheduler.nowMicros() > END_MICROS) {
+            if (events == MAX_EVENTS || scheduler.nowMicros() > END_MICROS * maxHoldMicros / MAX_HOLD_MICROS) {
                 clients.forEach(SimulatedClient::checkEnd);
                 throw new AssertionError("nothing happens any more, but a lease waits");
             }

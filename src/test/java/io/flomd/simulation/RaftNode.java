@@ -497,9 +497,16 @@ final class RaftNode implements ReplicatedLog {
     @Override
     public LogStatus status() {
         List<LogStatus.Member> members = IntStream.rangeClosed(1, nodes.length)
-                .mapToObj(node -> new LogStatus.Member("n" + node, "", true, null, null))
+                .mapToObj(node -> new LogStatus.Member("n" + node, "", true, answers(node - 1), null))
                 .toList();
-        return new LogStatus(role, disk.term, leader < 0 ? null : "n" + (leader + 1), committed, applied, members);
+        // Like Ratis, a follower forgets a leader that has been silent for the election timeout.
+        boolean hasLeader = leads() || (leader >= 0 && now() - heardMicros < 2 * ELECTION_MICROS);
+        return new LogStatus(role, disk.term, hasLeader ? "n" + (leader + 1) : null, committed, applied, members);
+    }
+
+    /** Whether the node answers this leader; null if this is a follower, or the node itself. */
+    private Boolean answers(int node) {
+        return leads() && node != id ? (Boolean) (now() - answeredMicros[node] < 2 * ELECTION_MICROS) : null;
     }
 
     @Override

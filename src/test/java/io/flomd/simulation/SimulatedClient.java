@@ -16,6 +16,7 @@ final class SimulatedClient {
     private final Consumer<ClientConversation.Outcome> outcomes;
     private @Nullable ClientConversation conversation;
     private boolean done;
+    private int maxPauseMicros = PAUSE_MICROS;
 
     SimulatedClient(
             Scheduler scheduler,
@@ -36,8 +37,13 @@ final class SimulatedClient {
         Errand next = errands.get();
         done = next == null;
         if (next != null) {
-            scheduler.after(random.nextInt(PAUSE_MICROS), () -> begin(next));
+            scheduler.after(random.nextInt(maxPauseMicros), () -> begin(next));
         }
+    }
+
+    /** Sets the longest pause before each later connection. */
+    void pauseUpTo(int micros) {
+        maxPauseMicros = micros;
     }
 
     private void begin(Errand errand) {

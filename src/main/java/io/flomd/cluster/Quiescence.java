@@ -1,0 +1,120 @@
+package io.flomd.cluster;
+
+import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceType;
+import io.flomd.table.LockTable;
+import io.flomd.table.TableCounts;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Decides when an idle cluster does without node heartbeats, each of which is a write to every node's disk.
+ *
+ * <p>Heartbeats protect locks. When the table has had no holders, waiters, leases or commands for the length of a node
+ * lease, there is nothing to protect. A node then becomes <em>quiescent</em>: it stops its heartbeats, and stays ready
+ * as long as Raft knows a leader. The leader, in turn, does not expire nodes that still answer Raft.
+ *
+ * <p>Safety does not depend on this class. A quiescent node has {@linkplain MembershipLease#suspend suspended} its
+ * lease, so it delivers no effect before a new heartbeat is committed, and the leader may always postpone an
+ * expiration. The first command wakes the node, and shares a log entry with that heartbeat.
+ *
+ * <p>The caller must hold the engine's lock, except for {@link #isQuiescent()}.
+ */
+final class Quiescence {
+    /** Earlier leaders would expire quiescent nodes. From this table level on, no member is of an earlier release. */
+    private static final int LEVEL = 4;
+
+    /**
+     * A quiescent node sends one heartbeat per this number of leases. It reveals faults that Raft's own heartbeats do
+     * not, such as a log that accepts no entries.
+     */
+    static final int LEASES_PER_PROBE = 12;
+
+    private final String ownId;
+    private final ReplicatedLog log;
+    private final MembershipLease lease;
+
+    /** Monotonic time until which the leader does not expire a node, by member id. */
+    private final Map<String, Long> exemptUntilMicros = new HashMap<>();
+
+    private volatile boolean isQuiescent;
+    private boolean hadActivity = true;
+    private long idleSinceMicros;
+    private long quiescentSinceMicros;
+
+    Quiescence(String ownId, ReplicatedLog log, MembershipLease lease) {
+        this.ownId = ownId;
+        this.log = log;
+        this.lease = lease;
+    }
+
+    boolean isQuiescent() {
+        return isQuiescent;
+    }
+
+    /** Records a command or a new term, which restarts the wait for quiescence. */
+    void onActivity() {
+        hadActivity = true;
+    }
+
+    /** Ends quiescence if there was activity. Returns whether it did, in which case a heartbeat is due. */
+    boolean wakeIfActive() {
+        if (!isQuiescent || !hadActivity) {
+            return false;
+        }
+        isQuiescent = false;
+        return true;
+    }
+
+    /**
+     * Begins, continues or ends quiescence. Must be called at least once per heartbeat interval.
+     *
+     * @param isNodeIdle whether this node accepts clients, and none of their commands or effects is pending
+     * @param nowMicros monotonic time
+     */
+    void update(LockTable table, boolean isNodeIdle, long nowMicros, long leaseMicros, long renewMicros) {
+        LogStatus status = table.level() >= LEVEL && isUnused(table.counts()) ? log.status() : null;
+        if (status != null && status.role() == LogStatus.Role.LEADER) {
+            // Shorter than a lease, so that a node that takes a lock and dies is expired as early as with heartbeats.
+            exemptResponsiveNodes(status, nowMicros + leaseMicros - 2 * renewMicros);
+        }
+        if (hadActivity || !isNodeIdle || status == null || status.leader() == null) {
+            hadActivity = false;
+            idleSinceMicros = nowMicros;
+            isQuiescent = false;
+        } else if (isQuiescent) {
+            isQuiescent = nowMicros - quiescentSinceMicros < LEASES_PER_PROBE * leaseMicros;
+        } else if (nowMicros - idleSinceMicros >= leaseMicros && lease.isConfirmed()) {
+            quiescentSinceMicros = nowMicros;
+            isQuiescent = true;
+        }
+        if (isQuiescent) {
+            lease.suspend(leaseMicros);
+        }
+    }
+
+    /** Whether the leader must not expire this node yet, although its lease may be over. */
+    boolean isExempt(KnownNode node, long nowMicros) {
+        return nowMicros < exemptUntilMicros.getOrDefault(node.id, Long.MIN_VALUE);
+    }
+
+    private void exemptResponsiveNodes(LogStatus status, long untilMicros) {
+        exemptUntilMicros.put(ownId, untilMicros);
+        for (LogStatus.Member member : status.members()) {
+            if (Boolean.TRUE.equals(member.answers())) {
+                exemptUntilMicros.put(member.id(), untilMicros);
+            }
+        }
+    }
+
+    private static boolean isUnused(TableCounts counts) {
+        for (ResourceType type : ResourceType.values()) {
+            for (LockMode mode : LockMode.values()) {
+                if (counts.holders(type, mode) > 0 || counts.waiters(type, mode) > 0) {
+                    return false;
+                }
+            }
+        }
+        return counts.leases() == 0;
+    }
+}
