@@ -33,12 +33,12 @@ final class Options {
             .letter('q')
             .key(FlomConfKey.RESOURCE_QUANTITY)
             .byDefault("1")
-            .integer(Argument.N, "The number of units of a semaphore, or of elements of a set."));
+            .integer(Argument.N, "The number of semaphore permits or set elements."));
     static final Option.Text ELEMENT = add(own(OptionGroup.LOCK, "element")
             .text(Argument.NAME, "Lock this element of a set instead of any free one."));
     static final Option.Text REASON = add(own(OptionGroup.LOCK, "reason")
             .usedBy(Action.RUN, Action.TAKE, Action.RELEASE)
-            .text(Argument.TEXT, "Tell others why you need or release the lock."));
+            .text(Argument.TEXT, "Tell others why you are taking or revoking the lock."));
     static final Option.YesNo RESOURCE_CREATE = add(ofFlom(OptionGroup.LOCK, "resource-create")
             .letter('e')
             .key(FlomConfKey.RESOURCE_CREATE)
@@ -48,11 +48,11 @@ final class Options {
             .letter('i')
             .key(FlomConfKey.RESOURCE_IDLE_LIFESPAN)
             .byDefault("0")
-            .integer(Argument.TIME, "How long the server remembers the resource when it is unused."));
+            .integer(Argument.TIME, "How long the server remembers an unused resource."));
     static final Option.YesNo NAME_HINT = add(own(OptionGroup.LOCK, "name-hint")
             .key(FlomConfKey.NAME_HINT)
             .byDefault("yes")
-            .yesNo("Warn if a name probably does not mean what was intended."));
+            .yesNo("Warn about names that look like mistakes."));
 
     static final Option.Int RESOURCE_TIMEOUT = add(ofFlom(OptionGroup.WAIT, "resource-timeout")
             .letter('o')
@@ -77,29 +77,26 @@ final class Options {
                     Action.IMMEDIATE_EXIT)
             .text(
                     Argument.CASE_AND_STATUS,
-                    "The exit status of a case: busy, no-server, lost or replaced; with"
-                            + " --show NAME also held, kept or free."));
+                    "Set the exit status of a case: busy, no-server, lost, replaced, held, kept or free."));
     static final Option.YesNo PROGRESS = add(own(OptionGroup.WAIT, "progress")
-            .yesNo("Print who holds the lock while waiting. The default is yes on a"
-                    + " terminal and if the variable CI is set."));
+            .yesNo("Print the holder while waiting. This is the default on a terminal or if the CI variable is set."));
     static final Option.Int PRIORITY = add(own(OptionGroup.WAIT, "priority")
             .byDefault("0")
-            .integer(Argument.N, "0 to 9. Requests with a higher priority are granted first."));
+            .integer(Argument.N, "0 to 9. Higher priorities are granted first."));
     static final Option.Text GROUP = add(own(OptionGroup.WAIT, "group")
             .formerly("replace")
-            .text(Argument.NAME, "Cancel the older requests of this group that wait for the same lock."));
+            .text(Argument.NAME, "Replace this group's older waiting requests for the same lock."));
     static final Option.Flag TAKE_OVER = add(own(OptionGroup.WAIT, "take-over")
-            .flag("Revoke the lock from its holders and take it at once. Requires"
-                    + " --reason and an operator token."));
+            .flag("Revoke the lock and take it immediately. Requires --reason and an operator token."));
 
     static final Option.LongTime HOLD =
             add(own(OptionGroup.COMMAND, "hold").longTime("Terminate the command after this time."));
     static final Option.LongTime KEEP = add(own(OptionGroup.COMMAND, "keep")
             .usedBy(Action.RUN, Action.TAKE)
-            .longTime("Keep others out for at least this long."));
+            .longTime("Block other clients for at least this long."));
     static final Option.Choice<KeepIf> KEEP_IF = add(own(OptionGroup.COMMAND, "keep-if")
             .byDefault("always")
-            .choice(KeepIf.values(), "With success, --keep applies only if the command exits with status 0."));
+            .choice(KeepIf.values(), "Whether --keep also applies if the command fails."));
     static final Option.Choice<OnLost> ON_LOST = add(own(OptionGroup.COMMAND, "on-lost")
             .key(FlomConfKey.ON_LOST)
             .byDefault("terminate")
@@ -109,8 +106,7 @@ final class Options {
             .byDefault("all")
             .choice(
                     KillMode.values(),
-                    "With mixed, signals go only to the command, and its other processes"
-                            + " are terminated after it exits."));
+                    "Whether to signal all processes (all) or the command first (mixed)."));
     static final Option.Int KILL_AFTER = add(own(OptionGroup.COMMAND, "kill-after")
             .key(FlomConfKey.KILL_AFTER)
             .byDefault("5s")
@@ -120,28 +116,27 @@ final class Options {
             .text(Argument.SIGNAL, "Ignore this signal while the command runs. May be repeated."));
     static final Option.Choice<WithoutServer> WITHOUT_SERVER = add(own(OptionGroup.COMMAND, "without-server")
             .byDefault("fail")
-            .choice(WithoutServer.values(), "With run, run the command without a lock if no server is reachable."));
+            .choice(WithoutServer.values(), "Whether to run the command without a lock if no server answers."));
 
     static final Option.Int LEASE = add(own(OptionGroup.LEASE, "lease")
             .syntax(Syntax.OPTIONAL_ATTACHED)
             .key(FlomConfKey.LEASE)
             .integer(
                     Argument.TIME,
-                    "Hold the lock with a lease, which survives a server outage of this"
-                            + " length (30s if omitted)."));
+                    "Use a lease with this time to live (30s if omitted)."));
     static final Option.Int TAKE = add(own(OptionGroup.LEASE, "take")
             .syntax(Syntax.OPTIONAL_ATTACHED)
             .selects(Action.TAKE)
-            .integer(Argument.TIME, "Take the lock for at most this time (1h if omitted), print a key and exit."));
+            .integer(Argument.TIME, "Reserve the lock for this long (1h if omitted), print a key and exit."));
     static final Option.Text UNDER = add(own(OptionGroup.LEASE, "under")
-            .text(Argument.KEY, "Run the command under the reservation that --take has made."));
+            .text(Argument.KEY, "Run the command under a reservation."));
     static final Option.Text EXTEND = add(own(OptionGroup.LEASE, "extend")
             .selects(Action.EXTEND)
-            .text(Argument.KEY_AND_TIME, "Make the lock of --take expire after this time from now."));
+            .text(Argument.KEY_AND_TIME, "Set the remaining time of a reservation."));
     static final Option.Text RELEASE_KEY = add(own(OptionGroup.LEASE, "release-key")
             .formerly("give-back")
             .selects(Action.RELEASE_KEY)
-            .text(Argument.KEY, "Release the lock of --take."));
+            .text(Argument.KEY, "Release a reservation."));
 
     static final Option.Text SHOW = add(own(OptionGroup.OPERATE, "show")
             .syntax(Syntax.OPTIONAL)
@@ -152,7 +147,7 @@ final class Options {
             .flag("Print the result of --show or --release as JSON."));
     static final Option.Flag MINE = add(own(OptionGroup.OPERATE, "mine")
             .usedBy(Action.SHOW)
-            .flag("List only the locks of this user on this host."));
+            .flag("List only this user's locks on this host."));
     static final Option.Flag WATCH =
             add(own(OptionGroup.OPERATE, "watch").usedBy(Action.SHOW).flag("Refresh the list every two seconds."));
     static final Option.Text RELEASE = add(own(OptionGroup.OPERATE, "release")
@@ -198,20 +193,19 @@ final class Options {
             .byDefault("5s")
             .integer(
                     Argument.TIME,
-                    "How long a server that flom starts stays up when idle. With 0, flom"
-                            + " starts none; below 0, it stays up."));
+                    "The idle timeout of a temporary server. 0 starts no server, and a negative value disables the timeout."));
     static final Option.Int RECONNECT_TIMEOUT = add(own(OptionGroup.SERVER, "reconnect-timeout")
             .key(FlomConfKey.RECONNECT_TIMEOUT)
             .byDefault("2m")
             .integer(Argument.TIME, "How long to retry while no server is available."));
     static final Option.Text SHOW_URL = add(own(OptionGroup.SERVER, "show-url")
             .key(FlomConfKey.SHOW_URL)
-            .text(Argument.URL, "The HTTP address of the service. The default is port 8080 of its host."));
+            .text(Argument.URL, "The HTTP addresses of the service, separated by commas."));
 
     static final Option.Text NETWORK_INTERFACE = add(ofFlom(OptionGroup.NETWORK, "network-interface")
             .letter('n')
             .key(FlomConfKey.NETWORK_INTERFACE)
-            .text(Argument.INTERFACE, "The interface for discovery and for link-local addresses."));
+            .text(Argument.INTERFACE, "The interface for discovery and link-local addresses."));
     static final Option.Int DISCOVERY_ATTEMPTS = add(ofFlom(OptionGroup.NETWORK, "discovery-attempts")
             .letter('D')
             .key(FlomConfKey.DISCOVERY_ATTEMPTS)
@@ -221,11 +215,11 @@ final class Options {
             .letter('I')
             .key(FlomConfKey.DISCOVERY_TIMEOUT)
             .byDefault("500ms")
-            .integer(Argument.TIME, "How long to wait for the answer to each query."));
+            .integer(Argument.TIME, "The timeout of each discovery query."));
     static final Option.Int DISCOVERY_TTL = add(ofFlom(OptionGroup.NETWORK, "discovery-ttl")
             .key(FlomConfKey.DISCOVERY_TTL)
             .byDefault("1")
-            .integer(Argument.N, "The time to live of queries, 1 to 255."));
+            .integer(Argument.N, "The hop limit of discovery queries, 1 to 255."));
     static final Option.Int TCP_KEEPALIVE_TIME = add(ofFlom(OptionGroup.NETWORK, "tcp-keepalive-time")
             .key(FlomConfKey.TCP_KEEPALIVE_TIME)
             .byDefault("60")
@@ -237,24 +231,24 @@ final class Options {
     static final Option.Int TCP_KEEPALIVE_PROBES = add(ofFlom(OptionGroup.NETWORK, "tcp-keepalive-probes")
             .key(FlomConfKey.TCP_KEEPALIVE_PROBES)
             .byDefault("6")
-            .integer(Argument.N, "The number of unanswered probes that close the connection."));
+            .integer(Argument.N, "Disconnect after this many unanswered probes."));
     static final Option.Int HEARTBEAT = add(own(OptionGroup.NETWORK, "heartbeat")
             .key(FlomConfKey.HEARTBEAT)
             .byDefault("20s")
-            .integer(Argument.TIME, "How often to check that the server still answers; 0 for never."));
+            .integer(Argument.TIME, "How often to check the server; 0 disables the check."));
     static final Option.Text TLS_CERTIFICATE = add(ofFlom(OptionGroup.NETWORK, "tls-certificate")
             .key(FlomConfKey.TLS_CERTIFICATE)
-            .text(Argument.FILE, "The certificate of this client (PEM). TLS requires all three files."));
+            .text(Argument.FILE, "The client certificate (PEM). TLS requires all three files."));
     static final Option.Text TLS_PRIVATE_KEY = add(ofFlom(OptionGroup.NETWORK, "tls-private-key")
             .key(FlomConfKey.TLS_PRIVATE_KEY)
-            .text(Argument.FILE, "The private key of this client (PEM)."));
+            .text(Argument.FILE, "The client's private key (PEM)."));
     static final Option.Text TLS_CA_CERTIFICATE = add(ofFlom(OptionGroup.NETWORK, "tls-ca-certificate")
             .key(FlomConfKey.TLS_CA_CERTIFICATE)
-            .text(Argument.FILE, "The certificate of the authority (PEM)."));
+            .text(Argument.FILE, "The CA certificate (PEM)."));
     static final Option.YesNo TLS_CHECK_PEER_ID = add(ofFlom(OptionGroup.NETWORK, "tls-check-peer-id")
             .key(FlomConfKey.TLS_CHECK_PEER_ID)
             .byDefault("no")
-            .yesNo("Require that the server's machine id is the common name of its certificate."));
+            .yesNo("Require the common name of the server's certificate to match its machine ID."));
 
     static final Option.Text CONFIG_FILE = add(ofFlom(OptionGroup.GENERAL, "config-file")
             .letter('c')
@@ -266,24 +260,24 @@ final class Options {
     static final Option.Text COMMAND_TRACE_FILE = add(ofFlom(OptionGroup.GENERAL, "command-trace-file")
             .letter('T')
             .key(FlomConfKey.COMMAND_TRACE_FILE)
-            .text(Argument.FILE, "Write the trace of FLOM_TRACE_MASK to this file."));
+            .text(Argument.FILE, "Write the trace output to this file."));
     static final Option.Text DAEMON_TRACE_FILE = add(ofFlom(OptionGroup.GENERAL, "daemon-trace-file")
             .letter('t')
             .key(FlomConfKey.DAEMON_TRACE_FILE)
-            .text(Argument.FILE, "The log file of a server that flom starts."));
+            .text(Argument.FILE, "The log file of a temporary server."));
     static final Option.YesNo APPEND_TRACE_FILE = add(ofFlom(OptionGroup.GENERAL, "append-trace-file")
             .key(FlomConfKey.APPEND_TRACE_FILE)
             .byDefault("no")
-            .yesNo("Append to these two files instead of replacing them."));
+            .yesNo("Append to trace files instead of replacing them."));
     static final Option.Text MOUNT_POINT_VFS = add(ofFlom(OptionGroup.GENERAL, "mount-point-vfs")
             .letter('m')
             .key(FlomConfKey.MOUNT_POINT_VFS)
             .text(Argument.DIR, "Accepted for compatibility with FLoM. Use --show instead."));
     static final Option.Text DEBUG_FEATURE = add(ofFlom(OptionGroup.GENERAL, "debug-feature")
             .selects(Action.DEBUG_FEATURE)
-            .text(Argument.NAME, "Accepted for compatibility with FLoM. It always fails with status 1."));
+            .text(Argument.NAME, "Accepted for compatibility with FLoM. Always fails."));
     static final Option.Flag UNIQUE_ID = add(
-            ofFlom(OptionGroup.GENERAL, "unique-id").selects(Action.UNIQUE_ID).flag("Print the machine id."));
+            ofFlom(OptionGroup.GENERAL, "unique-id").selects(Action.UNIQUE_ID).flag("Print the machine ID."));
     static final Option.Flag SIGNAL_LIST = add(ofFlom(OptionGroup.GENERAL, "signal-list")
             .selects(Action.DESCRIBE)
             .flag("Print the names and numbers of signals."));

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 /** The help, the option tables of flom.md and the completion for Bash are all derived from {@link Options}. */
 class OptionReferenceTest {
     private static final int SCREEN_LINES = 40;
+    private static final Path MANUAL = Path.of("src/docs/flom.md");
 
     @Test
     void theHelpFitsOneScreen() {
@@ -73,26 +74,36 @@ class OptionReferenceTest {
         StringBuilder tables = new StringBuilder();
         for (OptionGroup group : OptionGroup.values()) {
             tables.append("### ").append(group.title).append("\n\n");
-            tables.append("| option | default | key in the file | meaning |\n|---|---|---|---|\n");
+            tables.append("| Option | Description |\n|---|---|\n");
             Options.ALL.stream().filter(option -> option.group == group).forEach(option -> tables.append(row(option)));
             tables.append('\n');
         }
-        replace(Path.of("src/docs/flom.md"), "### " + OptionGroup.LOCK.title, "### Operator tokens", tables.toString());
+        replace(MANUAL, "### " + OptionGroup.LOCK.title, "## Configuration files", tables.toString());
     }
 
     private static String row(Option option) {
         String usage =
                 (option.letter == Option.NO_LETTER ? "" : "-" + option.letter + ", ") + option + Help.value(option);
-        String meaning = option.summary.replaceAll("--[a-z-]+|~?/[a-z/.]*[a-z]|[A-Z]+_[A-Z_]+", "`$0`")
-                + (option.formerName.isEmpty() ? "" : " `--" + option.formerName + "` is its deprecated name.");
-        return Stream.of(
-                        "`" + usage.replace("|", "\\|") + "`",
-                        option.defaultValue,
-                        option.key == null ? "" : option.key.section() + "/" + option.key.key(),
-                        meaning)
-                .collect(joining(" | ", "| ", " |\n"))
-                .replace("|  |", "| |")
-                .replace("|  |", "| |");
+        String description = option.summary.replaceAll("--[a-z-]+|~?/[a-z/.]*[a-z]|[A-Z]+_[A-Z_]+", "`$0`")
+                + (option.defaultValue.isEmpty() ? "" : " Default: " + option.defaultValue + ".")
+                + (option.formerName.isEmpty() ? "" : " Deprecated alias: `--" + option.formerName + "`.");
+        return "| `" + usage.replace("|", "\\|") + "` | " + description + " |\n";
+    }
+
+    @Test
+    void manualListsEveryConfigurationKeyWithItsOption() throws IOException {
+        Map<String, String> keysBySection = new LinkedHashMap<>();
+        for (Option option : Options.ALL) {
+            if (option.key != null) {
+                String spelling = option.letter == Option.NO_LETTER ? option.toString() : "-" + option.letter;
+                String entry = "`" + option.key.key() + "` (`" + spelling + "`)";
+                keysBySection.merge(option.key.section(), entry, (left, right) -> left + ", " + right);
+            }
+        }
+        String header = "| Section | Keys and their options |\n|---|---|\n";
+        StringBuilder table = new StringBuilder(header);
+        keysBySection.forEach((section, keys) -> table.append("| `[" + section + "]` | " + keys + " |\n"));
+        replace(MANUAL, header, "\n## The command", table.toString());
     }
 
     @Test
