@@ -15,17 +15,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A page of Markdown, taken apart as far as the tests need it. */
+/** A Markdown page, parsed into its code blocks, links and heading anchors. */
 final class DocPage {
     /**
      * A fenced block, or a table with a marker.
      *
-     * @param line of its first line, from 1
-     * @param language behind the fence; empty where there is none
-     * @param comment directly above it; null where there is none
+     * @param line the number of the block's first line, starting at 1
+     * @param language the language after the opening fence, or an empty string
+     * @param comment the HTML comment directly above the block, or null
      */
     record Block(int line, String language, @Nullable String comment, List<String> lines) {
-        /** What the comment says; null if it says nothing that is known. */
+        /** Returns the parsed comment, or null if the comment is missing or is not a valid marker. */
         @Nullable
         Marker marker() {
             return comment == null ? null : Marker.parse(comment).orElse(null);
@@ -36,7 +36,7 @@ final class DocPage {
         }
     }
 
-    /** A link, as it is written, and the line it is in, from 1. */
+    /** A link's target as written in the page, and its line number, starting at 1. */
     record Link(int line, String target) {}
 
     private static final Pattern FENCE = Pattern.compile("\\s*```+\\s*([\\w-]*)\\s*");
@@ -64,7 +64,7 @@ final class DocPage {
         }
     }
 
-    /** All pages of the project: those at the top, below src/docs and of the chart. */
+    /** Returns README.md, CONTRIBUTING.md and all pages under src/docs and helm. */
     static List<DocPage> all(Path project) {
         return Stream.of(
                         Stream.of(project.resolve("README.md"), project.resolve("CONTRIBUTING.md")),
@@ -141,17 +141,17 @@ final class DocPage {
                 .forEach(link -> links.add(new Link(line, link.group(1))));
     }
 
-    /** The anchor that GitHub gives to a heading. */
+    /** Returns the anchor that GitHub generates for a heading. */
     static String slug(String heading) {
         return heading.toLowerCase(Locale.ROOT)
                 .replaceAll("[^\\p{L}\\p{N} _-]", "")
                 .replace(' ', '-');
     }
 
-    /** The commands in the cells of a table, row by row: the code of the last column, or of the two last. */
+    /** Returns the code spans in the last column or the last two columns of a table, row by row. */
     static List<String> commands(Block table, boolean lastColumnOnly) {
         List<String> commands = new ArrayList<>();
-        // The first two rows are the heading and the line below it. A bar inside of code is written as \|.
+        // The first two rows are the header and the separator. A pipe character inside code is escaped as \|.
         for (String row : table.lines().subList(2, table.lines().size())) {
             String[] cells = row.strip().replaceAll("^\\||\\|$", "").split("(?<!\\\\)\\|");
             for (int i = lastColumnOnly ? cells.length - 1 : cells.length - 2; i < cells.length; i++) {
@@ -180,7 +180,7 @@ final class DocPage {
         return anchors;
     }
 
-    /** First lines of blocks that are made by indenting, which carry no marker. */
+    /** Returns the first line numbers of indented code blocks, which cannot have a marker. */
     List<Integer> indentedLines() {
         return indentedLines;
     }

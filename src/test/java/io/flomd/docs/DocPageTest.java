@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Holds the pages to the {@link DocRules}, and the rules to pages that break them. */
+/** Checks the project's pages against the {@link DocRules}, and checks that the rules detect faulty pages. */
 class DocPageTest {
     @TempDir
     private Path project;
@@ -25,14 +25,14 @@ class DocPageTest {
     }
 
     @Test
-    void thePagesKeepTheRules() {
+    void projectPagesHaveValidMarkersAndLinks() {
         Path root = Path.of("").toAbsolutePath();
         assertThat(DocPage.all(root)).hasSizeGreaterThan(15);
         assertThat(DocRules.findings(root)).isEmpty();
     }
 
     @Test
-    void aBlockThatIsLeftOutHasNoOutput() throws IOException {
+    void skipsExpectedOutputWhenItsCommandIsSkipped() throws IOException {
         String run = "<!-- run -->\n```\ntrue\n```\n<!-- output -->\n```\n```\n";
         write("src/docs/a.md", "<!-- run with curl -->\n```\ncurl -V\n```\n<!-- output -->\n```\ncurl …\n```\n" + run);
         assertThat(LivePage.withoutPrograms(DocPage.of(project.resolve("src/docs/a.md"))))
@@ -57,7 +57,7 @@ class DocPageTest {
                 "1. a list\n    with more of it",
                 "no link: `[x](nowhere.md)`"
             })
-    void aGoodPageHasNoFindings(String text) throws IOException {
+    void acceptsValidMarkersAndLinks(String text) throws IOException {
         write("same.txt", "same\n");
         write("src/docs/a.md", text + "\n");
         assertThat(DocRules.findings(project)).isEmpty();
@@ -79,14 +79,14 @@ class DocPageTest {
                 "[x](#nowhere)",
                 "[x](README.md#nowhere)"
             })
-    void whatBreaksARuleIsFound(String text) throws IOException {
+    void reportsInvalidMarkerOrBrokenLink(String text) throws IOException {
         write("other.txt", "other\n");
         write("src/docs/a.md", text + "\n");
         assertThat(DocRules.findings(project)).singleElement().asString().startsWith("src/docs/a.md:");
     }
 
     @Test
-    void pagesOfTheTopAndTheChartAreChecked() throws IOException {
+    void checksReadmeContributingGuideAndChartReadme() throws IOException {
         write("README.md", "[x](nowhere.md)\n");
         write("CONTRIBUTING.md", "[x](nowhere.md)\n");
         write("helm/flomd/README.md", "[x](nowhere.md)\n");
@@ -94,7 +94,7 @@ class DocPageTest {
     }
 
     @Test
-    void aPageThatIsNotInTheIndexIsFound() throws IOException {
+    void reportsPageThatIsMissingFromIndex() throws IOException {
         write("src/docs/b.md", "# B\n");
         assertThat(DocRules.findings(project)).containsExactly("src/docs/b.md: not in the index src/docs/README.md");
     }
@@ -107,12 +107,12 @@ class DocPageTest {
                 "`flom.conf` & more|flomconf--more",
                 "Überholen|überholen"
             })
-    void anchorsAreThoseOfGitHub(String heading, String anchor) {
+    void derivesAnchorsFromHeadingsAsGitHubDoes(String heading, String anchor) {
         assertThat(DocPage.slug(heading)).isEqualTo(anchor);
     }
 
     @Test
-    void commandsOfATableAreTheCodeOfItsLastColumns() {
+    void extractsCommandsFromLastColumnsOfTable() {
         DocPage.Block table = new DocPage.Block(
                 1,
                 "table",

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Rules of the pages: every block says how it is tested, every link leads somewhere, the index is complete. */
+/** Checks that every code block has a marker, every link has a target, and the index lists every page. */
 final class DocRules {
     private DocRules() {}
 
-    /** What is wrong with the pages of this project: one line for each finding, with file and line. */
+    /** Returns one message for each violation, with its file name and line number. */
     static List<String> findings(Path project) {
         List<String> findings = new ArrayList<>();
         List<DocPage> pages = DocPage.all(project);

@@ -19,13 +19,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The shell in which the blocks of one page are run, one after the other, as a reader would type them. The first
- * command that fails ends it, and fails the test.
+ * A shell that runs the blocks of one page in order, as a reader would type them. The shell exits at the first failing
+ * command, which fails the test.
  *
- * <p>The only change to what is printed: ports, hosts and folders of the system are replaced with those of the test.
+ * <p>Commands run as printed, except that ports, host names and system directories are replaced with test values.
  */
 final class DocShell implements AutoCloseable {
-    /** What the jobs of the pages write. */
+    /** The output of the placeholder jobs that the pages run, such as {@code nightly}. */
     static final String JOB_OUTPUT = "the job ran";
 
     private static final Duration LIMIT = Duration.ofSeconds(120);
@@ -38,11 +38,11 @@ final class DocShell implements AutoCloseable {
     private int count;
 
     /**
-     * Starts it.
+     * Starts the shell.
      *
-     * @param folder in which it works and writes
-     * @param environment added to that of the test
-     * @param standIns ports, hosts and paths of the pages, and what stands for them here
+     * @param folder the working directory
+     * @param environment additional environment variables
+     * @param standIns the replacement for each port, host name and path that the pages use
      */
     DocShell(Path folder, Map<String, String> environment, Map<String, String> standIns) throws IOException {
         this.folder = folder;
@@ -77,7 +77,7 @@ final class DocShell implements AutoCloseable {
         }
     }
 
-    /** Runs these lines and waits until they have ended. */
+    /** Runs these lines and waits until they have finished. */
     void run(String text) {
         Path script = script(text);
         Path done = folder.resolve("block" + count + ".done");
@@ -88,7 +88,7 @@ final class DocShell implements AutoCloseable {
                 .exists();
     }
 
-    /** A job that does not run may be no failure for what starts it, so each says that it ran. */
+    /** Runs each job and checks its output, because a skipped job can also exit with status 0. */
     private void runJobs(String file) {
         List<String> commands = JobFile.commands(file);
         assertThat(commands).as(file).isNotEmpty();
@@ -101,7 +101,7 @@ final class DocShell implements AutoCloseable {
     private void runInBackground(String text, String until) {
         Path script = script(text);
         Path pid = folder.resolve("block" + count + ".pid");
-        // Not a job of this shell, as if another terminal ran it: a plain wait does not wait for it.
+        // The subshell detaches the command like a second terminal, so that a later "wait" does not block on it.
         input.println("( ( . " + script + " ) >" + out() + " 2>&1 </dev/null & echo $! >" + pid + " )");
         pids.add(pid);
         Path out = out();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs the commands of the pages, as printed, against the packaged service. */
+/** Runs the commands in the documentation against the packaged service. */
 @MostlyWaits
 @Tag("slow")
 class DocsIT {
@@ -32,7 +32,7 @@ class DocsIT {
     }
 
     /**
-     * With {@code -Dsystem.tests.follow}, leaves out the pages that {@link DocsSystemIT} runs with all their blocks.
+     * With {@code -Dsystem.tests.follow}, skips the pages that {@link DocsSystemIT} will run completely.
      */
     static List<String> pages() {
         List<String> later = Boolean.getBoolean("system.tests.follow") ? LivePage.pages(false) : List.of();
@@ -43,17 +43,17 @@ class DocsIT {
 
     @ParameterizedTest
     @MethodSource("pages")
-    void theCommandsOfAPageRun(String page, @TempDir Path folder) throws IOException {
+    void everyCommandOnPageSucceeds(String page, @TempDir Path folder) throws IOException {
         live.run(DocPage.of(PROJECT.resolve(page)), folder, false);
     }
 
     @Test
-    void pagesAreRun() {
+    void selectsPagesWithPortableCommands() {
         assertThat(LivePage.pages(true)).contains("README.md", "src/docs/flom.md", "src/docs/migrating.md");
     }
 
     @Test
-    void aCommandThatFailsFailsThePage(@TempDir Path folder) throws IOException {
+    void failsWhenCommandFailsOrOutputDiffers(@TempDir Path folder) throws IOException {
         try (DocShell shell = new DocShell(folder, Map.of(), Map.of())) {
             shell.run("greeting=hello");
             shell.run("echo $greeting");

@@ -14,8 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs the pages whose commands need more than a shell and a JDK: curl, the lock programs that people come from, and so
- * on.
+ * Runs the pages whose commands need programs other than a shell and a JDK, such as curl, flock or etcd.
  */
 @Tag("system")
 @Tag("together")
@@ -38,14 +37,14 @@ class DocsSystemIT {
 
     @ParameterizedTest
     @MethodSource("pages")
-    void theCommandsOfAPageRun(String name, @TempDir Path folder) throws IOException {
+    void everyCommandOnPageSucceeds(String name, @TempDir Path folder) throws IOException {
         DocPage page = DocPage.of(PROJECT.resolve(name));
         SystemRequirements.requirePrograms(LivePage.programs(page));
         live.run(page, folder, true);
     }
 
     @Test
-    void pagesAreRun() {
+    void selectsPagesThatNeedExternalPrograms() {
         assertThat(LivePage.pages(false)).contains("README.md", "src/docs/migrating.md");
     }
 }

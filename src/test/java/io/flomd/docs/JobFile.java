@@ -12,8 +12,8 @@ import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
 /**
- * The commands of a file that has jobs started: a crontab, a systemd unit, a Kubernetes manifest or a CI pipeline. Each
- * becomes a line for a shell, which starts it with the words and the variables that it gets there.
+ * Extracts the commands from a crontab, systemd unit, Kubernetes manifest or CI pipeline. Each becomes a shell command
+ * with the arguments and environment that the real scheduler would provide.
  */
 final class JobFile {
     private static final Pattern CRONTAB_JOB = Pattern.compile("(?:[\\d*/,-]+\\s+){5}(?<command>\\S.*)");
@@ -24,7 +24,7 @@ final class JobFile {
 
     private JobFile() {}
 
-    /** The commands in the order of the file; none if it starts none. */
+    /** Returns the commands in file order, or an empty list if the file defines no job. */
     static List<String> commands(String text) {
         if (text.lines().anyMatch(line -> line.startsWith(UNIT_START))) {
             return ofUnit(text);
@@ -39,7 +39,7 @@ final class JobFile {
             Matcher job = CRONTAB_JOB.matcher(line);
             Matcher variable = CRONTAB_VARIABLE.matcher(line);
             if (job.matches()) {
-                // What follows a percent sign without a backslash is input of the command, and no part of it.
+                // Cron passes the text after an unescaped percent sign to the command as standard input.
                 String command = job.group("command").split("(?<!\\\\)%", 2)[0].replace("\\%", "%");
                 commands.add(started(variables, List.of("/bin/sh", "-c", command)));
             } else if (variable.matches()) {
@@ -69,8 +69,8 @@ final class JobFile {
     }
 
     /**
-     * Containers have the words of a {@code command}, jobs of a pipeline the lines of a {@code script}, and steps of
-     * GitHub Actions a script in {@code run}.
+     * Collects the values of the YAML keys {@code command} (Kubernetes), {@code script} (GitLab) and {@code run} (GitHub
+     * Actions).
      */
     private static void addCommands(Object node, List<String> commands) {
         if (node instanceof List<?> list) {
@@ -94,7 +94,7 @@ final class JobFile {
         }
     }
 
-    /** A command with these variables alone, but for where the test has its settings and its Java. */
+    /** Returns a command line whose environment has only these variables, plus HOME and JAVA_HOME. */
     private static String started(Map<String, String> variables, List<String> words) {
         return "env -i \"HOME=$HOME\" \"JAVA_HOME=$JAVA_HOME\" "
                 + variables.entrySet().stream()

@@ -6,28 +6,28 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class JobFileTest {
-    private static final String OF_THE_TEST = "env -i \"HOME=$HOME\" \"JAVA_HOME=$JAVA_HOME\" ";
+    private static final String ENV_PREFIX = "env -i \"HOME=$HOME\" \"JAVA_HOME=$JAVA_HOME\" ";
 
     @Test
-    void aCrontabHasVariablesAndBackslashesBeforePercentSigns() {
+    void appliesCrontabVariablesAndUnescapesPercentSigns() {
         assertThat(JobFile.commands(
                         "# nightly\n*/5 1,2 * * 1-5  date '+\\%H' % input\nPATH=/opt/bin:/bin\n0 3 * * * job\n"))
                 .containsExactly(
-                        OF_THE_TEST + "'PATH=/usr/bin:/bin' '/bin/sh' '-c' 'date '\\''+%H'\\'' '",
-                        OF_THE_TEST + "'PATH=/opt/bin:/bin' '/bin/sh' '-c' 'job'");
+                        ENV_PREFIX + "'PATH=/usr/bin:/bin' '/bin/sh' '-c' 'date '\\''+%H'\\'' '",
+                        ENV_PREFIX + "'PATH=/opt/bin:/bin' '/bin/sh' '-c' 'job'");
     }
 
     @Test
-    void aUnitHasWordsWithoutAShell() {
+    void splitsExecStartIntoArgumentsWithoutShell() {
         assertThat(JobFile.commands("[Service]\nType=oneshot\nExecStart=/bin/job -r 'a b' \"c\" %%H $$1\n"))
                 .singleElement()
                 .asString()
-                .startsWith(OF_THE_TEST + "'PATH=/usr/local/sbin:")
+                .startsWith(ENV_PREFIX + "'PATH=/usr/local/sbin:")
                 .endsWith(" '/bin/job' '-r' 'a b' 'c' '%H' '$1'");
     }
 
     @Test
-    void aManifestHasWordsAndAPipelineLines() {
+    void extractsCommandsFromKubernetesManifestsAndPipelines() {
         assertThat(JobFile.commands("spec:\n  containers:\n    - name: a\n      command: [job, \"-d\", \"0\"]\n"))
                 .containsExactly("'job' '-d' '0'");
         assertThat(JobFile.commands("deploy:\n  script:\n    - job one\n    - job 'two'\n"))

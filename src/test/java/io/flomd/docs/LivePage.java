@@ -14,20 +14,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Runs pages, each in a shell and a folder of its own, beside a service of its own. */
+/** Runs the commands of a page. Each page gets its own shell, directory and server. */
 final class LivePage {
     private static final Path PROJECT = Path.of("").toAbsolutePath();
     private static final List<String> LINKS = List.of("target", "src");
     private static final List<String> SERVED = List.of("28015", "8080", "2379", "2380", "6379");
-    /** Where install.md writes the file in which commands find their server. */
+    /** The section of install.md that writes /etc/flom.conf. Pages that link to it run with that file. */
     private static final String HOST_SETUP = "install.md#hosts-that-lock";
 
     private final Path bin;
 
     /**
-     * Prepares what is on the path of the shells: the command with its archive, as the install page has it.
+     * Installs the flom command and its class archive as install.md describes.
      *
-     * @param bin a new folder for it
+     * @param bin an empty directory, which is added to the PATH
      */
     LivePage(Path bin) throws IOException {
         this.bin = bin;
@@ -44,8 +44,9 @@ final class LivePage {
     }
 
     /**
-     * The names of the pages with something to run that needs none of the programs, if {@code portable}; else, that
-     * needs some.
+     * Returns the names of pages with runnable blocks.
+     *
+     * @param portable true for blocks that need only a shell and a JDK, false for blocks that need other programs
      */
     static List<String> pages(boolean portable) {
         return DocPage.all(PROJECT).stream()
@@ -54,7 +55,7 @@ final class LivePage {
                 .toList();
     }
 
-    /** Like the method above, but only the page that the system property {@code page} names, if it is set. */
+    /** Like {@link #pages}, but restricted to the page in the system property {@code page}, if that is set. */
     static List<String> chosenPages(boolean portable) {
         String only = System.getProperty("page", "");
         return pages(portable).stream().filter(page -> page.endsWith(only)).toList();
@@ -67,7 +68,7 @@ final class LivePage {
                         marker != null && marker.isRun() && marker.programs().isEmpty() == portable);
     }
 
-    /** The programs that the blocks of the page need. */
+    /** Returns the external programs that the page's blocks need. */
     static String[] programs(DocPage page) {
         return page.blocks().stream()
                 .map(Block::marker)
@@ -79,7 +80,7 @@ final class LivePage {
     /**
      * Runs the blocks of the page in order.
      *
-     * @param folder empty, for everything that is written
+     * @param folder an empty working directory
      * @param withPrograms whether blocks that need more than a shell and a JDK are run too
      */
     void run(DocPage page, Path folder, boolean withPrograms) throws IOException {
@@ -91,7 +92,7 @@ final class LivePage {
                 shell.run(hostSetup());
             }
             if (!startsAService(blocks)) {
-                // It starts with little more than half of the processor's time. Other pages start the jar itself.
+                // These JVM options almost halve the CPU time of the server's startup.
                 shell.run(background(
                         "java " + String.join(" ", PackagedService.options()) + " -jar " + PackagedService.jar(),
                         " is up after "));
@@ -116,7 +117,7 @@ final class LivePage {
         }
     }
 
-    /** The blocks of the page that need nothing but a shell and a JDK. */
+    /** Returns the page's blocks that need only a shell and a JDK. */
     static List<Block> withoutPrograms(DocPage page) {
         List<Block> blocks = new ArrayList<>();
         boolean isLeftOut = false;
@@ -130,17 +131,16 @@ final class LivePage {
         return blocks;
     }
 
-    /** What the folder of a page has: the project's folders, the settings of flom, and a job that people would have. */
+    /** Fills the working directory with links to the project, a configuration file for flom, and placeholder jobs. */
     private void prepare(Path folder, Map<String, String> ports) throws IOException {
         for (String link : LINKS) {
             Files.createSymbolicLink(folder.resolve(link), PROJECT.resolve(link));
         }
         Path tools = Files.createDirectory(folder.resolve("bin"));
-        // It is this build that runs the pages, and it has made the jars.
+        // The running build has already created the jars, so the pages' mvn commands do nothing.
         executable(tools.resolve("mvn"), "");
         executable(tools.resolve("redis-cli"), "exec /usr/bin/redis-cli -p " + ports.get("6379") + " \"$@\"\n");
-        // Services of a page live for seconds: the second compiler would take most of the processor and be done too
-        // late.
+        // These servers run for only seconds, so the C2 compiler would use most of the CPU without any benefit.
         executable(
                 tools.resolve("java"),
                 "exec '" + System.getProperty("java.home") + "/bin/java' -XX:TieredStopAtLevel=1 \"$@\"\n");
@@ -153,7 +153,7 @@ final class LivePage {
                 "[Daemon]\nUnicastPort=%1$s\nMulticastPort=%1$s\n".formatted(ports.get("28015")));
     }
 
-    /** What is elsewhere than the pages say. */
+    /** Returns the test's replacements for the ports, paths and host names in the pages. */
     private static Map<String, String> standIns(Path folder, Map<String, String> ports) {
         Map<String, String> standIns = new LinkedHashMap<>(ports);
         standIns.put("/usr/local/bin", folder.resolve("bin").toString());
@@ -163,12 +163,12 @@ final class LivePage {
         return standIns;
     }
 
-    /** The commands of install.md that write the file with which other pages find the service. */
+    /** Returns the commands in install.md that write /etc/flom.conf. */
     private static String hostSetup() {
         return DocPage.of(PROJECT.resolve("src/docs/install.md")).blocks().stream()
                 .map(Block::text)
                 .filter(text -> text.contains(">/etc/flom.conf"))
-                // The service of a test has no usual port, for queries of clients either.
+                // The test server also uses a non-default port for multicast discovery.
                 .map(text -> text.replace("UnicastPort=28015", "UnicastPort=28015\nMulticastPort=28015"))
                 .findFirst()
                 .orElseThrow();

@@ -8,24 +8,24 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the comment above a block says about it.
+ * The parsed HTML comment above a code block or table, which says how the block is tested.
  *
  * <table>
  * <caption>The forms of the comment</caption>
  * <tr><td>{@code run}</td><td>run in the shell of its page</td></tr>
  * <tr><td>{@code run with curl, jq}</td><td>the same, where these programs are installed</td></tr>
- * <tr><td>{@code run … in the background until TEXT}</td><td>a terminal of its own: goes on when TEXT was written</td></tr>
+ * <tr><td>{@code run … in the background until TEXT}</td><td>run in the background; the next block waits until it prints TEXT</td></tr>
  * <tr><td>{@code run …: right column}, {@code both columns}</td><td>the commands of a table</td></tr>
- * <tr><td>{@code run: jobs}, {@code jobs in the right column}</td><td>a file, or lines of files, that has jobs started; see {@link JobFile}</td></tr>
- * <tr><td>{@code output}</td><td>what the block before it writes; {@code …} stands for anything in a line</td></tr>
- * <tr><td>{@code file NAME}</td><td>part of a file of the project, or else of the folder in which the page is run</td></tr>
+ * <tr><td>{@code run: jobs}, {@code jobs in the right column}</td><td>a job definition such as a crontab, or a table of them; see {@link JobFile}</td></tr>
+ * <tr><td>{@code output}</td><td>the expected output of the previous block; {@code …} matches any text within a line</td></tr>
+ * <tr><td>{@code file NAME}</td><td>an excerpt of that project file, or else a file to create in the working directory</td></tr>
  * <tr><td>{@code compiled}</td><td>Java that compiles</td></tr>
  * <tr><td>{@code not run: REASON}</td><td>not run, because of REASON</td></tr>
  * </table>
  *
- * @param kind which of the forms
- * @param programs that the block needs beside a shell and a JDK
- * @param detail text to wait for, name of the file, columns or reason; empty where there is none
+ * @param kind the form of the comment
+ * @param programs the programs that the block needs in addition to a shell and a JDK
+ * @param detail the text to wait for, the file name or the reason; empty if the form has none
  */
 record Marker(Kind kind, List<String> programs, String detail) {
     enum Kind {
@@ -46,7 +46,7 @@ record Marker(Kind kind, List<String> programs, String detail) {
     private static final Pattern FILE = Pattern.compile("file (?<name>\\S+)");
     private static final Pattern NOT_RUN = Pattern.compile("not run: (?<reason>\\S.*)");
 
-    /** Returns the marker in this text of a comment, or an empty value. */
+    /** Parses the text of a comment, and returns an empty value if it is not a marker. */
     static Optional<Marker> parse(String comment) {
         Matcher run = RUN.matcher(comment);
         if (run.matches()) {
@@ -85,12 +85,12 @@ record Marker(Kind kind, List<String> programs, String detail) {
         };
     }
 
-    /** Whether this stands above a table and not above a fenced block. */
+    /** Whether this marker applies to a table rather than a fenced block. */
     boolean isOfTable() {
         return kind == Kind.RIGHT_COLUMN || kind == Kind.BOTH_COLUMNS || kind == Kind.JOBS_IN_COLUMN;
     }
 
-    /** Whether commands are run. */
+    /** Whether the block contains commands that the tests run. */
     boolean isRun() {
         return kind == Kind.RUN || kind == Kind.BACKGROUND || kind == Kind.JOBS || isOfTable();
     }

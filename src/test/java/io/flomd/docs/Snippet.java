@@ -6,7 +6,7 @@ import java.util.OptionalLong;
 import org.slf4j.Logger;
 
 /**
- * What the Java snippets of the pages take for granted: they are compiled as members, or as statements, of a subclass.
+ * Declares the fields and methods that Java snippets in the documentation may use. Each snippet is compiled inside a subclass.
  */
 abstract class Snippet {
     Logger log;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles the Java of the pages against the classes of the project. */
+/** Compiles the Java snippets in the documentation against the project's classes. */
 class SnippetTest {
     private static final String HEAD = """
             package io.flomd.docs;
@@ -54,7 +54,7 @@ class SnippetTest {
     private Path out;
 
     @TestFactory
-    Stream<DynamicTest> theJavaOfThePagesCompiles() {
+    Stream<DynamicTest> everyJavaSnippetCompiles() {
         Path project = Path.of("").toAbsolutePath();
         List<DynamicTest> tests = new ArrayList<>();
         for (DocPage page : DocPage.all(project)) {
@@ -72,14 +72,13 @@ class SnippetTest {
     }
 
     @Test
-    void whatDoesNotCompileIsFound() throws IOException {
+    void reportsSnippetThatDoesNotCompile() throws IOException {
         assertThat(errors("client.acquire(LockRequest.of(\"a\"));")).isEmpty();
         assertThat(errors("client.acquireNever(LockRequest.of(\"a\"));")).contains("acquireNever");
     }
 
     /**
-     * What the compiler says of a snippet: as members of a class, or else as statements; empty if it is right as
-     * either.
+     * Returns the compiler's errors, or an empty string if the snippet compiles as class members or as statements.
      */
     private String errors(String text) throws IOException {
         String asMembers = compile(HEAD + text + "}");

@@ -19,15 +19,14 @@ import org.springframework.asm.MethodVisitor;
 import org.springframework.asm.SpringAsmInfo;
 
 /**
- * Holds troubleshooting.md to what the command says: whatever its classes, those of the library and its script have as
- * text is in the page, and so is every error code. A message is looked for piece by piece, as the code has it around
- * its names and numbers.
+ * Checks that troubleshooting.md lists every error message and error code of the command, its script and the client
+ * library. The test reads string constants from the class files, so it matches the fixed fragments of each message.
  */
 class TroubleshootingTest {
     private static final Path CLASSES = Path.of("target/classes/io/flomd");
     /**
-     * Classes whose texts are no messages about a failure: what was asked for, traces, what is said to the script, and
-     * what calls of Java get.
+     * Classes whose strings are not error messages of the command: help texts, listings, traces, instructions for the
+     * launcher script, and exceptions for Java callers.
      */
     private static final Set<String> OTHERS = Set.of(
             "cli/CommandContext",
@@ -65,8 +64,7 @@ class TroubleshootingTest {
             "resource/EscapedText");
 
     /**
-     * Beside failures: what is said when all goes well, what only a debugger sees, and a text that the command looks
-     * for.
+     * Individual strings that need no row: informational messages, internal exception texts, and search patterns.
      */
     private static final Set<String> OTHER_TEXTS = Set.of(
             "Starting FLoM daemon",
@@ -83,7 +81,7 @@ class TroubleshootingTest {
 
     private static final Pattern SCRIPT_MESSAGE = Pattern.compile("echo \"flom: ([^\"]*)\" >&2");
     private static final Pattern SCRIPT_VARIABLE = Pattern.compile("\\$\\w+(?:/[./\\w]+)?");
-    /** At least two words, without signs around them. */
+    /** Matches two or more words, without the surrounding punctuation. */
     private static final Pattern WORDS = Pattern.compile("[\\p{Alpha}-]+\\W*\\s.*\\p{Alpha}");
 
     private static final Pattern FIRST_CELL = Pattern.compile("\\|(.*?)(?<!\\\\)\\|.*");
@@ -93,7 +91,7 @@ class TroubleshootingTest {
     private final List<String> firstCells = firstCells(Path.of("src/docs/troubleshooting.md"));
 
     @Test
-    void everyMessageOfTheCommandHasItsRow() throws IOException {
+    void pageListsEveryErrorMessageOfCommand() throws IOException {
         List<String> rows = firstCells.stream()
                 .flatMap(cell -> CODE.matcher(cell).results())
                 .map(code -> code.group(1))
@@ -117,7 +115,7 @@ class TroubleshootingTest {
     }
 
     @Test
-    void everyErrorCodeHasItsRow() throws IOException {
+    void pageListsEveryErrorCode() throws IOException {
         List<String> numbers = firstCells.stream()
                 .filter(cell -> !cell.contains("`"))
                 .flatMap(cell -> NUMBER.matcher(cell).results())
@@ -137,7 +135,7 @@ class TroubleshootingTest {
                 .toList();
     }
 
-    /** What the code of packages refers to. */
+    /** Collects the string constants and return codes that the classes of some packages use. */
     private static final class Collector extends MethodVisitor {
         private final List<String> constants = new ArrayList<>();
         private final List<ReturnCode> returnCodes = new ArrayList<>();

@@ -1,4 +1,9 @@
-/** The documentation, held to what it says: its commands are run, its snippets compiled, its links followed. */
+/**
+ * Tests of the documentation, which run its commands, compile its Java snippets and follow its links.
+ *
+ * <p>An HTML comment above each code block, the {@code Marker}, says how the block is tested. {@code DocPage} parses a
+ * page, {@code DocRules} checks its markers and links, and {@code LivePage} runs its commands against a real server.
+ */
 @NullMarked
 package io.flomd.docs;
 
