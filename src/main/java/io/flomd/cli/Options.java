@@ -104,9 +104,7 @@ final class Options {
     static final Option.Choice<KillMode> KILL_MODE = add(own(OptionGroup.COMMAND, "kill-mode")
             .key(FlomConfKey.KILL_MODE)
             .byDefault("all")
-            .choice(
-                    KillMode.values(),
-                    "Whether to signal all processes (all) or the command first (mixed)."));
+            .choice(KillMode.values(), "Whether to signal all processes (all) or the command first (mixed)."));
     static final Option.Int KILL_AFTER = add(own(OptionGroup.COMMAND, "kill-after")
             .key(FlomConfKey.KILL_AFTER)
             .byDefault("5s")
@@ -121,15 +119,13 @@ final class Options {
     static final Option.Int LEASE = add(own(OptionGroup.LEASE, "lease")
             .syntax(Syntax.OPTIONAL_ATTACHED)
             .key(FlomConfKey.LEASE)
-            .integer(
-                    Argument.TIME,
-                    "Use a lease with this time to live (30s if omitted)."));
+            .integer(Argument.TIME, "Use a lease with this time to live (30s if omitted)."));
     static final Option.Int TAKE = add(own(OptionGroup.LEASE, "take")
             .syntax(Syntax.OPTIONAL_ATTACHED)
             .selects(Action.TAKE)
             .integer(Argument.TIME, "Reserve the lock for this long (1h if omitted), print a key and exit."));
-    static final Option.Text UNDER = add(own(OptionGroup.LEASE, "under")
-            .text(Argument.KEY, "Run the command under a reservation."));
+    static final Option.Text UNDER =
+            add(own(OptionGroup.LEASE, "under").text(Argument.KEY, "Run the command under a reservation."));
     static final Option.Text EXTEND = add(own(OptionGroup.LEASE, "extend")
             .selects(Action.EXTEND)
             .text(Argument.KEY_AND_TIME, "Set the remaining time of a reservation."));
@@ -145,9 +141,8 @@ final class Options {
     static final Option.Flag JSON = add(own(OptionGroup.OPERATE, "json")
             .usedBy(Action.SHOW, Action.RELEASE)
             .flag("Print the result of --show or --release as JSON."));
-    static final Option.Flag MINE = add(own(OptionGroup.OPERATE, "mine")
-            .usedBy(Action.SHOW)
-            .flag("List only this user's locks on this host."));
+    static final Option.Flag MINE =
+            add(own(OptionGroup.OPERATE, "mine").usedBy(Action.SHOW).flag("List only this user's locks on this host."));
     static final Option.Flag WATCH =
             add(own(OptionGroup.OPERATE, "watch").usedBy(Action.SHOW).flag("Refresh the list every two seconds."));
     static final Option.Text RELEASE = add(own(OptionGroup.OPERATE, "release")
@@ -187,13 +182,14 @@ final class Options {
             .key(FlomConfKey.MULTICAST_PORT)
             .byDefault("28015")
             .integer(Argument.N, "The UDP port of the multicast group."));
-    static final Option.Int DAEMON_LIFESPAN = add(ofFlom(OptionGroup.SERVER, "daemon-lifespan")
-            .letter('d')
-            .key(FlomConfKey.DAEMON_LIFESPAN)
-            .byDefault("5s")
-            .integer(
-                    Argument.TIME,
-                    "The idle timeout of a temporary server. 0 starts no server, and a negative value disables the timeout."));
+    static final Option.Int DAEMON_LIFESPAN = add(
+            ofFlom(OptionGroup.SERVER, "daemon-lifespan")
+                    .letter('d')
+                    .key(FlomConfKey.DAEMON_LIFESPAN)
+                    .byDefault("5s")
+                    .integer(
+                            Argument.TIME,
+                            "The idle timeout of a temporary server. 0 starts no server, and a negative value disables the timeout."));
     static final Option.Int RECONNECT_TIMEOUT = add(own(OptionGroup.SERVER, "reconnect-timeout")
             .key(FlomConfKey.RECONNECT_TIMEOUT)
             .byDefault("2m")

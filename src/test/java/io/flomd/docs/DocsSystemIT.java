@@ -13,9 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Runs the pages whose commands need programs other than a shell and a JDK, such as curl, flock or etcd.
- */
+/** Runs the pages whose commands need programs other than a shell and a JDK, such as curl, flock or etcd. */
 @Tag("system")
 @Tag("together")
 class DocsSystemIT {

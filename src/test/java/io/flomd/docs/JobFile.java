@@ -69,8 +69,8 @@ final class JobFile {
     }
 
     /**
-     * Collects the values of the YAML keys {@code command} (Kubernetes), {@code script} (GitLab) and {@code run} (GitHub
-     * Actions).
+     * Collects the values of the YAML keys {@code command} (Kubernetes), {@code script} (GitLab) and {@code run}
+     * (GitHub Actions).
      */
     private static void addCommands(Object node, List<String> commands) {
         if (node instanceof List<?> list) {

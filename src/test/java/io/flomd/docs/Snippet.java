@@ -6,7 +6,8 @@ import java.util.OptionalLong;
 import org.slf4j.Logger;
 
 /**
- * Declares the fields and methods that Java snippets in the documentation may use. Each snippet is compiled inside a subclass.
+ * Declares the fields and methods that Java snippets in the documentation may use. Each snippet is compiled inside a
+ * subclass.
  */
 abstract class Snippet {
     Logger log;

@@ -77,9 +77,7 @@ class SnippetTest {
         assertThat(errors("client.acquireNever(LockRequest.of(\"a\"));")).contains("acquireNever");
     }
 
-    /**
-     * Returns the compiler's errors, or an empty string if the snippet compiles as class members or as statements.
-     */
+    /** Returns the compiler's errors, or an empty string if the snippet compiles as class members or as statements. */
     private String errors(String text) throws IOException {
         String asMembers = compile(HEAD + text + "}");
         String asStatements =

@@ -63,8 +63,8 @@ class StarterSettingsPageTest {
     private static List<String> propertyNames(String prefix, Class<?> type) {
         List<String> names = new ArrayList<>();
         for (RecordComponent component : type.getRecordComponents()) {
-            String name =
-                    prefix + "." + component.getName().replaceAll("[A-Z]", "-$0").toLowerCase(Locale.ROOT);
+            String name = prefix + "."
+                    + component.getName().replaceAll("[A-Z]", "-$0").toLowerCase(Locale.ROOT);
             names.addAll(component.getType().isRecord() ? propertyNames(name, component.getType()) : List.of(name));
         }
         return names;
