@@ -35,7 +35,7 @@ final class ClusterState {
     /** Earlier version, only read. It lacks {@link #levelRelease} and removals of nodes. */
     private static final int VERSION_1 = 1;
     /** Table level of a new cluster, known to every release that can be a member. It rises when all nodes are there. */
-    private static final int FOUNDING_LEVEL = 2;
+    private static final int BOOTSTRAP_LEVEL = 2;
 
     private static final int LEASES_LEVEL = 2;
 
@@ -43,7 +43,7 @@ final class ClusterState {
     /** In order of their numbers, from 1. */
     private final List<KnownNode> nodes = new ArrayList<>();
 
-    private LockTable locks = new LockTable(FOUNDING_LEVEL, LockLimits.INITIAL, TableZone.UTC, 1);
+    private LockTable locks = new LockTable(BOOTSTRAP_LEVEL, LockLimits.INITIAL, TableZone.UTC, 1);
     /** Release of the leader that raised the table level; empty for the initial level. */
     private String levelRelease = "";
     /** Settings to apply when the lock table has been shared; null afterwards. */
@@ -163,7 +163,7 @@ final class ClusterState {
     private void begin(Head head, TermStart start) {
         if (term == 0) {
             LockCommand.Configure settings = start.settings();
-            int level = head.version() == EntryCodec.VERSION_1 ? LockTable.FIRST_LEVEL : FOUNDING_LEVEL;
+            int level = head.version() == EntryCodec.VERSION_1 ? LockTable.FIRST_LEVEL : BOOTSTRAP_LEVEL;
             // The time as first token, so that tokens exceed those of a lost table.
             locks = new LockTable(level, settings.limits(), settings.zone(), head.wallMicros());
         }
@@ -321,7 +321,7 @@ final class ClusterState {
 
         @Override
         public void onRenew(int number, long epoch, long sentMicros) {
-            KnownNode node = nodeIn(number, epoch);
+            KnownNode node = nodeInEpoch(number, epoch);
             if (node != null) {
                 node.sentMicros = Math.max(node.sentMicros, sentMicros);
                 node.extendLease(monotonicMicros + leaseMicros);
@@ -330,7 +330,7 @@ final class ClusterState {
 
         @Override
         public void onCommands(int number, long epoch, long first, int count, SnapshotReader commands) {
-            KnownNode node = nodeIn(number, epoch);
+            KnownNode node = nodeInEpoch(number, epoch);
             for (int i = 0; i < count; i++) {
                 LockCommand command = CommandCodec.read(commands, wallMicros);
                 if (node != null && first + i == node.lastCommand + 1) {
@@ -344,7 +344,7 @@ final class ClusterState {
 
         @Override
         public void onExpireNode(int number, long epoch) {
-            KnownNode node = nodeIn(number, epoch);
+            KnownNode node = nodeInEpoch(number, epoch);
             // A heartbeat may have come first.
             if (node != null && node.leaseEndMicros <= monotonicMicros && !isUnshared()) {
                 lose(node);
@@ -363,7 +363,7 @@ final class ClusterState {
                 shared.clear();
                 settingsWhenShared = null;
                 apply(new LockCommand.Tick(wallMicros));
-                apply(new LockCommand.RaiseLevel(FOUNDING_LEVEL, wallMicros));
+                apply(new LockCommand.RaiseLevel(BOOTSTRAP_LEVEL, wallMicros));
                 configure(settings, wallMicros);
             }
         }
@@ -424,7 +424,7 @@ final class ClusterState {
         }
 
         /** Returns the node if this is its present epoch, or else null. */
-        private @Nullable KnownNode nodeIn(int number, long epoch) {
+        private @Nullable KnownNode nodeInEpoch(int number, long epoch) {
             KnownNode node = number >= 1 && number <= nodes.size() ? nodes.get(number - 1) : null;
             return node != null && node.open && node.epoch == epoch ? node : null;
         }

@@ -35,7 +35,7 @@ final class CommandReplicator {
     /** Whether to send nothing until the next {@link #sweep}, because the log may be refusing everything. */
     private boolean paused;
     /** Number of the message or entry that is under way; 0 if there is none. */
-    private long sending;
+    private long inFlight;
 
     private long lastSent;
     private long sentMicros;
@@ -80,27 +80,27 @@ final class CommandReplicator {
     }
 
     /** Makes the next call of {@link #run()} send everything that is pending. */
-    synchronized void hurry() {
+    synchronized void requestFlush() {
         urgent = true;
     }
 
-    synchronized void hurryUnsent() {
+    synchronized void requestFlushIfUnsent() {
         urgent |= pending.hasUnsent();
     }
 
     /** Makes the next call of {@link #run()} write an entry if this node leads, even if nothing is pending. */
-    synchronized void hurryLeader() {
-        urgent |= batcher.leads();
+    synchronized void requestEntryIfLeader() {
+        urgent |= batcher.isLeader();
     }
 
-    void onLeader(boolean leads, long term) {
+    void onLeader(boolean isLeader, long term) {
         synchronized (this) {
-            if (leads) {
+            if (isLeader) {
                 batcher.begin(term, clock.monotonicMicros(), log.recoveredTerm());
             } else {
                 batcher.end();
             }
-            sending = 0;
+            inFlight = 0;
             paused = false;
             urgent = true;
         }
@@ -110,9 +110,9 @@ final class CommandReplicator {
     /** Called when a new leader begins its term. Messages to the previous one are in the log by now, or lost. */
     synchronized void onTermStarted(long term) {
         batcher.onTermStarted(term);
-        pending.sendAgain();
-        if (!batcher.leads()) {
-            sending = 0;
+        pending.markAllUnsent();
+        if (!batcher.isLeader()) {
+            inFlight = 0;
         }
         paused = false;
         urgent = true;
@@ -127,11 +127,11 @@ final class CommandReplicator {
         synchronized (this) {
             long now = clock.monotonicMicros();
             if (pending.isStalled(now, resendMicros)) {
-                pending.sendAgain();
+                pending.markAllUnsent();
             }
             if (now - sentMicros >= resendMicros) {
                 // The log may have lost it silently.
-                sending = 0;
+                inFlight = 0;
             }
             paused = false;
             batcher.setExpirations(expirations);
@@ -141,27 +141,27 @@ final class CommandReplicator {
     }
 
     private boolean sendNext() {
-        boolean leads;
+        boolean isLeader;
         long number;
         byte[] next;
         synchronized (this) {
-            leads = batcher.leads();
-            if (!urgent || paused || sending != 0 || !(leads || pending.hasUnsent())) {
+            isLeader = batcher.isLeader();
+            if (!urgent || paused || inFlight != 0 || !(isLeader || pending.hasUnsent())) {
                 return false;
             }
             out.clear();
             sentMicros = clock.monotonicMicros();
-            if (leads) {
+            if (isLeader) {
                 batcher.write(out, sentMicros, clock.nowMicros(), termStart, pending);
             } else {
                 pending.send(out, sentMicros);
             }
             urgent = pending.hasUnsent() || batcher.isWaiting();
             number = ++lastSent;
-            sending = number;
+            inFlight = number;
             next = out.toBytes();
         }
-        (leads ? log.propose(next) : log.sendToLeader(next))
+        (isLeader ? log.propose(next) : log.sendToLeader(next))
                 .whenComplete((done, failure) -> onSent(number, failure == null));
         return true;
     }
@@ -169,12 +169,12 @@ final class CommandReplicator {
     /** Called when the leader has received a message, an entry was applied, or the fate of either is unknown. */
     private void onSent(long number, boolean isSuccess) {
         synchronized (this) {
-            if (number != sending) {
+            if (number != inFlight) {
                 return;
             }
-            sending = 0;
+            inFlight = 0;
             if (!isSuccess) {
-                pending.sendAgain();
+                pending.markAllUnsent();
                 paused = true;
             }
         }
@@ -186,8 +186,8 @@ final class CommandReplicator {
         pending.onApplied(lastCommand, clock.monotonicMicros());
     }
 
-    synchronized boolean leads() {
-        return batcher.leads();
+    synchronized boolean isLeader() {
+        return batcher.isLeader();
     }
 
     /** Returns how long this node has led; negative if its term has not begun. */
@@ -196,40 +196,40 @@ final class CommandReplicator {
     }
 
     /** Receives a message from a node that takes this one for the leader. */
-    void onMessage(byte[] parts) {
+    void onMessage(byte[] message) {
         boolean isUrgent;
         try {
-            isUrgent = MessageValidator.isUrgent(parts);
+            isUrgent = MessageValidator.isUrgent(message);
         } catch (IllegalArgumentException e) {
             LOG.warn("ignored an invalid message of another node: {}", e.getMessage());
             return;
         }
-        gather(parts, isUrgent);
+        enqueue(message, isUrgent);
     }
 
     /** Writes the leader's own operations to the log, which may lose them. */
     void propose(Consumer<SnapshotWriter> operations) {
-        SnapshotWriter parts = new SnapshotWriter();
-        operations.accept(parts);
-        gather(parts.toBytes(), true);
+        SnapshotWriter message = new SnapshotWriter();
+        operations.accept(message);
+        enqueue(message.toBytes(), true);
     }
 
-    private void gather(byte[] parts, boolean isUrgent) {
+    private void enqueue(byte[] message, boolean isUrgent) {
         synchronized (this) {
-            batcher.add(parts);
+            batcher.add(message);
             if (isUrgent) {
-                hurryLeader();
+                requestEntryIfLeader();
             }
         }
         run();
     }
 
     /** Sends operations to the leader, which may not receive them. */
-    void sendToLeader(byte[] parts) {
-        if (leads()) {
-            onMessage(parts);
+    void sendToLeader(byte[] message) {
+        if (isLeader()) {
+            onMessage(message);
         } else {
-            log.sendToLeader(parts);
+            log.sendToLeader(message);
         }
     }
 }

@@ -22,7 +22,7 @@ final class EntryBatcher {
     private final Deque<byte[]> messages = new ArrayDeque<>();
     private byte[] expirations = NOTHING;
     private long waitingBytes;
-    private boolean leads;
+    private boolean isLeader;
     private long term;
     private long zeroMicros;
     private boolean started;
@@ -32,7 +32,7 @@ final class EntryBatcher {
     void begin(long newTerm, long monotonicMicros, long recovered) {
         end();
         recoveredTerm = recovered;
-        leads = true;
+        isLeader = true;
         term = newTerm;
         zeroMicros = monotonicMicros;
     }
@@ -42,12 +42,12 @@ final class EntryBatcher {
         messages.clear();
         expirations = NOTHING;
         waitingBytes = 0;
-        leads = false;
+        isLeader = false;
         started = false;
     }
 
-    boolean leads() {
-        return leads;
+    boolean isLeader() {
+        return isLeader;
     }
 
     long elapsedMicros(long monotonicMicros) {
@@ -56,7 +56,7 @@ final class EntryBatcher {
 
     /** Called when the first entry of a term is applied. If it is from this node, other entries may follow. */
     void onTermStarted(long startedTerm) {
-        started = leads && term == startedTerm;
+        started = isLeader && term == startedTerm;
     }
 
     /** Whether this node leads and its first entry is applied. */
@@ -65,7 +65,7 @@ final class EntryBatcher {
     }
 
     void add(byte[] message) {
-        if (leads && waitingBytes + message.length <= MAX_WAITING_BYTES) {
+        if (isLeader && waitingBytes + message.length <= MAX_WAITING_BYTES) {
             messages.add(message);
             waitingBytes += message.length;
         }
@@ -78,7 +78,7 @@ final class EntryBatcher {
 
     /** Whether the leader has to write an entry, even without commands of its own. */
     boolean isWaiting() {
-        return leads && (!started || !messages.isEmpty() || expirations.length > 0);
+        return isLeader && (!started || !messages.isEmpty() || expirations.length > 0);
     }
 
     /** Writes the next entry. The first one of a term has only its settings, and reports a recovery. */

@@ -34,18 +34,18 @@ final class LeaderMaintenance {
     }
 
     /**
-     * @param isOfNodes whether the entry had other operations than clients' commands
-     * @param concernsOthers whether clients of other nodes may wait for it
+     * @param hasNodeOperations whether the entry had other operations than clients' commands
+     * @param affectsOtherNodes whether clients of other nodes may wait for it
      */
-    void onApplied(ClusterState table, boolean isOfNodes, boolean concernsOthers) {
-        if (!replicator.leads()) {
+    void onApplied(ClusterState table, boolean hasNodeOperations, boolean affectsOtherNodes) {
+        if (!replicator.isLeader()) {
             return;
         }
-        if (concernsOthers || isOfNodes) {
+        if (affectsOtherNodes || hasNodeOperations) {
             log.reportCommit();
         }
         if (!table.isUnshared()) {
-            if (isOfNodes && mayRaiseLevel(table)) {
+            if (hasNodeOperations && mayRaiseLevel(table)) {
                 // Before the clients of a new node get their first locks.
                 raiseLevel(table);
             }
@@ -76,7 +76,7 @@ final class LeaderMaintenance {
     void sweep(ClusterState table, long nowMicros) {
         long checkMicros = settings.checkInterval().toNanos() / 1_000;
         long elapsedMicros = replicator.elapsedMicros();
-        if (!replicator.leads()) {
+        if (!replicator.isLeader()) {
             return;
         }
         if (table.isUnshared()) {
@@ -97,7 +97,7 @@ final class LeaderMaintenance {
 
     private boolean mayRaiseLevel(ClusterState table) {
         int level = table.locks().level();
-        return level < settings.maxLevel() && allKnow(table, level + 1);
+        return level < settings.maxLevel() && allSupport(table, level + 1);
     }
 
     private void raiseLevel(ClusterState table) {
@@ -106,7 +106,7 @@ final class LeaderMaintenance {
     }
 
     /** Whether every member knows the level. An absent member counts with its last announcement. */
-    private boolean allKnow(ClusterState table, int level) {
+    private boolean allSupport(ClusterState table, int level) {
         List<LogStatus.Member> members = log.status().members();
         return !members.isEmpty()
                 && members.stream().allMatch(member -> {

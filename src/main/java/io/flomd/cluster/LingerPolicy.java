@@ -21,15 +21,15 @@ record LingerPolicy(ReentrantLock tableLock, Predicate<ResourceName> isAwaited, 
 
     /** Whether the command, which is already submitted, may wait. */
     boolean mayDelay(LockCommand command) {
-        if (command instanceof LockCommand.Acquire asked) {
+        if (command instanceof LockCommand.Acquire acquire) {
             // A request that is queued after others is granted sooner without an entry in between.
-            return asked.request().mayWait()
-                    && asked.request().mode() == LockMode.EX
-                    && asked.resource().type() == ResourceType.SIMPLE
-                    && delayIf(asked.resource(), true);
-        } else if (command instanceof LockCommand.Release given) {
+            return acquire.request().mayWait()
+                    && acquire.request().mode() == LockMode.EX
+                    && acquire.resource().type() == ResourceType.SIMPLE
+                    && delayIf(acquire.resource(), true);
+        } else if (command instanceof LockCommand.Release release) {
             // A client that locks again at once then waits for one entry instead of two.
-            return delayIf(given.resource(), false);
+            return delayIf(release.resource(), false);
         }
         // No client waits for its result.
         return command instanceof LockCommand.Identify;

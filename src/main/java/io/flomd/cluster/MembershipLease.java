@@ -18,7 +18,7 @@ final class MembershipLease {
     /** Equal parts of a lease. During the last one the node must not serve clients. */
     private static final int PARTS = 5;
     /** The host may sleep unnoticed for one part in this number of a lease. */
-    private static final int SLEEPS_IN_LEASE = 50;
+    private static final int SUSPEND_TOLERANCE_DIVISOR = 50;
 
     private static final Confirmation NONE = new Confirmation(Long.MIN_VALUE / 2, 0, 0);
 
@@ -61,12 +61,12 @@ final class MembershipLease {
             confirmation = new Confirmation(
                     Math.max(confirmation.endMicros, sentMicros + leaseMicros / PARTS * (PARTS - 1)),
                     confirmed.wallOffsetMicros,
-                    leaseMicros / SLEEPS_IN_LEASE);
+                    leaseMicros / SUSPEND_TOLERANCE_DIVISOR);
         }
     }
 
-    boolean isOver() {
-        return leftMicros() == 0;
+    boolean isExpired() {
+        return remainingMicros() == 0;
     }
 
     /** Whether the lease is valid, and the host has not slept since the last confirmed heartbeat. */
@@ -77,7 +77,7 @@ final class MembershipLease {
     }
 
     /** Remaining time; 0 if the lease is over. */
-    long leftMicros() {
+    long remainingMicros() {
         return Math.max(0, confirmation.endMicros - clock.monotonicMicros());
     }
 }

@@ -18,9 +18,9 @@ final class PendingCommands {
     /** Maximum length of a command, whose names may be as long as a message of the protocol. */
     static final int MAX_COMMAND_BYTES = 64 * 1024;
     /** Maximum number of commands in one message, so that each node's commands fit into the same entry. */
-    static final int MAX_COMMANDS_AT_ONCE = 1_024;
+    static final int MAX_COMMANDS_PER_MESSAGE = 1_024;
     /** Size of the commands in one message; the last command may exceed it. */
-    static final int MAX_BYTES_AT_ONCE = 48 * 1024;
+    static final int MAX_BYTES_PER_MESSAGE = 48 * 1024;
 
     private final SnapshotWriter writer = new SnapshotWriter();
     private final Deque<byte[]> sent = new ArrayDeque<>();
@@ -89,7 +89,7 @@ final class PendingCommands {
         int count = 0;
         int length = 0;
         for (byte[] command : unsent) {
-            if (count == MAX_COMMANDS_AT_ONCE || length >= MAX_BYTES_AT_ONCE) {
+            if (count == MAX_COMMANDS_PER_MESSAGE || length >= MAX_BYTES_PER_MESSAGE) {
                 break;
             }
             count++;
@@ -103,7 +103,7 @@ final class PendingCommands {
         }
     }
 
-    void sendAgain() {
+    void markAllUnsent() {
         while (!sent.isEmpty()) {
             unsent.addFirst(sent.removeLast());
         }

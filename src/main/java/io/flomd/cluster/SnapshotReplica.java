@@ -96,7 +96,7 @@ final class SnapshotReplica {
         long bytes = waitingBytes.addAndGet(entry.length);
         if (bytes > MAX_WAITING_BYTES) {
             // The background or the reader of the snapshot is too slow, and the memory is needed.
-            giveUpSnapshot();
+            abortSnapshot();
             while (waitingBytes.get() > MAX_WAITING_BYTES && applyNext()) {
                 // Only until enough memory is free.
             }
@@ -158,7 +158,7 @@ final class SnapshotReplica {
         return true;
     }
 
-    private synchronized void giveUpSnapshot() {
+    private synchronized void abortSnapshot() {
         snapshot = null;
         digest = null;
     }

@@ -30,7 +30,7 @@ final class TableAge {
         Entry entry = last;
         long silentMicros = clock.monotonicMicros() - entry.monotonicMicros;
         // A reachable cluster sends an entry with each heartbeat.
-        if (!lease.isOver() || silentMicros < 2 * renewMicros) {
+        if (!lease.isExpired() || silentMicros < 2 * renewMicros) {
             return 0;
         }
         // A node that was stopped starts with an old table.

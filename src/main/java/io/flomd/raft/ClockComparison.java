@@ -24,15 +24,16 @@ record ClockComparison(int members, Map<String, Long> differences) {
         LEAD,
         /** More answers may show that the clock of this node is wrong. */
         WAIT,
-        HAND_OVER
+        TRANSFER_LEADERSHIP
     }
 
     /** @param isComplete whether no more members will answer */
     Decision decide(Duration tolerance, boolean isComplete) {
-        if (isRight(tolerance) || (isComplete && successors(tolerance).isEmpty())) {
+        if (agreesWithMajority(tolerance)
+                || (isComplete && successors(tolerance).isEmpty())) {
             return Decision.LEAD;
         }
-        return isComplete ? Decision.HAND_OVER : Decision.WAIT;
+        return isComplete ? Decision.TRANSFER_LEADERSHIP : Decision.WAIT;
     }
 
     /**
@@ -41,18 +42,18 @@ record ClockComparison(int members, Map<String, Long> differences) {
      * lasting harm.
      */
     List<String> successors(Duration tolerance) {
-        if (isWrong(0, tolerance)) {
+        if (isOutlier(0, tolerance)) {
             return closestToMedian();
         }
         return differences.entrySet().stream()
-                .filter(other -> other.getValue() < -micros(tolerance) && !isWrong(other.getValue(), tolerance))
+                .filter(other -> other.getValue() < -micros(tolerance) && !isOutlier(other.getValue(), tolerance))
                 .sorted(Map.Entry.comparingByValue())
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
     /** Whether this node is close to the median of all members, whatever the missing answers say. */
-    boolean isRight(Duration tolerance) {
+    boolean agreesWithMajority(Duration tolerance) {
         long close = differences.values().stream()
                 .filter(difference -> Math.abs(difference) <= micros(tolerance))
                 .count();
@@ -60,7 +61,7 @@ record ClockComparison(int members, Map<String, Long> differences) {
     }
 
     /** Whether a majority of all members proves the clock of this member wrong. */
-    private boolean isWrong(long ofMember, Duration tolerance) {
+    private boolean isOutlier(long ofMember, Duration tolerance) {
         long ahead =
                 sorted().filter(time -> time - ofMember > micros(tolerance)).count();
         long behind =
@@ -75,7 +76,7 @@ record ClockComparison(int members, Map<String, Long> differences) {
      */
     @Nullable
     String problem(String name, long ofMember, Duration tolerance) {
-        if (!isWrong(ofMember, tolerance)) {
+        if (!isOutlier(ofMember, tolerance)) {
             return null;
         }
         long differenceMicros = ofMember - medianMicros();

@@ -44,7 +44,7 @@ final class ClusterBootstrap {
                     : own;
         }
         if (other.hasLog()) {
-            return cluster.equals(own.cluster()) ? own.member() : own.withClusterMet();
+            return cluster.equals(own.cluster()) ? own.member() : own.withClusterSeen();
         }
         boolean isInvited = isFounder(peer)
                 && other.founders().stream().anyMatch(member -> member.name().equals(own.id()));
@@ -76,7 +76,7 @@ final class ClusterBootstrap {
 
     /** Returns why this node, which has no log, cannot bootstrap a cluster with these others; null if it can. */
     static @Nullable String obstacle(NodeHandshake self, Collection<NodeHandshake> answers) {
-        if (self.record().hasMetCluster()
+        if (self.record().hasSeenCluster()
                 || answers.stream().anyMatch(answer -> answer.record().hasLog())) {
             return EXISTS;
         }
@@ -90,11 +90,11 @@ final class ClusterBootstrap {
         }
         for (NodeHandshake answer : answers) {
             String name = answer.record().node();
-            if (!answer.knowsMemberIds()) {
+            if (!answer.supportsMemberIds()) {
                 return name + " is of flomd " + answer.release().name()
                         + "; start all nodes of a new cluster with flomd "
                         + self.release().name();
-            } else if (answer.record().hasMetCluster()) {
+            } else if (answer.record().hasSeenCluster()) {
                 return name + " has heard from an existing cluster; to form a new one, empty its data directory again";
             } else if (!answer.bootstrap()) {
                 return "flom.cluster.bootstrap is false at " + name;

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The log is moved aside while the node looks for other members. Ratis can then answer on the port without opening
  * the log, so two survivors that start at the same time find each other. Storing the new record commits the recovery:
- * after a crash, {@link #settle} moves the log to the cluster that the record names.
+ * after a crash, {@link #moveLogBack} moves the log to the cluster that the record names.
  *
  * <p>The request counts for one start, so that a refused one has no later effect. The exception is a log with one
  * voter: after an ordinary start that node would lead without revoking leases, so its request stays until it succeeds.
@@ -25,7 +25,7 @@ final class ClusterRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterRecovery.class);
 
     /** Folder for the log during the recovery. */
-    private static final String ASIDE = "recovery";
+    private static final String STAGING_FOLDER = "recovery";
 
     private final NodeSettings settings;
     private final DataDirectory directory;
@@ -61,9 +61,9 @@ final class ClusterRecovery {
 
     /** Moves the log aside. Must be called before Ratis starts. */
     void prepare() throws IOException {
-        Path aside = Files.createDirectories(directory.root().resolve(ASIDE));
+        Path staging = Files.createDirectories(directory.root().resolve(STAGING_FOLDER));
         DurableFiles.force(directory.root());
-        DurableFiles.rename(log, aside.resolve(log.getFileName()));
+        DurableFiles.rename(log, staging.resolve(log.getFileName()));
     }
 
     /**
@@ -74,14 +74,14 @@ final class ClusterRecovery {
     void complete(MembershipManager membership, RatisNode node) throws IOException {
         try {
             requireNoOtherMember(membership);
-            if (!membership.keepRecovered(recovered)) {
+            if (!membership.storeRecovered(recovered)) {
                 throw refusal("it was removed by " + membership.record().removal());
             }
         } finally {
-            settle(directory);
+            moveLogBack(directory);
         }
         directory.deleteRecoveryRequest();
-        node.begin(recovered);
+        node.openLog(recovered);
         LOG.warn(
                 "this node, {}, continues as the only member; the cluster is {} from now on",
                 id(),
@@ -90,7 +90,7 @@ final class ClusterRecovery {
 
     private void requireNoOtherMember(MembershipManager membership) throws StartRefusedException {
         for (NodeAddress other : MembershipProbe.others(settings, voters)) {
-            NodeHandshake answer = membership.tryMeet(other.address());
+            NodeHandshake answer = membership.tryHandshake(other.address());
             if (answer == null) {
                 LOG.info("{} does not answer", other);
             } else if (answer.isMemberWith(membership.record())) {
@@ -114,15 +114,15 @@ final class ClusterRecovery {
     /**
      * Moves a log that was set aside to the cluster that the record names, which is the old one or the recovered one.
      */
-    static void settle(DataDirectory directory) throws IOException {
-        Path aside = directory.root().resolve(ASIDE);
+    static void moveLogBack(DataDirectory directory) throws IOException {
+        Path staging = directory.root().resolve(STAGING_FOLDER);
         NodeRecord record = directory.record();
         UUID cluster = record.cluster();
         if (cluster == null) {
             return;
         }
         Path target = directory.logOf(cluster);
-        for (Path log : LogFolder.children(aside)) {
+        for (Path log : LogFolder.children(staging)) {
             if (!log.getFileName().equals(target.getFileName())) {
                 new LogFolder(log)
                         .forceVoters(
@@ -130,6 +130,6 @@ final class ClusterRecovery {
             }
             DurableFiles.rename(log, target);
         }
-        Files.deleteIfExists(aside);
+        Files.deleteIfExists(staging);
     }
 }

@@ -25,7 +25,7 @@ final class DataDirectory implements AutoCloseable {
     /** Log of releases without table levels. */
     private static final String EARLIER_LOG = "log";
     /** File with the reason why this directory must not be used again. */
-    private static final String CONDEMNED = "condemned";
+    private static final String UNUSABLE_MARKER = "condemned";
     /** Log of a removed node. Ratis would open it under its usual name. */
     private static final String REMOVED_LOG = "removed";
 
@@ -33,7 +33,7 @@ final class DataDirectory implements AutoCloseable {
     static final String RECOVERY_REQUEST = "continue-alone";
 
     /** Entries that a directory without a record may have. */
-    private static final List<String> HARMLESS = List.of(LOCK, RECOVERY_REQUEST, "lost+found");
+    private static final List<String> ALLOWED_WITHOUT_RECORD = List.of(LOCK, RECOVERY_REQUEST, "lost+found");
 
     private final Path root;
     private final FileChannel lockFile;
@@ -59,9 +59,9 @@ final class DataDirectory implements AutoCloseable {
         FileChannel lockFile = lock(root);
         try {
             boolean isRecoveryRequested = Files.exists(root.resolve(RECOVERY_REQUEST));
-            if (Files.exists(root.resolve(CONDEMNED))) {
+            if (Files.exists(root.resolve(UNUSABLE_MARKER))) {
                 throw new StartRefusedException("flom.cluster.data-directory = " + root + ": "
-                        + Files.readString(root.resolve(CONDEMNED)).strip()
+                        + Files.readString(root.resolve(UNUSABLE_MARKER)).strip()
                         + "; empty the directory, start this node, and add it to the cluster again");
             }
             NodeRecord record = read(root, settings);
@@ -101,7 +101,7 @@ final class DataDirectory implements AutoCloseable {
         if (!Files.exists(file)) {
             try (Stream<Path> found = Files.list(root)) {
                 List<String> others = found.map(path -> path.getFileName().toString())
-                        .filter(name -> !name.startsWith(RECORD + ".") && !HARMLESS.contains(name))
+                        .filter(name -> !name.startsWith(RECORD + ".") && !ALLOWED_WITHOUT_RECORD.contains(name))
                         .sorted()
                         .toList();
                 if (!others.isEmpty()) {
@@ -128,9 +128,9 @@ final class DataDirectory implements AutoCloseable {
 
     /** Completes what a crash has interrupted, and checks that the log is what the record says. */
     private void checkLog() throws IOException {
-        ClusterRecovery.settle(this);
-        takeEarlierLog();
-        putAwayRemovedLog();
+        ClusterRecovery.moveLogBack(this);
+        adoptEarlierLog();
+        archiveRemovedLog();
         UUID cluster = record.cluster();
         if (cluster == null || !record.hasLog()) {
             LogFolder.deleteUnused(log());
@@ -169,7 +169,7 @@ final class DataDirectory implements AutoCloseable {
     }
 
     /** Stores the record. A new member gets its empty log first, so that a missing log always means lost files. */
-    void keep(NodeRecord next) throws IOException {
+    void store(NodeRecord next) throws IOException {
         UUID cluster = next.cluster();
         if (cluster != null && next.hasLog() && !record.hasLog()) {
             new LogFolder(logOf(cluster)).create();
@@ -177,16 +177,16 @@ final class DataDirectory implements AutoCloseable {
         }
         DurableFiles.write(root.resolve(RECORD), next.bytes());
         record = next;
-        takeEarlierLog();
+        adoptEarlierLog();
     }
 
     /** Marks the directory as unusable until an operator empties it. */
-    void condemn(String why) throws IOException {
-        DurableFiles.write(root.resolve(CONDEMNED), Texts.bytes(why + "\n"));
+    void markUnusable(String why) throws IOException {
+        DurableFiles.write(root.resolve(UNUSABLE_MARKER), Utf8.encode(why + "\n"));
     }
 
     /** Moves the log of a release without table levels once the record allows this node to continue with it. */
-    private void takeEarlierLog() throws IOException {
+    private void adoptEarlierLog() throws IOException {
         UUID cluster = record.cluster();
         Path earlier = root.resolve(EARLIER_LOG);
         if (record.state() == NodeRecord.State.MEMBER && cluster != null && Files.isDirectory(earlier)) {
@@ -198,7 +198,7 @@ final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private void putAwayRemovedLog() throws IOException {
+    private void archiveRemovedLog() throws IOException {
         Path removed = root.resolve(REMOVED_LOG);
         if (record.state() == NodeRecord.State.REMOVED && Files.isDirectory(log()) && !Files.exists(removed)) {
             DurableFiles.rename(log(), removed);

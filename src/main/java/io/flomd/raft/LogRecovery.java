@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 final class LogRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
 
-    private static final byte[] HEADER = Texts.bytes(LogFile.HEADER);
+    private static final byte[] HEADER = Utf8.encode(LogFile.HEADER);
 
     private LogRecovery() {}
 
@@ -36,7 +36,7 @@ final class LogRecovery {
 
     private static void check(Path file, boolean mayBeTorn) throws IOException {
         ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(file));
-        int end = written(content);
+        int end = dataEnd(content);
         checkHeader(file, content, end, mayBeTorn);
         int at = HEADER.length;
         while (at < end) {
@@ -45,7 +45,7 @@ final class LogRecovery {
                 if (!mayBeTorn || !TornRecord.isTorn(content, at, end)) {
                     throw new DamagedFileException(file, at, "a record of the log has another checksum");
                 }
-                cut(file, at, end);
+                truncate(file, at, end);
                 return;
             }
             at = next;
@@ -62,7 +62,7 @@ final class LogRecovery {
         }
     }
 
-    private static void cut(Path file, int from, int end) throws IOException {
+    private static void truncate(Path file, int from, int end) throws IOException {
         LOG.warn("{} ends with an incomplete record at offset {}, which is removed", file, from);
         ByteBuffer zeros = ByteBuffer.allocate(end - from);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
@@ -74,7 +74,7 @@ final class LogRecovery {
     }
 
     /** Returns the offset after the last byte that is not zero. */
-    private static int written(ByteBuffer content) {
+    private static int dataEnd(ByteBuffer content) {
         int end = content.limit();
         while (end > 0 && content.get(end - 1) == 0) {
             end--;

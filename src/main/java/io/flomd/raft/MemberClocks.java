@@ -40,12 +40,12 @@ final class MemberClocks implements AutoCloseable {
     private final ReplicatedStateMachine machine;
     private final Duration tolerance;
     private final Runnable lead;
-    private Consumer<List<String>> handOver = members -> {};
+    private Consumer<List<String>> transferLeadership = members -> {};
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task ->
             Daemon.newBuilder().setName("flom-member-clocks").setRunnable(task).build());
 
     private volatile ClockComparison last = ClockComparison.NONE;
-    private boolean isWrong;
+    private boolean isClockWrong;
     private boolean isRetryScheduled;
 
     /**
@@ -61,10 +61,10 @@ final class MemberClocks implements AutoCloseable {
         this.lead = lead;
     }
 
-    /** @param leadInstead makes the first of these members that accepts it lead instead */
+    /** @param transferTo makes the first of these members that accepts it lead instead */
     @SuppressWarnings("FutureReturnValueIgnored") // failures are logged
-    void start(Consumer<List<String>> leadInstead) {
-        handOver = leadInstead;
+    void start(Consumer<List<String>> transferTo) {
+        transferLeadership = transferTo;
         thread.scheduleWithFixedDelay(this::compare, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -101,7 +101,7 @@ final class MemberClocks implements AutoCloseable {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // failures are logged
-    private void again() {
+    private void scheduleRetry() {
         if (!thread.isShutdown() && !isRetryScheduled) {
             isRetryScheduled = true;
             thread.schedule(
@@ -127,20 +127,20 @@ final class MemberClocks implements AutoCloseable {
         if (isComplete) {
             last = comparison;
             String problem = comparison.problem("this node", 0, tolerance);
-            if (problem != null && !isWrong) {
+            if (problem != null && !isClockWrong) {
                 LOG.warn("{}", problem);
-            } else if (problem == null && isWrong) {
+            } else if (problem == null && isClockWrong) {
                 LOG.info("this node may lead again: its time is that of the other members");
             }
-            isWrong = problem != null;
+            isClockWrong = problem != null;
         }
-        if (node.leading() == null) {
+        if (node.divisionIfLeader() == null) {
             return;
         }
         if (!hasMajority) {
             // The majority that elected this node can be reached, so its answers are worth waiting for.
             if (isComplete) {
-                again();
+                scheduleRetry();
             }
             return;
         }
@@ -149,10 +149,10 @@ final class MemberClocks implements AutoCloseable {
             case WAIT -> {
                 // The next answer or timeout decides.
             }
-            case HAND_OVER -> {
-                handOver.accept(comparison.successors(tolerance));
+            case TRANSFER_LEADERSHIP -> {
+                transferLeadership.accept(comparison.successors(tolerance));
                 // The transfer may fail because the other members lack part of the log.
-                again();
+                scheduleRetry();
             }
         }
     }
@@ -166,7 +166,7 @@ final class MemberClocks implements AutoCloseable {
     private final class Round {
         private final List<RaftPeer> others = new ArrayList<>();
         private final Map<String, Long> differences = new HashMap<>();
-        private final long begunMicros = machine.nowMicros();
+        private final long startMicros = machine.nowMicros();
         private int finished;
         private int answered;
 
@@ -180,21 +180,22 @@ final class MemberClocks implements AutoCloseable {
                 evaluate();
             }
             for (RaftPeer other : others) {
-                long askedMicros = machine.nowMicros();
+                long sentMicros = machine.nowMicros();
                 links.to(node.addresses().of(other))
-                        .askLater(NodeMessages.CLOCK, NOTHING, ANSWER_TIMEOUT)
+                        .callAsync(NodeMessages.CLOCK, NOTHING, ANSWER_TIMEOUT)
                         .whenComplete((answer, failure) -> {
-                            long meanMicros = (askedMicros + machine.nowMicros()) / 2;
-                            execute(() -> take(other, answer, failure, meanMicros));
+                            long midpointMicros = (sentMicros + machine.nowMicros()) / 2;
+                            execute(() -> onResponse(other, answer, failure, midpointMicros));
                         });
             }
         }
 
-        private void take(RaftPeer other, byte @Nullable [] answer, @Nullable Throwable failure, long meanMicros) {
+        private void onResponse(
+                RaftPeer other, byte @Nullable [] answer, @Nullable Throwable failure, long midpointMicros) {
             finished++;
             if (answer != null) {
                 answered++;
-                differences.put(other.getId().toString(), Long.parseLong(Texts.of(answer)) - meanMicros);
+                differences.put(other.getId().toString(), Long.parseLong(Utf8.decode(answer)) - midpointMicros);
             } else if (failure != null && Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED) {
                 // Members of release 3db6ca8 do not send their time.
                 answered++;
@@ -205,8 +206,8 @@ final class MemberClocks implements AutoCloseable {
         private void evaluate() {
             int members = others.size() + 1;
             ClockComparison comparison = new ClockComparison(members, differences);
-            if (comparison.isRight(tolerance)) {
-                machine.confirmTime(begunMicros);
+            if (comparison.agreesWithMajority(tolerance)) {
+                machine.confirmTime(startMicros);
             }
             conclude(comparison, finished == others.size(), 1 + answered > members / 2);
         }

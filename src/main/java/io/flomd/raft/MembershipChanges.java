@@ -36,9 +36,9 @@ final class MembershipChanges {
     static final String REMOVE = "remove";
     static final String LEAD = "lead";
 
-    private static final Duration TRANSFER = Duration.ofSeconds(5);
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Duration HAND_OVER = Duration.ofMillis(500);
+    private static final Duration QUICK_TRANSFER_TIMEOUT = Duration.ofMillis(500);
     /** Shortest wait for a voter to answer the leader. A busy host may be silent for seconds. */
     private static final Duration MIN_ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
@@ -73,7 +73,7 @@ final class MembershipChanges {
                 new QuorumCheck(node.followers, links, Collections.max(List.of(MIN_ANSWER_TIMEOUT, electionTimeout)));
         this.clocks = clocks;
         this.decommission =
-                new NodeDecommission(machine, links, () -> node.leading() != null, ClusterAdmin.CHANGE_LIMIT);
+                new NodeDecommission(machine, links, () -> node.divisionIfLeader() != null, ClusterAdmin.CHANGE_LIMIT);
     }
 
     /**
@@ -88,7 +88,7 @@ final class MembershipChanges {
                     + ClusterAdmin.CHANGE_LIMIT.toMinutes() + " minutes");
         }
         try {
-            RaftServer.Division division = node.leading();
+            RaftServer.Division division = node.divisionIfLeader();
             if (division == null) {
                 throw new RefusedChangeException(NOT_LEADING);
             }
@@ -109,7 +109,7 @@ final class MembershipChanges {
      */
     private void add(RaftServer.Division division, NodeAddress added) throws IOException, RefusedChangeException {
         NodeHandshake own = membership.ownHandshake();
-        NodeHandshake found = meet(added);
+        NodeHandshake found = handshake(added);
         checkNode(added, found, own);
         String id = found.record().id();
         RaftPeer voter = division.getRaftConf().getPeer(RaftPeerId.valueOf(id));
@@ -137,7 +137,7 @@ final class MembershipChanges {
                 remove(division, predecessor, "its successor at " + added.address());
             }
             // Waits long, because the disk may be slow. The link detects a lost node earlier.
-            byte[] joined = links.to(added.address()).ask(NodeMessages.JOIN, own.bytes(), ClusterAdmin.CHANGE_LIMIT);
+            byte[] joined = links.to(added.address()).call(NodeMessages.JOIN, own.bytes(), ClusterAdmin.CHANGE_LIMIT);
             if (!membership.isFrom(id, NodeHandshake.of(joined))) {
                 throw new RefusedChangeException(added + " has another data directory by now; ask again");
             }
@@ -147,9 +147,9 @@ final class MembershipChanges {
         awaitVote(division, id, added, node.setVoters(division, voters));
     }
 
-    private NodeHandshake meet(NodeAddress added) throws RefusedChangeException {
+    private NodeHandshake handshake(NodeAddress added) throws RefusedChangeException {
         try {
-            return membership.meet(added.address()).join();
+            return membership.handshake(added.address()).join();
         } catch (CompletionException e) {
             throw new RefusedChangeException(added + " does not answer: " + NodeLink.reason(e));
         }
@@ -205,7 +205,7 @@ final class MembershipChanges {
         // The log may have a newer address than the caller.
         RaftPeer current = Objects.requireNonNullElse(division.getRaftConf().getPeer(voter.getId()), voter);
         String address = node.addresses().of(current);
-        return membership.isFrom(voter.getId().toString(), membership.tryMeet(address)) ? address : null;
+        return membership.isFrom(voter.getId().toString(), membership.tryHandshake(address)) ? address : null;
     }
 
     /**
@@ -216,12 +216,12 @@ final class MembershipChanges {
             throws IOException, RefusedChangeException {
         long seenNanos = System.nanoTime();
         while (!isDone(change)) {
-            NodeHandshake answer = membership.tryMeet(added.address());
+            NodeHandshake answer = membership.tryHandshake(added.address());
             if (membership.isFrom(id, answer)) {
                 seenNanos = System.nanoTime();
             } else if (answer != null || System.nanoTime() - seenNanos > LEARNER_TIMEOUT.toNanos()) {
                 if (!change.isDone()) {
-                    node.stepDown(division, TRANSFER.toMillis());
+                    node.stepDown(division, TRANSFER_TIMEOUT.toMillis());
                     throw new RefusedChangeException(
                             added + " was lost while it received the log; start it, and ask again");
                 }
@@ -267,7 +267,7 @@ final class MembershipChanges {
                 throw new RefusedChangeException(name + " leads; have another node lead first");
             }
             // This node was elected after its removal was interrupted. The next leader completes the removal.
-            handOver(ids(quorum.await(division, remaining, 1)));
+            transferLeadership(ids(quorum.await(division, remaining, 1)));
             throw new RefusedChangeException(NOT_LEADING);
         }
         quorum.requireMajority(division, name, remaining);
@@ -287,30 +287,30 @@ final class MembershipChanges {
             // If the call fails at once, Ratis 3.3.0 refuses all entries until another node leads.
             throw new RefusedChangeException(nameOf(next) + " does not follow the leader");
         }
-        node.transfer(division, next.getId(), TRANSFER.toMillis());
+        node.transfer(division, next.getId(), TRANSFER_TIMEOUT.toMillis());
     }
 
     /**
      * Transfers leadership before this node stops, so that clients need not wait for an election. Skipped during a
      * change, which may take minutes.
      */
-    void handOver() {
-        RaftServer.Division division = node.leading();
+    void transferLeadership() {
+        RaftServer.Division division = node.divisionIfLeader();
         if (division != null) {
-            handOver(ids(others(division, division.getId())));
+            transferLeadership(ids(others(division, division.getId())));
         }
     }
 
-    /** Like {@link #handOver()}, but tries only the members with these ids, in this order. */
-    void handOver(List<String> members) {
-        RaftServer.Division division = node.leading();
+    /** Like {@link #transferLeadership()}, but tries only the members with these ids, in this order. */
+    void transferLeadership(List<String> members) {
+        RaftServer.Division division = node.divisionIfLeader();
         if (division == null || !lock.tryLock()) {
             return;
         }
         try {
             for (String member : members) {
                 try {
-                    node.transfer(division, RaftPeerId.valueOf(member), HAND_OVER.toMillis());
+                    node.transfer(division, RaftPeerId.valueOf(member), QUICK_TRANSFER_TIMEOUT.toMillis());
                     return;
                 } catch (IOException e) {
                     LOG.info("{} does not take the lead: {}", member, NodeLink.reason(e));

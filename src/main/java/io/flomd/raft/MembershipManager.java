@@ -75,7 +75,7 @@ final class MembershipManager {
      * Sends this node's handshake to an address. Does not block. The caller decides whether to {@link #merge} the
      * answer, which may write to the disk.
      */
-    CompletableFuture<NodeHandshake> meet(String address) {
+    CompletableFuture<NodeHandshake> handshake(String address) {
         NodeLink link;
         try {
             link = links.to(address);
@@ -83,15 +83,15 @@ final class MembershipManager {
             // gRPC refuses some host names, such as those with an underscore.
             return CompletableFuture.failedFuture(e);
         }
-        return link.askLater(NodeMessages.MEET, ownHandshake().bytes(), ANSWER_TIMEOUT)
+        return link.callAsync(NodeMessages.HANDSHAKE, ownHandshake().bytes(), ANSWER_TIMEOUT)
                 .thenApply(NodeHandshake::of)
                 .toCompletableFuture();
     }
 
     /** Returns the handshake of the node at this address, or null if it does not answer. */
     @Nullable
-    NodeHandshake tryMeet(String address) {
-        return meet(address).exceptionally(failure -> null).join();
+    NodeHandshake tryHandshake(String address) {
+        return handshake(address).exceptionally(failure -> null).join();
     }
 
     /** Takes note of another node's handshake, and returns that of this node. */
@@ -108,7 +108,7 @@ final class MembershipManager {
     /** Records that a cluster has called an earlier disk of this node, and so exists. */
     synchronized void onPredecessorCalled() {
         if (!record().hasLog()) {
-            update(own -> own.record().withClusterMet());
+            update(own -> own.record().withClusterSeen());
         }
     }
 
@@ -119,7 +119,7 @@ final class MembershipManager {
      * @throws IllegalStateException if the leader would take the name of this node for its member id
      */
     synchronized NodeHandshake join(NodeHandshake leader) {
-        if (!leader.knowsMemberIds()) {
+        if (!leader.supportsMemberIds()) {
             throw new IllegalStateException(leader.record().node() + " leads with flomd "
                     + leader.release().name()
                     + ", which cannot add a node of flomd " + settings.release().name()
@@ -132,7 +132,7 @@ final class MembershipManager {
     }
 
     /** Records that the leader removes this node. Returns false for a node that is no member, and so is not meant. */
-    boolean onLeaving(String why) {
+    boolean onRemovalStarted(String why) {
         boolean isMember = record().state() == State.MEMBER;
         if (isMember) {
             leaving = why;
@@ -173,13 +173,13 @@ final class MembershipManager {
             return;
         }
         try {
-            directory.keep(next);
+            directory.store(next);
             if (next.state() == State.MEMBER) {
                 LOG.info("this node, {}, is now a member of the cluster {}", next.id(), next.cluster());
-                node.begin(next);
+                node.openLog(next);
             } else if (next.state() == State.REMOVED) {
                 LOG.warn("this node was removed from the cluster by {}", next.removal());
-                node.leave();
+                node.closeLog();
             }
         } catch (IOException e) {
             fatalErrors.onFatalError("the data directory", e);
@@ -191,10 +191,10 @@ final class MembershipManager {
      *
      * @return false if this node has learned in the meantime that it was removed
      */
-    synchronized boolean keepRecovered(NodeRecord next) throws IOException {
+    synchronized boolean storeRecovered(NodeRecord next) throws IOException {
         boolean isMember = record().state() == State.MEMBER;
         if (isMember) {
-            directory.keep(next);
+            directory.store(next);
         }
         return isMember;
     }

@@ -41,7 +41,7 @@ final class MembershipProbe {
     private static final Duration SOLE_FOUNDER_WAIT = Duration.ofSeconds(3);
 
     /** Time to find out whether Ratis has closed the log because this node was removed. */
-    private static final Duration EXPLANATION_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration REMOVAL_NOTICE_TIMEOUT = Duration.ofSeconds(30);
 
     private static final String EARLIER =
             " is of a release that cannot share a log with this one. This node stays away and has changed nothing: stop all nodes, and start them all with flomd ";
@@ -54,7 +54,7 @@ final class MembershipProbe {
     private final long startNanos = System.nanoTime();
 
     private volatile @Nullable String problem = "it has not met the other nodes yet";
-    private volatile boolean hasAsked;
+    private volatile boolean isFirstRoundDone;
 
     /** Time at which Ratis closed the log by itself; null while it is open. */
     private volatile @Nullable Long closedNanos;
@@ -72,15 +72,15 @@ final class MembershipProbe {
         this.fatalErrors = fatalErrors;
     }
 
-    /** @param onAsked called once, when {@link #hasAsked} becomes true */
-    void start(Runnable onAsked) {
+    /** @param onFirstRoundDone called once, when {@link #isFirstRoundDone} becomes true */
+    void start(Runnable onFirstRoundDone) {
         NodeRecord own = membership.record();
         if (own.state() == State.REMOVED) {
             LOG.warn("this node was removed from the cluster by {}", own.removal());
         } else {
             Daemon.newBuilder()
                     .setName("flom-membership")
-                    .setRunnable(() -> run(onAsked))
+                    .setRunnable(() -> run(onFirstRoundDone))
                     .build()
                     .start();
         }
@@ -90,8 +90,8 @@ final class MembershipProbe {
      * Whether the first round of calls is over. A node must not lead before that. Otherwise nodes that were given up
      * for lost could grant locks before they hear that the cluster was recovered without them.
      */
-    boolean hasAsked() {
-        return hasAsked;
+    boolean isFirstRoundDone() {
+        return isFirstRoundDone;
     }
 
     /** Reports that Ratis has closed the log. That is a fatal error unless this node turns out to be removed. */
@@ -116,44 +116,44 @@ final class MembershipProbe {
         return own.state() == State.MEMBER && node.leader() != null ? null : problem;
     }
 
-    private void run(Runnable onAsked) {
+    private void run(Runnable onFirstRoundDone) {
         try {
             do {
                 Long closed = closedNanos;
-                if (!hasAsked || closed != null || node.leader() == null || !node.isVoter()) {
+                if (!isFirstRoundDone || closed != null || node.leader() == null || !node.isVoter()) {
                     probe();
                     if (membership.record().state() == State.REMOVED) {
                         return;
                     }
-                    if (closed != null && !mayStillBeExplained(closed)) {
+                    if (closed != null && !mayStillLearnOfRemoval(closed)) {
                         fatalErrors.onFatalError(
                                 "the log", new IllegalStateException("Ratis has closed it; its own log says why"));
                         return;
                     }
                 }
-                if (!hasAsked) {
-                    hasAsked = true;
-                    onAsked.run();
+                if (!isFirstRoundDone) {
+                    isFirstRoundDone = true;
+                    onFirstRoundDone.run();
                 }
-            } while (!links.awaitEnd(membership.record().hasLog() ? MEMBER_PAUSE : BOOTSTRAP_PAUSE));
+            } while (!links.awaitClose(membership.record().hasLog() ? MEMBER_PAUSE : BOOTSTRAP_PAUSE));
         } catch (RuntimeException e) {
             // Calls fail while this node shuts down.
-            if (!links.awaitEnd(Duration.ZERO)) {
+            if (!links.awaitClose(Duration.ZERO)) {
                 fatalErrors.onFatalError("the calls to other nodes", e);
             }
         }
     }
 
     /** One round of answers proves nothing, because members confirm no removal while a configuration is uncommitted. */
-    private boolean mayStillBeExplained(long closedAtNanos) {
+    private boolean mayStillLearnOfRemoval(long closedAtNanos) {
         return !others(settings, peers()).isEmpty()
-                && System.nanoTime() - closedAtNanos < EXPLANATION_TIMEOUT.toNanos();
+                && System.nanoTime() - closedAtNanos < REMOVAL_NOTICE_TIMEOUT.toNanos();
     }
 
     /** Calls all other nodes at once, and acts on their answers. */
     private void probe() {
         Map<NodeAddress, CompletableFuture<NodeHandshake>> calls = new LinkedHashMap<>();
-        others(settings, peers()).forEach(other -> calls.put(other, membership.meet(other.address())));
+        others(settings, peers()).forEach(other -> calls.put(other, membership.handshake(other.address())));
         List<NodeHandshake> answers = new ArrayList<>();
         String missing = null;
         String earlier = null;
@@ -161,7 +161,7 @@ final class MembershipProbe {
             try {
                 NodeHandshake answer = call.getValue().join();
                 membership.merge(answer);
-                askForRemoval(call.getKey().address(), answer);
+                checkForRemoval(call.getKey().address(), answer);
                 answers.add(answer);
             } catch (CompletionException | StatusRuntimeException e) {
                 if (Status.fromThrowable(e).getCode() == Status.Code.UNIMPLEMENTED) {
@@ -205,13 +205,13 @@ final class MembershipProbe {
     }
 
     /** Asks another member whether the log says that this node was removed. */
-    private void askForRemoval(String address, NodeHandshake other) {
+    private void checkForRemoval(String address, NodeHandshake other) {
         NodeHandshake own = membership.ownHandshake();
         String id = own.record().id();
         // A member that lags behind may still know the removal of an earlier disk that had the same bare name.
         boolean mayMeanPredecessor = MemberIds.isBareName(id) && other.configuration() < own.configuration();
         if (own.record().state() == State.MEMBER && other.isMemberWith(own.record()) && !mayMeanPredecessor) {
-            String why = Texts.of(links.to(address).ask(NodeMessages.REMOVAL, Texts.bytes(id), ANSWER_TIMEOUT));
+            String why = Utf8.decode(links.to(address).call(NodeMessages.REMOVAL, Utf8.encode(id), ANSWER_TIMEOUT));
             if (!why.isEmpty()) {
                 membership.update(now -> now.record().removed(why));
             }

@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * Disconnects the clients of a node before its removal. If the node does not answer, its locks are freed when its lease
  * has expired, so that no lock has two holders.
  *
- * @param leads whether this node leads and can change the lock table
+ * @param isLeader whether this node leads and can change the lock table
  * @param limit longest time to wait for a node
  */
-record NodeDecommission(ReplicatedStateMachine machine, NodeLinks links, BooleanSupplier leads, Duration limit) {
+record NodeDecommission(ReplicatedStateMachine machine, NodeLinks links, BooleanSupplier isLeader, Duration limit) {
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
@@ -27,36 +27,38 @@ record NodeDecommission(ReplicatedStateMachine machine, NodeLinks links, Boolean
      * @param why who removes the node, and why
      */
     void drain(String id, Supplier<@Nullable String> address, String why) throws RefusedChangeException {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         while (machine.removal(id).isEmpty()) {
             String found = address.get();
-            String state = found == null ? "" : ask(found, why);
+            String state = found == null ? "" : requestDrain(found, why);
             if (state.isEmpty()) {
                 machine.setRemoval(id, why);
             }
-            pause(begun, MemberIds.nameOf(id) + " stays: " + (state.isEmpty() ? "it does not end its clients" : state));
+            pause(
+                    startNanos,
+                    MemberIds.nameOf(id) + " stays: " + (state.isEmpty() ? "it does not end its clients" : state));
         }
     }
 
     /** Asks a node to drain its clients. Returns what it waits for; empty if it has no clients or does not answer. */
-    private String ask(String address, String why) {
+    private String requestDrain(String address, String why) {
         try {
-            return Texts.of(links.to(address).ask(NodeMessages.LEAVE, Texts.bytes(why), ANSWER_TIMEOUT));
+            return Utf8.decode(links.to(address).call(NodeMessages.DRAIN, Utf8.encode(why), ANSWER_TIMEOUT));
         } catch (StatusRuntimeException e) {
             return "";
         }
     }
 
     /** Pauses before the next attempt, if there may be one. */
-    private void pause(long begunNanos, String state) throws RefusedChangeException {
-        if (!leads.getAsBoolean()) {
+    private void pause(long startNanos, String state) throws RefusedChangeException {
+        if (!isLeader.getAsBoolean()) {
             throw new RefusedChangeException(MembershipChanges.NOT_LEADING);
         }
-        if (System.nanoTime() - begunNanos >= limit.toNanos()) {
+        if (System.nanoTime() - startNanos >= limit.toNanos()) {
             throw new RefusedChangeException(
                     state + ", after " + limit.toSeconds() + " s; it takes no new ones, and can be removed later");
         }
-        if (links.awaitEnd(PAUSE)) {
+        if (links.awaitClose(PAUSE)) {
             throw new RefusedChangeException("this node is shutting down");
         }
     }

@@ -45,7 +45,7 @@ record NodeHandshake(
     }
 
     byte[] bytes() {
-        return Texts.bytes(record.forHandshake()
+        return Utf8.encode(record.forHandshake()
                 + "level=" + level
                 + "\nknows=" + release.level()
                 + "\nrelease=" + release.name()
@@ -57,7 +57,7 @@ record NodeHandshake(
     }
 
     /** Whether the release of the node tells members apart by their ids. */
-    boolean knowsMemberIds() {
+    boolean supportsMemberIds() {
         return configuration != NOT_SENT;
     }
 

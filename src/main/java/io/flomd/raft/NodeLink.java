@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends messages to one other node, in order, over a stream that is reopened after a failure. Thread-safe. Only
- * {@link #ask} blocks.
+ * {@link #call} blocks.
  */
 final class NodeLink implements AutoCloseable {
     /** Idle time after which the link sends a keepalive. */
@@ -50,16 +50,16 @@ final class NodeLink implements AutoCloseable {
      * Repeats a question that changes nothing if its connection ends. The process of a node that has restarted may have
      * left one that still seems to be open.
      */
-    private static final Map<String, ?> REPEATED_QUESTIONS = Map.of(
+    private static final Map<String, ?> RETRY_POLICY = Map.of(
             "methodConfig",
             List.of(Map.of(
                     "name",
-                    Stream.of(NodeMessages.MEET, NodeMessages.REMOVAL)
-                            .map(question -> Map.of(
+                    Stream.of(NodeMessages.HANDSHAKE, NodeMessages.REMOVAL)
+                            .map(request -> Map.of(
                                     "service",
                                     NodeMessages.SERVICE,
                                     "method",
-                                    String.valueOf(question.getBareMethodName())))
+                                    String.valueOf(request.getBareMethodName())))
                             .toList(),
                     "retryPolicy",
                     Map.of(
@@ -87,7 +87,7 @@ final class NodeLink implements AutoCloseable {
     NodeLink(String address, @Nullable SslContext tls) {
         channels = NettyChannelBuilder.forTarget(address)
                 .proxyDetector(target -> null)
-                .defaultServiceConfig(REPEATED_QUESTIONS)
+                .defaultServiceConfig(RETRY_POLICY)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) CONNECT_TIMEOUT.toMillis())
                 .keepAliveTime(KEEPALIVE.toSeconds(), TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEPALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
@@ -126,19 +126,19 @@ final class NodeLink implements AutoCloseable {
      *
      * @throws org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException if the node refuses or does not answer in time
      */
-    byte[] ask(MethodDescriptor<byte[], byte[]> what, byte[] question, Duration timeout) {
+    byte[] call(MethodDescriptor<byte[], byte[]> method, byte[] request, Duration timeout) {
         try {
-            return ClientCalls.blockingUnaryCall(channel(), what, within(timeout), question);
+            return ClientCalls.blockingUnaryCall(channel(), method, within(timeout), request);
         } catch (StatusRuntimeException e) {
             noteFailure();
             throw e;
         }
     }
 
-    /** Like {@link #ask}, but does not block. */
-    CompletionStage<byte[]> askLater(MethodDescriptor<byte[], byte[]> what, byte[] question, Duration timeout) {
+    /** Like {@link #call}, but does not block. */
+    CompletionStage<byte[]> callAsync(MethodDescriptor<byte[], byte[]> method, byte[] request, Duration timeout) {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
-        ClientCalls.asyncUnaryCall(channel().newCall(what, within(timeout)), question, new StreamObserver<>() {
+        ClientCalls.asyncUnaryCall(channel().newCall(method, within(timeout)), request, new StreamObserver<>() {
             @Override
             public void onNext(byte[] value) {
                 answer.complete(value);
@@ -211,7 +211,8 @@ final class NodeLink implements AutoCloseable {
         private @Nullable Throwable end;
 
         void open(ManagedChannel over) {
-            requests = ClientCalls.asyncBidiStreamingCall(over.newCall(NodeMessages.TELL, CallOptions.DEFAULT), this);
+            requests =
+                    ClientCalls.asyncBidiStreamingCall(over.newCall(NodeMessages.FORWARD, CallOptions.DEFAULT), this);
         }
 
         /** The caller must hold the link's lock, so that messages and callers have the same order. */

@@ -30,7 +30,7 @@ final class NodeLinks implements AutoCloseable {
      * Pauses between two calls. Returns whether this node is shutting down, or interrupts the thread. Both end the
      * pause.
      */
-    boolean awaitEnd(Duration pause) {
+    boolean awaitClose(Duration pause) {
         try {
             return closed.await(pause.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
@@ -40,7 +40,7 @@ final class NodeLinks implements AutoCloseable {
     }
 
     /** Closes the link, so that the next call opens a new connection. Pending calls fail. */
-    synchronized void renew(String address) {
+    synchronized void reconnect(String address) {
         NodeLink old = links.remove(address);
         if (old != null) {
             old.close();

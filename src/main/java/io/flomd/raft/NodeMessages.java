@@ -15,16 +15,16 @@ final class NodeMessages {
     private static final MethodDescriptor.Marshaller<byte[]> BYTES = new Bytes();
 
     /** Sends messages to the leader's state machine, in order. Each is confirmed by an empty answer. */
-    static final MethodDescriptor<byte[], byte[]> TELL = method("Tell", MethodType.BIDI_STREAMING);
+    static final MethodDescriptor<byte[], byte[]> FORWARD = method("Tell", MethodType.BIDI_STREAMING);
     /** Exchanges {@link NodeHandshake}s. */
-    static final MethodDescriptor<byte[], byte[]> MEET = method("Meet", MethodType.UNARY);
+    static final MethodDescriptor<byte[], byte[]> HANDSHAKE = method("Meet", MethodType.UNARY);
     /** Makes a node with an empty disk join the leader's cluster. */
     static final MethodDescriptor<byte[], byte[]> JOIN = method("Join", MethodType.UNARY);
     /** Asks the leader to change the members. Returns the reason for a refusal, or an empty text. */
     static final MethodDescriptor<byte[], byte[]> CHANGE = method("Change", MethodType.UNARY);
 
     /** Asks a node to drain its clients before its removal. Returns what it waits for, or an empty text. */
-    static final MethodDescriptor<byte[], byte[]> LEAVE = method("Leave", MethodType.UNARY);
+    static final MethodDescriptor<byte[], byte[]> DRAIN = method("Leave", MethodType.UNARY);
     /** Asks who removed the member with an id, and why. Returns an empty text if it was not removed. */
     static final MethodDescriptor<byte[], byte[]> REMOVAL = method("Removal", MethodType.UNARY);
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param id member id of the data directory, which Ratis uses as the peer id
  * @param cluster id of the cluster; null for {@link State#NEW}
  * @param founders ids and addresses of the first members, sorted; empty for a node that joined later
- * @param hasMetCluster whether this node has heard from an existing cluster while it had no log
+ * @param hasSeenCluster whether this node has heard from an existing cluster while it had no log
  * @param removal who removed the node, and why, in one line; empty unless {@link State#REMOVED}
  */
 record NodeRecord(
@@ -27,7 +27,7 @@ record NodeRecord(
         State state,
         @Nullable UUID cluster,
         List<NodeAddress> founders,
-        boolean hasMetCluster,
+        boolean hasSeenCluster,
         Lineage lineage,
         String removal) {
 
@@ -102,19 +102,19 @@ record NodeRecord(
      * other's messages.
      */
     static UUID logOf(UUID cluster) {
-        return UUID.nameUUIDFromBytes(Texts.bytes(cluster + "/" + FORMAT_2));
+        return UUID.nameUUIDFromBytes(Utf8.encode(cluster + "/" + FORMAT_2));
     }
 
     static NodeRecord empty(String id) {
         return new NodeRecord(id, State.NEW, null, List.of(), false, Lineage.NONE, "");
     }
 
-    NodeRecord withClusterMet() {
+    NodeRecord withClusterSeen() {
         return new NodeRecord(id, state, cluster, founders, true, lineage, removal);
     }
 
     NodeRecord prepared(UUID newCluster, List<NodeAddress> newFounders) {
-        return new NodeRecord(id, State.PREPARED, newCluster, newFounders, hasMetCluster, lineage, "");
+        return new NodeRecord(id, State.PREPARED, newCluster, newFounders, hasSeenCluster, lineage, "");
     }
 
     /** Returns the record of a member of the cluster that this record already names. */
@@ -219,7 +219,7 @@ record NodeRecord(
 
     /** Returns the content of the file {@code node}. */
     byte[] bytes() {
-        return Texts.bytes(properties(MemberIds.isBareName(id) ? FORMAT_2 : FORMAT));
+        return Utf8.encode(properties(MemberIds.isBareName(id) ? FORMAT_2 : FORMAT));
     }
 
     /** Returns the record as part of a handshake. Earlier releases ignore the properties that they do not know. */
@@ -234,7 +234,7 @@ record NodeRecord(
                 + "\nstate=" + state
                 + "\ncluster=" + (cluster == null ? "" : cluster)
                 + "\nmembers=" + text(founders)
-                + "\nmet-cluster=" + hasMetCluster
+                + "\nmet-cluster=" + hasSeenCluster
                 + "\npredecessors="
                 + lineage.predecessors.stream().map(UUID::toString).collect(Collectors.joining(","))
                 + "\nrecovered-term=" + lineage.recoveredTerm

@@ -25,21 +25,21 @@ final class NodeService {
     static ServerServiceDefinition of(
             Predicate<byte[]> onMessage, Map<MethodDescriptor<byte[], byte[]>, UnaryOperator<byte[]>> answers) {
         ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(NodeMessages.SERVICE)
-                .addMethod(NodeMessages.TELL, ServerCalls.asyncBidiStreamingCall(to -> new Messages(onMessage, to)));
+                .addMethod(NodeMessages.FORWARD, ServerCalls.asyncBidiStreamingCall(to -> new Messages(onMessage, to)));
         answers.forEach((kind, answer) ->
-                service.addMethod(kind, ServerCalls.asyncUnaryCall((question, to) -> answer(question, answer, to))));
+                service.addMethod(kind, ServerCalls.asyncUnaryCall((request, to) -> answer(request, answer, to))));
         return service.build();
     }
 
     /** Returns a function of bytes for one of texts. */
     static UnaryOperator<byte[]> ofText(UnaryOperator<String> answer) {
-        return question -> Texts.bytes(answer.apply(Texts.of(question)));
+        return request -> Utf8.encode(answer.apply(Utf8.decode(request)));
     }
 
-    private static void answer(byte[] question, UnaryOperator<byte[]> how, StreamObserver<byte[]> to) {
+    private static void answer(byte[] request, UnaryOperator<byte[]> handler, StreamObserver<byte[]> to) {
         byte[] answer;
         try {
-            answer = how.apply(question);
+            answer = handler.apply(request);
         } catch (RuntimeException e) {
             to.onError(
                     Status.INTERNAL.withDescription(e.getMessage()).withCause(e).asRuntimeException());

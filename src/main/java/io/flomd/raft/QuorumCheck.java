@@ -27,12 +27,12 @@ record QuorumCheck(Followers followers, NodeLinks links, Duration timeout) {
      */
     void requireMajority(RaftServer.Division leader, String removed, List<RaftPeer> remaining)
             throws RefusedChangeException {
-        List<String> absent = lacking(leader, remaining);
+        List<String> absent = missingForMajority(leader, remaining);
         if (!absent.isEmpty()) {
             throw new RefusedChangeException(removed + " stays: without it the others have no majority, because "
                     + describe(absent, "start, replace or remove"));
         }
-        absent = lacking(leader, List.copyOf(leader.getRaftConf().getCurrentPeers()));
+        absent = missingForMajority(leader, List.copyOf(leader.getRaftConf().getCurrentPeers()));
         if (!absent.isEmpty()) {
             // Without a majority, the cluster cannot commit any other change either.
             throw new RefusedChangeException(
@@ -41,7 +41,7 @@ record QuorumCheck(Followers followers, NodeLinks links, Duration timeout) {
     }
 
     /** Returns the names of the voters that do not take part, or none if a majority does. */
-    private List<String> lacking(RaftServer.Division leader, List<RaftPeer> voters) {
+    private List<String> missingForMajority(RaftServer.Division leader, List<RaftPeer> voters) {
         int majority = voters.size() / 2 + 1;
         List<RaftPeer> following = await(leader, voters, majority);
         if (following.size() >= majority) {
@@ -62,14 +62,14 @@ record QuorumCheck(Followers followers, NodeLinks links, Duration timeout) {
 
     /** Waits until this many of the voters take part, or the timeout is over. Returns those that do. */
     List<RaftPeer> await(RaftServer.Division leader, List<RaftPeer> voters, int enough) {
-        Timestamp begun = Timestamp.currentTime();
+        Timestamp start = Timestamp.currentTime();
         long committed = leader.getRaftLog().getLastCommittedIndex();
         List<RaftPeer> following;
         do {
             following = voters.stream()
-                    .filter(voter -> voter.getId().equals(leader.getId()) || follows(voter, begun, committed))
+                    .filter(voter -> voter.getId().equals(leader.getId()) || follows(voter, start, committed))
                     .toList();
-        } while (following.size() < enough && begun.elapsedTimeMs() < timeout.toMillis() && !links.awaitEnd(PAUSE));
+        } while (following.size() < enough && start.elapsedTimeMs() < timeout.toMillis() && !links.awaitClose(PAUSE));
         return following;
     }
 

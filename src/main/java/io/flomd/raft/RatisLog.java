@@ -49,7 +49,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     /** Kind of change, name of the node, and its address or the reason. Only the last may contain blanks. */
     private static final int PARTS = 3;
 
-    private static final LogStatus NO_MEMBER = new LogStatus(LogStatus.Role.FOLLOWER, 0, null, -1, -1, List.of());
+    private static final LogStatus NOT_A_MEMBER = new LogStatus(LogStatus.Role.FOLLOWER, 0, null, -1, -1, List.of());
 
     private final NodeSettings settings;
     private final @Nullable NodeIdentity identity;
@@ -71,7 +71,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
             MembershipManager membership,
             MembershipProbe probe,
             MembershipChanges changes,
-            StaleConnectionMonitor silent,
+            StaleConnectionMonitor connections,
             MemberClocks clocks) {}
 
     /**
@@ -114,12 +114,13 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     public void start(ReplicatedStateMachine machine) {
         SnapshotManager snapshots = new SnapshotManager(machine, settings.snapshotBytes(), fatalErrors);
         try {
-            tryPort();
+            checkPortIsFree();
             NodeRecord record = directory.record();
             if (recovery != null) {
                 recovery.prepare();
             }
-            RatisMachine applying = new RatisMachine(machine, snapshots, fatalErrors, this::onElected, this::onEnded);
+            RatisStateMachine applying =
+                    new RatisStateMachine(machine, snapshots, fatalErrors, this::onElected, this::onClosedByRatis);
             RatisNode node = new RatisNode(
                     settings,
                     identity,
@@ -128,30 +129,30 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
                     directory.log(),
                     applying,
                     service(),
-                    this::onOldCopy,
+                    this::onStaleCopy,
                     this::onPredecessorCalled,
                     fatalErrors);
             MembershipManager membership =
                     new MembershipManager(settings, directory, links, node, machine, fatalErrors);
             MembershipProbe probe = new MembershipProbe(settings, links, node, membership, fatalErrors);
-            StaleConnectionMonitor silent =
+            StaleConnectionMonitor connections =
                     new StaleConnectionMonitor(node, links, membership, settings.electionTimeout());
             MemberClocks clocks = new MemberClocks(node, links, machine, settings.maxClockDifference(), () -> {
-                if (probe.hasAsked()) {
+                if (probe.isFirstRoundDone()) {
                     applying.lead();
                 }
             });
             MembershipChanges changes =
                     new MembershipChanges(settings.electionTimeout(), node, links, membership, machine, clocks);
-            running = new Running(node, machine, snapshots, membership, probe, changes, silent, clocks);
+            running = new Running(node, machine, snapshots, membership, probe, changes, connections, clocks);
             if (recovery != null) {
                 recovery.complete(membership, node);
             }
             if (isClosedByRatis) {
                 probe.onLogClosed();
             }
-            silent.start();
-            clocks.start(changes::handOver);
+            connections.start();
+            clocks.start(changes::transferLeadership);
             probe.start(clocks::onElected);
         } catch (IOException e) {
             snapshots.close();
@@ -161,7 +162,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     }
 
     /** Also prevents later processes from starting with this disk. */
-    private void onOldCopy(String why) {
+    private void onStaleCopy(String why) {
         markUnusable(why);
         fatalErrors.onFatalError("the data directory", new IllegalStateException(why));
     }
@@ -175,7 +176,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     }
 
     /** Called when Ratis has closed the log by itself. */
-    void onEnded() {
+    void onClosedByRatis() {
         isClosedByRatis = true;
         Running current = running;
         if (current != null) {
@@ -191,7 +192,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     }
 
     /** Checks that the port is free. Ratis would report a failure in 200 lines and exit the process. */
-    private void tryPort() throws StartRefusedException {
+    private void checkPortIsFree() throws StartRefusedException {
         String host = settings.listenHost();
         int port = settings.listenPort();
         InetSocketAddress address = host == null ? new InetSocketAddress(port) : new InetSocketAddress(host, port);
@@ -236,7 +237,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     public void reportCommit() {
         Running current = running;
         if (current != null) {
-            current.node.followers.tellCommitted();
+            current.node.followers.sendCommitIndex();
         }
     }
 
@@ -245,7 +246,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         Running current = running;
         RaftServer.Division division = current == null ? null : current.node.division();
         if (current == null || division == null) {
-            return NO_MEMBER;
+            return NOT_A_MEMBER;
         }
         DivisionInfo info = division.getInfo();
         RaftPeerId leader = info.getLeaderId();
@@ -290,7 +291,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
 
     @Override
     public @Nullable String problem() {
-        String problem = begun().probe.problem();
+        String problem = requireRunning().probe.problem();
         return problem == null && status().leader() == null
                 ? "no node leads: more than half of the members have to run, and to reach each other"
                 : problem;
@@ -298,12 +299,12 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
 
     @Override
     public Clock clock() {
-        return begun().clocks.clock();
+        return requireRunning().clocks.clock();
     }
 
     @Override
     public Storage storage() {
-        SnapshotManager snapshots = begun().snapshots;
+        SnapshotManager snapshots = requireRunning().snapshots;
         UUID cluster = directory.record().cluster();
         return new Storage(
                 cluster == null
@@ -332,7 +333,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
 
     @Override
     public void add(String name, String address) throws RefusedChangeException {
-        checkWord(address);
+        checkNoSpaces(address);
         change(MembershipChanges.ADD, name, address);
     }
 
@@ -346,7 +347,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         change(MembershipChanges.LEAD, name, "");
     }
 
-    private static void checkWord(String word) throws RefusedChangeException {
+    private static void checkNoSpaces(String word) throws RefusedChangeException {
         if (word.contains(SEPARATOR)) {
             throw new RefusedChangeException(
                     "'" + word + "' has a blank, which names and addresses of nodes must not have");
@@ -354,26 +355,26 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     }
 
     private void change(String kind, String name, String more) throws RefusedChangeException {
-        checkWord(name);
+        checkNoSpaces(name);
         String what = String.join(SEPARATOR, kind, name, more);
-        if (begun().node.leader() == null) {
+        if (requireRunning().node.leader() == null) {
             throw new RefusedChangeException("no node leads, so nothing can be changed");
         }
         long endNanos = System.nanoTime() + LEADER_CHANGE_TIMEOUT.toNanos();
         String problem;
         do {
-            problem = askLeader(what);
+            problem = forwardToLeader(what);
         } while (problem.equals(MembershipChanges.NOT_LEADING)
                 && System.nanoTime() - endNanos < 0
-                && !links.awaitEnd(LEADER_CHANGE_PAUSE));
+                && !links.awaitClose(LEADER_CHANGE_PAUSE));
         if (!problem.isEmpty()) {
             throw new RefusedChangeException(problem);
         }
     }
 
     /** Passes a change to the leader. Returns the reason for a refusal, or an empty text. */
-    private String askLeader(String what) {
-        RatisNode node = begun().node;
+    private String forwardToLeader(String what) {
+        RatisNode node = requireRunning().node;
         RaftPeer leader = node.leader();
         if (leader == null) {
             return MembershipChanges.NOT_LEADING;
@@ -381,8 +382,8 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         try {
             return isSelf(leader)
                     ? makeChange(what)
-                    : Texts.of(links.to(node.addresses().of(leader))
-                            .ask(NodeMessages.CHANGE, Texts.bytes(what), CHANGE_TIMEOUT));
+                    : Utf8.decode(links.to(node.addresses().of(leader))
+                            .call(NodeMessages.CHANGE, Utf8.encode(what), CHANGE_TIMEOUT));
         } catch (RuntimeException e) {
             return "it failed: " + NodeLink.reason(e);
         }
@@ -394,7 +395,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         Context independent = Context.current().fork();
         Context previous = independent.attach();
         try {
-            begun().changes.make(List.of(what.split(SEPARATOR, PARTS)));
+            requireRunning().changes.make(List.of(what.split(SEPARATOR, PARTS)));
             return "";
         } catch (RefusedChangeException e) {
             return NodeLink.reason(e);
@@ -417,7 +418,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     @Override
     public void markUnusable(String why) {
         try {
-            directory.condemn(why);
+            directory.markUnusable(why);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -429,8 +430,8 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         try {
             if (current != null) {
                 current.clocks.close();
-                current.changes.handOver();
-                current.silent.close();
+                current.changes.transferLeadership();
+                current.connections.close();
             }
             links.close();
             if (current != null) {
@@ -443,7 +444,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         }
     }
 
-    private Running begun() {
+    private Running requireRunning() {
         Running current = running;
         if (current == null) {
             throw new IllegalStateException("this node is starting");
@@ -455,27 +456,30 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         return NodeService.of(
                 this::onMessage,
                 Map.of(
-                        NodeMessages.MEET,
-                        question -> begun().membership
+                        NodeMessages.HANDSHAKE,
+                        question -> requireRunning()
+                                .membership
                                 .merge(NodeHandshake.of(question))
                                 .bytes(),
                         NodeMessages.JOIN,
-                        question -> begun().membership
+                        question -> requireRunning()
+                                .membership
                                 .join(NodeHandshake.of(question))
                                 .bytes(),
                         NodeMessages.CHANGE,
                         NodeService.ofText(this::makeChange),
-                        NodeMessages.LEAVE,
-                        NodeService.ofText(this::leave),
+                        NodeMessages.DRAIN,
+                        NodeService.ofText(this::drainClients),
                         NodeMessages.REMOVAL,
                         NodeService.ofText(this::removal),
                         NodeMessages.CLOCK,
-                        question -> Texts.bytes(Long.toString(begun().machine.nowMicros()))));
+                        question -> Utf8.encode(
+                                Long.toString(requireRunning().machine.nowMicros()))));
     }
 
     /** Receives a message for the leader's state machine. Returns whether this node leads. */
     private boolean onMessage(byte[] message) {
-        Running current = begun();
+        Running current = requireRunning();
         RaftServer.Division division = current.node.division();
         if (division == null || !division.getInfo().isLeader()) {
             return false;
@@ -485,13 +489,15 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     }
 
     /** Drains the clients of this node. Returns what it waits for, or an empty text. */
-    private String leave(String why) {
-        return !begun().membership.onLeaving(why) || clients.test(why) ? "" : "its clients have not finished";
+    private String drainClients(String why) {
+        return !requireRunning().membership.onRemovalStarted(why) || clients.test(why)
+                ? ""
+                : "its clients have not finished";
     }
 
     /** Returns who removed the member with this id, and why; empty unless the removal is committed. */
     private String removal(String member) {
-        Running current = begun();
+        Running current = requireRunning();
         return current.node.isMember(member) ? "" : current.machine.removal(member);
     }
 }

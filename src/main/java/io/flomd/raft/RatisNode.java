@@ -45,11 +45,11 @@ import org.slf4j.LoggerFactory;
 /** Server of Ratis with its only log, which exists while this node is a member. Thread-safe. */
 final class RatisNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RatisNode.class);
-    private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
     /** Longest wait of a change of voters for a change of addresses. */
-    private static final Duration MOVE_LIMIT = Duration.ofSeconds(30);
+    private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(30);
 
-    private final RatisMachine machine;
+    private final RatisStateMachine machine;
     private final RaftServer server;
     private final PeerAddresses addresses;
     final Followers followers = new Followers();
@@ -69,7 +69,7 @@ final class RatisNode implements AutoCloseable {
      * @param member record of the member whose log is opened at once; null to start without a log
      * @param log directory for the files of Ratis
      * @param service answers other nodes on the same port
-     * @param onOldCopy receives the problem if the log is an old copy
+     * @param onStaleCopy receives the problem if the log is an old copy
      * @param onPredecessorCalled called for each request that is meant for an earlier disk of this node
      */
     RatisNode(
@@ -78,9 +78,9 @@ final class RatisNode implements AutoCloseable {
             String id,
             @Nullable NodeRecord member,
             Path log,
-            RatisMachine machine,
+            RatisStateMachine machine,
             ServerServiceDefinition service,
-            Consumer<String> onOldCopy,
+            Consumer<String> onStaleCopy,
             Runnable onPredecessorCalled,
             FatalErrorHandler fatalErrors)
             throws IOException {
@@ -90,10 +90,10 @@ final class RatisNode implements AutoCloseable {
                 .setServerId(RaftPeerId.valueOf(id))
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setStateMachine(machine)
-                .setThreadGroup(new Threads(fatalErrors))
+                .setThreadGroup(new MonitoredThreads(fatalErrors))
                 .setProperties(RatisSettings.of(settings, log))
                 .setParameters(parameters(
-                        identity, service, new RequestCheck(id, this::division, onOldCopy, onPredecessorCalled)));
+                        identity, service, new RequestCheck(id, this::division, onStaleCopy, onPredecessorCalled)));
         if (member != null) {
             builder.setGroup(group(member));
         }
@@ -150,7 +150,7 @@ final class RatisNode implements AutoCloseable {
     }
 
     /** Opens the log of a node that has become a member, unless it is open. The log's folder must exist. */
-    synchronized void begin(NodeRecord record) throws IOException {
+    synchronized void openLog(NodeRecord record) throws IOException {
         if (division == null) {
             RaftGroup group = group(record);
             check(server.groupManagement(
@@ -170,12 +170,12 @@ final class RatisNode implements AutoCloseable {
     }
 
     /** Closes the log of a node that was removed. The port stays open for handshakes. */
-    void leave() {
+    void closeLog() {
         RaftServer.Division current = division;
         division = null;
         if (current != null) {
             machine.onClosing();
-            closeWithin(CLOSE_LIMIT, current);
+            closeWithin(CLOSE_TIMEOUT, current);
         }
     }
 
@@ -184,7 +184,7 @@ final class RatisNode implements AutoCloseable {
     }
 
     /** Returns the log if this node leads and can change it; null otherwise. */
-    RaftServer.@Nullable Division leading() {
+    RaftServer.@Nullable Division divisionIfLeader() {
         RaftServer.Division current = division;
         return current != null && current.getInfo().isLeaderReady() ? current : null;
     }
@@ -286,7 +286,7 @@ final class RatisNode implements AutoCloseable {
 
     private boolean hasMoveEnded() {
         return lastMove.handle((reply, failure) -> true)
-                .completeOnTimeout(false, MOVE_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+                .completeOnTimeout(false, MOVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }
 
@@ -338,7 +338,7 @@ final class RatisNode implements AutoCloseable {
     @Override
     public void close() {
         machine.onClosing();
-        closeWithin(CLOSE_LIMIT, server);
+        closeWithin(CLOSE_TIMEOUT, server);
     }
 
     /**
@@ -368,10 +368,10 @@ final class RatisNode implements AutoCloseable {
     }
 
     /** Reports a fatal error if a thread of Ratis dies, because the log would silently stop. */
-    private static final class Threads extends ThreadGroup {
+    private static final class MonitoredThreads extends ThreadGroup {
         private final FatalErrorHandler fatalErrors;
 
-        Threads(FatalErrorHandler fatalErrors) {
+        MonitoredThreads(FatalErrorHandler fatalErrors) {
             super("flom-cluster");
             this.fatalErrors = fatalErrors;
         }

@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * @param node member id of this node
- * @param onOldCopy receives the problem with the disk; called by any thread, perhaps repeatedly
+ * @param onStaleCopy receives the problem with the disk; called by any thread, perhaps repeatedly
  * @param onPredecessorCalled called for each request that is meant for another disk with the name of this node
  */
 record RequestCheck(
         String node,
         Supplier<RaftServer.@Nullable Division> division,
-        Consumer<String> onOldCopy,
+        Consumer<String> onStaleCopy,
         Runnable onPredecessorCalled)
         implements ServerInterceptor {
     @Override
@@ -88,7 +88,7 @@ record RequestCheck(
                 if (known.getCommitIndex() > last) {
                     String problem = "it is an old copy: the other nodes know that " + node + " had entry "
                             + known.getCommitIndex() + ", and its log ends with entry " + last;
-                    onOldCopy.accept(problem);
+                    onStaleCopy.accept(problem);
                     return problem;
                 }
             }

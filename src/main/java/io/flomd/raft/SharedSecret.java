@@ -35,7 +35,7 @@ public final class SharedSecret {
     public static final int MIN_LENGTH = 16;
 
     /** Longest serial number that RFC 5280 allows. */
-    private static final int CODE_BYTES = 20;
+    private static final int HMAC_BYTES = 20;
 
     /** Pause between warnings, since nodes call each other several times a second. */
     private static final long WARNING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -44,7 +44,7 @@ public final class SharedSecret {
 
     private static final int ROUNDS = 100_000;
     private static final int KEY_BITS = 256;
-    private static final byte[] PURPOSE = "flomd nodes, 1".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] SALT = "flomd nodes, 1".getBytes(StandardCharsets.US_ASCII);
 
     /** Subject of the certificates that nodes create. An attacker may send any other text. */
     private static final Pattern NAME = Pattern.compile("CN=([A-Za-z0-9-]{1,63})");
@@ -53,7 +53,7 @@ public final class SharedSecret {
 
     private SharedSecret(String secret) throws GeneralSecurityException {
         byte[] stretched = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
-                .generateSecret(new PBEKeySpec(secret.toCharArray(), PURPOSE, ROUNDS, KEY_BITS))
+                .generateSecret(new PBEKeySpec(secret.toCharArray(), SALT, ROUNDS, KEY_BITS))
                 .getEncoded();
         key = new SecretKeySpec(stretched, "HmacSHA256");
     }
@@ -70,7 +70,7 @@ public final class SharedSecret {
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             KeyPair keys = generator.generateKeyPair();
             X509Certificate certificate =
-                    SelfSignedCertificate.of(node, keys, new BigInteger(1, shared.code(keys.getPublic())));
+                    SelfSignedCertificate.of(node, keys, new BigInteger(1, shared.hmac(keys.getPublic())));
             AdvancedTlsX509KeyManager own = new AdvancedTlsX509KeyManager();
             own.updateIdentityCredentials(new X509Certificate[] {certificate}, keys.getPrivate());
             return new NodeIdentity(own, shared.new Trust());
@@ -83,12 +83,12 @@ public final class SharedSecret {
      * Returns the HMAC of the key, beginning with the bits 01, so that the serial number is positive and of constant
      * length.
      */
-    private byte[] code(PublicKey of) throws GeneralSecurityException {
+    private byte[] hmac(PublicKey of) throws GeneralSecurityException {
         Mac mac = Mac.getInstance(key.getAlgorithm());
         mac.init(key);
-        byte[] code = Arrays.copyOf(mac.doFinal(of.getEncoded()), CODE_BYTES);
-        code[0] = (byte) ((code[0] & 0x3F) | 0x40);
-        return code;
+        byte[] hmac = Arrays.copyOf(mac.doFinal(of.getEncoded()), HMAC_BYTES);
+        hmac[0] = (byte) ((hmac[0] & 0x3F) | 0x40);
+        return hmac;
     }
 
     private final class Trust extends NodeTrust {
@@ -99,7 +99,7 @@ public final class SharedSecret {
             byte[] expected;
             try {
                 chain[0].verify(chain[0].getPublicKey());
-                expected = code(chain[0].getPublicKey());
+                expected = hmac(chain[0].getPublicKey());
             } catch (GeneralSecurityException e) {
                 throw new CertificateException("the certificate of the other node is not what a secret makes", e);
             }

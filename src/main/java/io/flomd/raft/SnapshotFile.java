@@ -117,7 +117,7 @@ final class SnapshotFile implements Iterator<byte[]>, AutoCloseable {
                 byte[] segment = segments.next();
                 if (segment.length > 0) {
                     out.writeInt(segment.length);
-                    out.writeInt(sum(segment));
+                    out.writeInt(checksum(segment));
                     out.write(segment);
                 }
             }
@@ -128,7 +128,7 @@ final class SnapshotFile implements Iterator<byte[]>, AutoCloseable {
         return MD5Hash.newInstance(digest.digest());
     }
 
-    private static int sum(byte[] segment) {
+    private static int checksum(byte[] segment) {
         CRC32C sum = new CRC32C();
         sum.update(segment);
         return (int) sum.getValue();
@@ -147,7 +147,7 @@ final class SnapshotFile implements Iterator<byte[]>, AutoCloseable {
         try {
             int expected = in.readInt();
             byte[] segment = in.readNBytes(nextLength);
-            if (segment.length < nextLength || sum(segment) != expected) {
+            if (segment.length < nextLength || checksum(segment) != expected) {
                 throw new DamagedFileException(
                         file, offset, "a segment of " + nextLength + " bytes has another checksum");
             }

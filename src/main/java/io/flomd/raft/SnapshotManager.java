@@ -76,7 +76,7 @@ final class SnapshotManager implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             throw new StartRefusedException(file + " cannot be read: " + e.getMessage());
         }
-        noteFile(file);
+        recordFileStatistics(file);
         return last.getTermIndex();
     }
 
@@ -85,7 +85,7 @@ final class SnapshotManager implements AutoCloseable {
         generation++;
         isReplaced = true;
         try {
-            folder.keepReceived();
+            folder.syncReceived();
         } catch (IOException e) {
             fatalErrors.onFatalError("the disk", e);
         }
@@ -109,17 +109,17 @@ final class SnapshotManager implements AutoCloseable {
             isWriting = true;
             logBytes = 0;
             Iterator<byte[]> segments = machine.segments();
-            long begun = generation;
-            writer.execute(() -> write(applied, segments, begun));
+            long startGeneration = generation;
+            writer.execute(() -> write(applied, segments, startGeneration));
         }
         return NONE;
     }
 
-    private void write(TermIndex at, Iterator<byte[]> segments, long begun) {
+    private void write(TermIndex at, Iterator<byte[]> segments, long startGeneration) {
         try {
             Path draft = folder.draft();
-            MD5Hash digest = SnapshotFile.write(draft, segments, () -> generation != begun);
-            finish(at, draft, digest, begun);
+            MD5Hash digest = SnapshotFile.write(draft, segments, () -> generation != startGeneration);
+            finish(at, draft, digest, startGeneration);
         } catch (IllegalStateException e) {
             LOG.warn("a snapshot is abandoned, and another one will be written: {}", e.getMessage());
             isWriting = false;
@@ -128,21 +128,21 @@ final class SnapshotManager implements AutoCloseable {
         }
     }
 
-    private synchronized void finish(TermIndex at, Path draft, @Nullable MD5Hash digest, long begun)
+    private synchronized void finish(TermIndex at, Path draft, @Nullable MD5Hash digest, long startGeneration)
             throws IOException {
-        if (digest == null || generation != begun || isReplaced) {
+        if (digest == null || generation != startGeneration || isReplaced) {
             Files.deleteIfExists(draft);
             isWriting = false;
             return;
         }
         SingleFileSnapshotInfo older = folder.getLatestSnapshot();
-        noteFile(folder.add(at, draft, digest));
+        recordFileStatistics(folder.add(at, draft, digest));
         LOG.info("a snapshot of {} bytes is on disk, with everything up to entry {}", lastBytes, at.getIndex());
         purgeable = older == null ? NONE : older.getIndex();
         isWriting = false;
     }
 
-    private void noteFile(Path file) throws IOException {
+    private void recordFileStatistics(Path file) throws IOException {
         lastBytes = Files.size(file);
         lastMillis = Files.getLastModifiedTime(file).toMillis();
     }

@@ -71,7 +71,7 @@ final class SnapshotStore implements StateMachineStorage {
     }
 
     /** Syncs a received snapshot to disk, and deletes incomplete ones, which have no digest. */
-    void keepReceived() throws IOException {
+    void syncReceived() throws IOException {
         for (Path received : files(drafts, RECEIVED)) {
             if (files(received, ANY).stream().noneMatch(file -> file.toString().endsWith(DIGEST))) {
                 FileUtils.deleteFully(received);

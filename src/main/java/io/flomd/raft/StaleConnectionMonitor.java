@@ -51,7 +51,7 @@ final class StaleConnectionMonitor implements AutoCloseable {
     /** Used only on the thread of {@link #watch}. */
     private final Map<RaftPeerId, Silence> silences = new HashMap<>();
 
-    private long ledNanos = System.nanoTime();
+    private long leaderSeenNanos = System.nanoTime();
 
     /**
      * @param links independent of Ratis, to probe nodes
@@ -82,7 +82,7 @@ final class StaleConnectionMonitor implements AutoCloseable {
             for (RaftPeer node : update()) {
                 silences.computeIfAbsent(node.getId(), id -> new Silence()).check(node);
             }
-            RaftServer.Division leading = ratis.leading();
+            RaftServer.Division leading = ratis.divisionIfLeader();
             if (leading != null) {
                 commitAddresses(leading);
             }
@@ -124,7 +124,7 @@ final class StaleConnectionMonitor implements AutoCloseable {
      */
     private List<RaftPeer> silent(RaftServer.@Nullable Division current) {
         if (current == null || current.getInfo().getLeaderId() != null) {
-            ledNanos = System.nanoTime();
+            leaderSeenNanos = System.nanoTime();
             List<RaftPeer> silent = new ArrayList<>(ratis.followers.silentFor(silence));
             RaftPeer own = current == null || !current.getInfo().isLeader()
                     ? null
@@ -135,7 +135,7 @@ final class StaleConnectionMonitor implements AutoCloseable {
             }
             return silent;
         }
-        return System.nanoTime() - ledNanos < silence.toNanos()
+        return System.nanoTime() - leaderSeenNanos < silence.toNanos()
                 ? List.of()
                 : current.getRaftConf().getCurrentPeers().stream()
                         .filter(node -> !node.getId().equals(current.getId()))
@@ -163,7 +163,9 @@ final class StaleConnectionMonitor implements AutoCloseable {
                         .distinct()
                         .toList();
                 String address = addresses.get(probes++ % addresses.size());
-                membership.meet(address).whenComplete((answer, failure) -> onAnswer(node, address, answer, failure));
+                membership
+                        .handshake(address)
+                        .whenComplete((answer, failure) -> onAnswer(node, address, answer, failure));
             }
         }
 
@@ -183,7 +185,7 @@ final class StaleConnectionMonitor implements AutoCloseable {
                     } else if (failure != null
                             && Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED) {
                         // This connection may be dead, too.
-                        links.renew(address);
+                        links.reconnect(address);
                     }
                 });
             } catch (RejectedExecutionException e) {

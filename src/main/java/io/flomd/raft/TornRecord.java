@@ -33,10 +33,10 @@ final class TornRecord {
         if (hasFlippedLengthBit()) {
             return false;
         }
-        long end = LogRecord.announcedEnd(content, at);
+        long end = LogRecord.declaredEnd(content, at);
         return end == LogRecord.UNKNOWN
-                ? lacksItsLength() && !isFollowedByIntactRecord()
-                : dataEnd <= end && (lacksItsEnd(end) || lacksASector(end));
+                ? isLengthMissing() && !isFollowedByIntactRecord()
+                : dataEnd <= end && (isEndMissing(end) || isSectorMissing(end));
     }
 
     /** Whether one changed bit in the length explains the damage. Such a record seems to end elsewhere. */
@@ -57,7 +57,7 @@ final class TornRecord {
     }
 
     /** Whether part of the length is in an unwritten sector or after the end of the data. */
-    private boolean lacksItsLength() {
+    private boolean isLengthMissing() {
         int zero = at;
         while (zero < dataEnd && content.get(zero) != 0) {
             zero++;
@@ -67,33 +67,33 @@ final class TornRecord {
 
     private boolean isFollowedByIntactRecord() {
         for (int next = at + 1; next < dataEnd; next++) {
-            long end = LogRecord.announcedEnd(content, next);
+            long end = LogRecord.declaredEnd(content, next);
             // The checksum may end with zeros.
-            if (end >= dataEnd && end < dataEnd + LogRecord.SUM_BYTES && LogRecord.end(content, next) > 0) {
+            if (end >= dataEnd && end < dataEnd + LogRecord.CHECKSUM_BYTES && LogRecord.end(content, next) > 0) {
                 return true;
             }
         }
         return false;
     }
 
-    private boolean lacksItsEnd(long end) {
+    private boolean isEndMissing(long end) {
         long missing = end - dataEnd;
-        if (missing <= 0 || missing >= LogRecord.SUM_BYTES) {
+        if (missing <= 0 || missing >= LogRecord.CHECKSUM_BYTES) {
             return missing > 0;
         }
         // Compare only the bytes that exist. They must match, because checksums may end with zeros.
-        int sumAt = (int) end - LogRecord.SUM_BYTES;
+        int sumAt = (int) end - LogRecord.CHECKSUM_BYTES;
         int found = 0;
-        for (int i = 0; i < LogRecord.SUM_BYTES; i++) {
+        for (int i = 0; i < LogRecord.CHECKSUM_BYTES; i++) {
             found = (found << Byte.SIZE) | (sumAt + i < dataEnd ? content.get(sumAt + i) & 0xFF : 0);
         }
-        int difference = found ^ LogRecord.sum(content, at, (int) end);
+        int difference = found ^ LogRecord.checksum(content, at, (int) end);
         return (difference >>> (Byte.SIZE * missing)) == 0
                 && (end > content.limit() || Integer.bitCount(difference) > 1);
     }
 
     /** Whether a sector is unwritten. Ignores the first and the last one. */
-    private boolean lacksASector(long end) {
+    private boolean isSectorMissing(long end) {
         for (int sector = sectorEnd(at); sector + SECTOR_BYTES <= end; sector += SECTOR_BYTES) {
             if (isZero(sector, sector + SECTOR_BYTES)) {
                 return true;

@@ -1,9 +1,12 @@
 package io.flomd.tls;
 
+import static io.flomd.tls.Der.OCTET_STRING;
+import static io.flomd.tls.Der.SEQUENCE;
+import static io.flomd.tls.Der.element;
+
 import io.flomd.resource.TextFileDecoder;
 import io.flomd.tls.TlsFileException.Role;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -170,9 +173,6 @@ final class PemFile {
      * 5915, RFC 8017).
      */
     static final class Pkcs8 {
-        private static final int SEQUENCE = 0x30;
-        private static final int OCTET_STRING = 0x04;
-        private static final int PARAMETERS = 0xA0;
         private static final byte[] VERSION_0 = {0x02, 0x01, 0x00};
         /** 1.2.840.113549.1.1.1 with its parameter NULL. */
         private static final byte[] RSA = {
@@ -184,12 +184,20 @@ final class PemFile {
         private Pkcs8() {}
 
         static byte[] ofPkcs1(byte[] key) {
-            return element(SEQUENCE, VERSION_0, element(SEQUENCE, RSA), element(OCTET_STRING, key));
+            return privateKeyInfo(element(SEQUENCE, RSA), key);
         }
 
         /** Converts a key of an elliptic curve, which must name its curve. */
         static byte[] ofSec1(byte[] key) {
-            return element(SEQUENCE, VERSION_0, element(SEQUENCE, EC, curve(key)), element(OCTET_STRING, key));
+            return privateKeyInfo(element(SEQUENCE, EC, curve(key)), key);
+        }
+
+        private static byte[] privateKeyInfo(byte[] algorithm, byte[] key) {
+            byte[] privateKey = element(OCTET_STRING, key);
+            if (VERSION_0.length + algorithm.length + privateKey.length > 0xFFFF) {
+                throw new IllegalArgumentException("it is longer than 65,535 bytes");
+            }
+            return element(SEQUENCE, VERSION_0, algorithm, privateKey);
         }
 
         /**
@@ -201,7 +209,7 @@ final class PemFile {
             int at = sequence[0];
             while (at < sequence[1]) {
                 int[] part = content(key, at);
-                if ((key[at] & 0xFF) == PARAMETERS) {
+                if ((key[at] & 0xFF) == Der.CONTEXT_0) {
                     return Arrays.copyOfRange(key, part[0], part[1]);
                 }
                 at = part[1];
@@ -227,31 +235,6 @@ final class PemFile {
                 throw new IllegalArgumentException("it is cut");
             }
             return new int[] {begin, begin + length};
-        }
-
-        private static byte[] element(int tag, byte[]... parts) {
-            int length = 0;
-            for (byte[] part : parts) {
-                length += part.length;
-            }
-            ByteArrayOutputStream out = new ByteArrayOutputStream();
-            out.write(tag);
-            if (length < 0x80) {
-                out.write(length);
-            } else if (length < 0x100) {
-                out.write(0x81);
-                out.write(length);
-            } else if (length > 0xFFFF) {
-                throw new IllegalArgumentException("it is longer than 65,535 bytes");
-            } else {
-                out.write(0x82);
-                out.write(length >> 8);
-                out.write(length);
-            }
-            for (byte[] part : parts) {
-                out.writeBytes(part);
-            }
-            return out.toByteArray();
         }
     }
 }

@@ -37,7 +37,7 @@ public final class ArchitectureRules {
             Map.entry("cluster", Set.of("resource", "table", "engine")),
             Map.entry("journal", Set.of("resource", "table", "engine")),
             Map.entry("admin", Set.of("resource", "table", "engine", "cluster", "journal", "observability", "access")),
-            Map.entry("raft", Set.of("engine", "cluster")),
+            Map.entry("raft", Set.of("engine", "cluster", "tls")),
             Map.entry("observability", Set.of("resource", "table", "engine", "cluster")),
             Map.entry("client", Set.of("resource", "wire", "tls", "http", "json")),
             Map.entry("tls", Set.of("resource")),

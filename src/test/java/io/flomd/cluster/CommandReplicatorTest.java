@@ -67,7 +67,7 @@ class CommandReplicatorTest {
 
     private void give() {
         replicator.pending.add(new LockCommand.RevokeSession(new SessionId(1, 1), 0, ""));
-        replicator.hurry();
+        replicator.requestFlush();
         replicator.run();
     }
 

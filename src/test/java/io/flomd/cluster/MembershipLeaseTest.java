@@ -22,18 +22,18 @@ class MembershipLeaseTest {
 
     @Test
     void itIsOverFourFifthsOfALeaseAfterTheHeartbeatWasSent() {
-        assertThat(lease.isOver()).isTrue();
+        assertThat(lease.isExpired()).isTrue();
         long sent = lease.beginHeartbeat(LEASE);
         monotonicMicros += 3_999;
         lease.onConfirmed(sent, LEASE);
-        assertThat(lease.isOver()).isFalse();
+        assertThat(lease.isExpired()).isFalse();
         assertThat(lease.isConfirmed()).isTrue();
-        assertThat(lease.leftMicros()).isEqualTo(1);
+        assertThat(lease.remainingMicros()).isEqualTo(1);
         monotonicMicros++;
-        assertThat(lease.isOver()).isTrue();
+        assertThat(lease.isExpired()).isTrue();
         assertThat(lease.isConfirmed()).isFalse();
         monotonicMicros++;
-        assertThat(lease.leftMicros()).isZero();
+        assertThat(lease.remainingMicros()).isZero();
     }
 
     @Test
@@ -42,9 +42,9 @@ class MembershipLeaseTest {
         monotonicMicros += 500;
         lease.onConfirmed(lease.beginHeartbeat(LEASE), LEASE);
         lease.onConfirmed(first, LEASE);
-        assertThat(lease.leftMicros()).isEqualTo(4_000);
+        assertThat(lease.remainingMicros()).isEqualTo(4_000);
         lease.reset();
-        assertThat(lease.isOver()).isTrue();
+        assertThat(lease.isExpired()).isTrue();
     }
 
     @Test
@@ -57,7 +57,7 @@ class MembershipLeaseTest {
             jumpMicros += jump;
             lease.onConfirmed(onItsWay, LEASE);
             assertThat(lease.isConfirmed()).isFalse();
-            assertThat(lease.isOver()).isFalse();
+            assertThat(lease.isExpired()).isFalse();
             monotonicMicros++;
             lease.onConfirmed(lease.beginHeartbeat(LEASE), LEASE);
             assertThat(lease.isConfirmed()).isTrue();

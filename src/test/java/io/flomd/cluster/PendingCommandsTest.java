@@ -44,9 +44,9 @@ class PendingCommandsTest {
         add(2);
         assertThat(send()).containsExactly(4L, 2L);
         stream.onApplied(1, 0);
-        stream.sendAgain();
+        stream.markAllUnsent();
         assertThat(send()).containsExactly(2L, 4L);
-        stream.sendAgain();
+        stream.markAllUnsent();
         stream.onApplied(3, 0);
         assertThat(send()).containsExactly(4L, 2L);
         stream.onApplied(5, 0);
@@ -56,9 +56,9 @@ class PendingCommandsTest {
 
     @Test
     void aNodeGivesOnlySoManyCommandsAtATime() {
-        add(PendingCommands.MAX_COMMANDS_AT_ONCE + 1);
-        assertThat(send()).containsExactly(1L, (long) PendingCommands.MAX_COMMANDS_AT_ONCE);
-        assertThat(send()).containsExactly(PendingCommands.MAX_COMMANDS_AT_ONCE + 1L, 1L);
+        add(PendingCommands.MAX_COMMANDS_PER_MESSAGE + 1);
+        assertThat(send()).containsExactly(1L, (long) PendingCommands.MAX_COMMANDS_PER_MESSAGE);
+        assertThat(send()).containsExactly(PendingCommands.MAX_COMMANDS_PER_MESSAGE + 1L, 1L);
     }
 
     @Test

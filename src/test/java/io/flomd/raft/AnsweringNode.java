@@ -45,7 +45,7 @@ final class AnsweringNode implements AutoCloseable {
                 port,
                 null,
                 Map.of(
-                        NodeMessages.MEET,
+                        NodeMessages.HANDSHAKE,
                         question -> onMeet.apply(NodeHandshake.of(question)).bytes()));
     }
 
@@ -57,7 +57,7 @@ final class AnsweringNode implements AutoCloseable {
 
     /** Returns the handshake that a node of release a51e15c sends, whose first member is n1. */
     static NodeHandshake earlierHandshake(String name, String state, String cluster) {
-        return NodeHandshake.of(Texts.bytes("format=2\nnode=" + name + "\nstate=" + state + "\ncluster=" + cluster
+        return NodeHandshake.of(Utf8.encode("format=2\nnode=" + name + "\nstate=" + state + "\ncluster=" + cluster
                 + "\nmembers=n1=host1:28016\nremoval=\nlevel=2\nknows=3\nrelease=a51e15c\nsettings=n1=host1:28016\n"));
     }
 

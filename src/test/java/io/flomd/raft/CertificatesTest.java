@@ -66,7 +66,7 @@ class CertificatesTest {
     }
 
     private static String ask(NodeLink link) {
-        return Texts.of(link.ask(NodeMessages.CHANGE, Texts.bytes("?"), TIMEOUT));
+        return Utf8.decode(link.call(NodeMessages.CHANGE, Utf8.encode("?"), TIMEOUT));
     }
 
     @Test

@@ -21,10 +21,10 @@ class ClockComparisonTest {
         for (int sign : new int[] {1, -1}) {
             long limit = sign * 10 * SECOND;
             ClockComparison close = new ClockComparison(3, Map.of("n2", limit, "n3", limit));
-            assertThat(close.isRight(TOLERANCE)).isTrue();
+            assertThat(close.agreesWithMajority(TOLERANCE)).isTrue();
             assertThat(problem(close)).isNull();
             ClockComparison far = new ClockComparison(3, Map.of("n2", limit + sign, "n3", limit + sign));
-            assertThat(far.isRight(TOLERANCE)).isFalse();
+            assertThat(far.agreesWithMajority(TOLERANCE)).isFalse();
             assertThat(problem(far)).contains("10.0 s " + (sign > 0 ? "behind" : "ahead of") + " the median");
         }
     }
@@ -32,7 +32,7 @@ class ClockComparisonTest {
     @Test
     void oneWrongClockKeepsOnlyItsOwnNodeFromLeading() {
         ClockComparison ofOneThatIsRight = new ClockComparison(3, Map.of("n2", 3L, "n3", DAY));
-        assertThat(ofOneThatIsRight.isRight(TOLERANCE)).isTrue();
+        assertThat(ofOneThatIsRight.agreesWithMajority(TOLERANCE)).isTrue();
         assertThat(ofOneThatIsRight.aheadMicros()).isEqualTo(-3);
         assertThat(ofOneThatIsRight.problem("n3", DAY, TOLERANCE))
                 .startsWith("n3 does not lead: its time is 86400.0 s ahead");
@@ -47,7 +47,7 @@ class ClockComparisonTest {
         assertThat(problem(earlier)).isNull();
 
         ClockComparison later = new ClockComparison(3, Map.of("n1", -DAY));
-        assertThat(later.decide(TOLERANCE, true)).isEqualTo(ClockComparison.Decision.HAND_OVER);
+        assertThat(later.decide(TOLERANCE, true)).isEqualTo(ClockComparison.Decision.TRANSFER_LEADERSHIP);
         assertThat(later.successors(TOLERANCE)).containsExactly("n1");
     }
 
@@ -69,8 +69,9 @@ class ClockComparisonTest {
 
     @Test
     void aClusterOfOneNodeFollowsThat() {
-        assertThat(new ClockComparison(1, Map.of()).isRight(TOLERANCE)).isTrue();
-        assertThat(ClockComparison.NONE.isRight(TOLERANCE)).isFalse();
+        assertThat(new ClockComparison(1, Map.of()).agreesWithMajority(TOLERANCE))
+                .isTrue();
+        assertThat(ClockComparison.NONE.agreesWithMajority(TOLERANCE)).isFalse();
         assertThat(problem(ClockComparison.NONE)).isNull();
     }
 }

@@ -207,7 +207,7 @@ class ClusterRecoveryTest {
                 ClusterRecovery recovery = new ClusterRecovery(settings, directory);
                 recovery.prepare();
                 if (isCommitted) {
-                    directory.keep(directory
+                    directory.store(directory
                             .record()
                             .recovered(new NodeAddress(recovery.id(), settings.address()), new UUID(1, 2), 9));
                 }

@@ -52,7 +52,7 @@ class DiskTest {
     void aDirectoryIsOfOneProcessAndOneNode() throws IOException {
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             try (DataDirectory open = DataDirectory.open(nodes.settings("n1"))) {
-                open.keep(open.record().prepared(new UUID(1, 2), List.of()).member());
+                open.store(open.record().prepared(new UUID(1, 2), List.of()).member());
                 assertThatThrownBy(() -> DataDirectory.open(nodes.settings("n1")))
                         .isInstanceOf(StartRefusedException.class)
                         .hasMessageContaining("another process uses it");

@@ -83,7 +83,7 @@ class LeadershipNotifierTest {
             nodes.journal(next).onLeading = () -> {
                 proposing.set(Thread.currentThread());
                 nodes.log(next)
-                        .propose(Texts.bytes("first of its term"))
+                        .propose(Utf8.encode("first of its term"))
                         .whenComplete((done, failure) -> outcome.complete(failure));
             };
             nodes.log(first).lead(next);

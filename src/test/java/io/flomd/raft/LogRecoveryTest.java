@@ -37,7 +37,7 @@ class LogRecoveryTest {
 
         WrittenLog(long seed, int... lengths) {
             Random random = new Random(seed);
-            ByteBuffer log = ByteBuffer.wrap(bytes).put(Texts.bytes("RaftLog1"));
+            ByteBuffer log = ByteBuffer.wrap(bytes).put(Utf8.encode("RaftLog1"));
             offsets = new int[lengths.length + 1];
             for (int i = 0; i < lengths.length; i++) {
                 offsets[i] = log.position();

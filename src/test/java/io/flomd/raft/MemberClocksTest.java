@@ -68,7 +68,7 @@ class MemberClocksTest {
             nodes.stop("n1");
             nodes.stop("n2");
             // Only n3 has this entry, so only n3 can win the next election.
-            nodes.log("n3").propose(Texts.bytes("late"));
+            nodes.log("n3").propose(Utf8.encode("late"));
             nodes.stop("n3");
             nodes.clockErrors.put("n3", DAY);
             nodes.start("n3");

@@ -80,7 +80,7 @@ class MembershipChangesTest {
                         "127.0.0.1",
                         0,
                         null,
-                        Map.of(NodeMessages.MEET, question -> empty.bytes(), NodeMessages.JOIN, question -> {
+                        Map.of(NodeMessages.HANDSHAKE, question -> empty.bytes(), NodeMessages.JOIN, question -> {
                             minutes.set(Context.current().getDeadline().timeRemaining(TimeUnit.MINUTES));
                             throw new IllegalStateException("it has seen enough");
                         }));
@@ -108,7 +108,7 @@ class MembershipChangesTest {
                         0,
                         null,
                         Map.of(
-                                NodeMessages.MEET,
+                                NodeMessages.HANDSHAKE,
                                 question -> answer.get().bytes(),
                                 NodeMessages.JOIN,
                                 joinAndLoseDisk));
@@ -141,8 +141,8 @@ class MembershipChangesTest {
         try (TestNodes nodes = new TestNodes(root, 3, null);
                 NodeLinks links = new NodeLinks(null)) {
             nodes.start("n2");
-            assertThatThrownBy(() ->
-                            links.to(nodes.address("n2")).ask(NodeMessages.JOIN, leader.bytes(), Duration.ofMinutes(1)))
+            assertThatThrownBy(() -> links.to(nodes.address("n2"))
+                            .call(NodeMessages.JOIN, leader.bytes(), Duration.ofMinutes(1)))
                     .hasMessageContaining("n1 leads with flomd a51e15c, which cannot add a node of flomd of the test");
             assertThat(nodes.log("n2").disk().cluster()).isNull();
         }

@@ -80,7 +80,7 @@ class MembershipManagerTest {
             nodes.log(nodes.leader()).remove("n1", "a test");
             restart(nodes, "n1");
             assertThat(NodeRecord.of(Files.readAllBytes(nodes.disk("n1").resolve("node")))
-                            .hasMetCluster())
+                            .hasSeenCluster())
                     .isTrue();
             nodes.awaitProblem("n1", EXISTS);
             nodes.commit("meanwhile");

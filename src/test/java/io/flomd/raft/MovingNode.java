@@ -42,7 +42,7 @@ final class MovingNode {
                 .pollInterval(Duration.ofMillis(50))
                 .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
                 .until(
-                        () -> Texts.of(link.ask(NodeMessages.CHANGE, Texts.bytes("?"), TIMEOUT)),
+                        () -> Utf8.decode(link.call(NodeMessages.CHANGE, Utf8.encode("?"), TIMEOUT)),
                         answer -> !answer.isEmpty());
     }
 }

@@ -61,7 +61,7 @@ class NodeLinkTest {
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
             while (tries.get() < 20) {
                 assertThat(System.nanoTime()).as("only %s tries", tries).isLessThan(end);
-                assertThatThrownBy(() -> link.ask(NodeMessages.MEET, new byte[0], TIMEOUT))
+                assertThatThrownBy(() -> link.call(NodeMessages.HANDSHAKE, new byte[0], TIMEOUT))
                         .isInstanceOf(StatusRuntimeException.class);
             }
         }
@@ -73,10 +73,10 @@ class NodeLinkTest {
         int port = FreePorts.one();
         try (NodeLink link = new NodeLink("127.0.0.1:" + port, null)) {
             for (int i = 0; i < 10; i++) {
-                assertThatThrownBy(() -> link.ask(NodeMessages.CHANGE, new byte[0], TIMEOUT))
+                assertThatThrownBy(() -> link.call(NodeMessages.CHANGE, new byte[0], TIMEOUT))
                         .isInstanceOf(StatusRuntimeException.class);
                 try (AnsweringNode node = new AnsweringNode("127.0.0.1", port, null, "yes")) {
-                    assertThat(Texts.of(link.ask(NodeMessages.CHANGE, new byte[0], TIMEOUT)))
+                    assertThat(Utf8.decode(link.call(NodeMessages.CHANGE, new byte[0], TIMEOUT)))
                             .isEqualTo("yes");
                 }
             }
@@ -88,11 +88,11 @@ class NodeLinkTest {
     void aQuestionThatChangesNothingIsRepeatedOnAnotherConnection() throws Exception {
         AtomicInteger questions = new AtomicInteger();
         ServerServiceDefinition node = ServerServiceDefinition.builder(NodeMessages.SERVICE)
-                .addMethod(NodeMessages.MEET, ServerCalls.asyncUnaryCall((question, answer) -> {
+                .addMethod(NodeMessages.HANDSHAKE, ServerCalls.asyncUnaryCall((question, answer) -> {
                     if (questions.incrementAndGet() == 1) {
                         answer.onError(Status.UNAVAILABLE.asRuntimeException());
                     } else {
-                        answer.onNext(Texts.bytes("yes"));
+                        answer.onNext(Utf8.encode("yes"));
                         answer.onCompleted();
                     }
                 }))
@@ -102,7 +102,7 @@ class NodeLinkTest {
                 .build()
                 .start();
         try (NodeLink link = new NodeLink("127.0.0.1:" + server.getPort(), null)) {
-            assertThat(Texts.of(link.ask(NodeMessages.MEET, new byte[0], TIMEOUT)))
+            assertThat(Utf8.decode(link.call(NodeMessages.HANDSHAKE, new byte[0], TIMEOUT)))
                     .isEqualTo("yes");
             assertThat(questions).hasValue(2);
         } finally {

@@ -17,7 +17,7 @@ class NodeRecordTest {
     void aRecordIsReadAsItWasWritten() {
         List<NodeRecord> records = List.of(
                 EMPTY,
-                EMPTY.withClusterMet(),
+                EMPTY.withClusterSeen(),
                 MEMBER,
                 MEMBER.recovered(OWN, new UUID(3, 4), 7).recovered(OWN, new UUID(5, 6), 9),
                 MEMBER.removed("ada: \\ C:\\new \nstate=MEMBER\r = #"));
@@ -31,13 +31,13 @@ class NodeRecordTest {
     /** An earlier release would start the member under its bare name, but it can talk to it. */
     @Test
     void earlierReleasesCanReadTheHandshakeButNotTheFileOfAMemberWithAnId() {
-        assertThat(Texts.of(MEMBER.bytes())).startsWith("format=3\n");
+        assertThat(Utf8.decode(MEMBER.bytes())).startsWith("format=3\n");
         assertThat(MEMBER.forHandshake()).startsWith("format=2\nnode=n1\n");
     }
 
     @Test
     void aRecordThatNamesAMemberWithoutItsAddressIsRefused() {
-        byte[] bytes = Texts.bytes("format=1\nnode=n1\nstate=NEW\nmembers=n1,n2\n");
+        byte[] bytes = Utf8.encode("format=1\nnode=n1\nstate=NEW\nmembers=n1,n2\n");
         assertThatThrownBy(() -> NodeRecord.of(bytes))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("n1");

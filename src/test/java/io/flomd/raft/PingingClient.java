@@ -37,7 +37,7 @@ final class PingingClient implements AutoCloseable {
         // :method POST and :scheme http, as indexes of RFC 7541, appendix A.
         headers.write(0x83);
         headers.write(0x86);
-        add(headers, ":path", "/" + NodeMessages.TELL.getFullMethodName());
+        add(headers, ":path", "/" + NodeMessages.FORWARD.getFullMethodName());
         add(headers, ":authority", "127.0.0.1:" + port);
         add(headers, "content-type", "application/grpc");
         add(headers, "te", "trailers");

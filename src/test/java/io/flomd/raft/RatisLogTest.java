@@ -91,14 +91,14 @@ class RatisLogTest {
                     "the follower to know the leader",
                     () -> leader.equals(nodes.log(follower).status().leader()));
             for (int i = 0; i < 200; i++) {
-                nodes.log(follower).sendToLeader(Texts.bytes("f" + i));
+                nodes.log(follower).sendToLeader(Utf8.encode("f" + i));
             }
             nodes.log(leader)
-                    .sendToLeader(Texts.bytes("own"))
+                    .sendToLeader(Utf8.encode("own"))
                     .toCompletableFuture()
                     .get(60, TimeUnit.SECONDS);
             nodes.log(follower)
-                    .sendToLeader(Texts.bytes("last"))
+                    .sendToLeader(Utf8.encode("last"))
                     .toCompletableFuture()
                     .get(60, TimeUnit.SECONDS);
             List<String> messages = nodes.journal(leader).messages;

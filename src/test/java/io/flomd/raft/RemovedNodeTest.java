@@ -191,7 +191,7 @@ class RemovedNodeTest {
             try {
                 // The leader does not step down while n2 acknowledges entries.
                 clients.scheduleWithFixedDelay(
-                        () -> leader.propose(Texts.bytes("entry")), 0, 50, TimeUnit.MILLISECONDS);
+                        () -> leader.propose(Utf8.encode("entry")), 0, 50, TimeUnit.MILLISECONDS);
                 nodes.stop("n3");
                 nodes.stop("n4");
 
@@ -287,7 +287,7 @@ class RemovedNodeTest {
             NodeRecord leader =
                     NodeRecord.of(Files.readAllBytes(nodes.disk("n1").resolve("node")));
             try (DataDirectory directory = DataDirectory.open(nodes.settings("n3"))) {
-                directory.keep(directory.record().joined(leader));
+                directory.store(directory.record().joined(leader));
             }
             nodes.start("n3");
             nodes.awaitProblem("n3", "this node has no vote yet");
@@ -316,8 +316,8 @@ class RemovedNodeTest {
     }
 
     private static String removal(TestNodes nodes, NodeLinks links, String asked, String about) {
-        return Texts.of(links.to(nodes.address(asked))
-                .ask(NodeMessages.REMOVAL, Texts.bytes(nodes.id(about)), Duration.ofMinutes(1)));
+        return Utf8.decode(links.to(nodes.address(asked))
+                .call(NodeMessages.REMOVAL, Utf8.encode(nodes.id(about)), Duration.ofMinutes(1)));
     }
 
     @Test
@@ -349,9 +349,9 @@ class RemovedNodeTest {
                     "127.0.0.1",
                     0,
                     null,
-                    Map.of(NodeMessages.MEET, question -> handshake, NodeMessages.REMOVAL, confirmLate))) {
+                    Map.of(NodeMessages.HANDSHAKE, question -> handshake, NodeMessages.REMOVAL, confirmLate))) {
                 nodes.lists.put("n1", List.of(nodes.members.get(0), new NodeAddress("n2", other.address())));
-                nodes.start("n1").onEnded();
+                nodes.start("n1").onClosedByRatis();
 
                 awaitRemoved(nodes, "n1");
                 assertThat(nodes.broken).isEmpty();
@@ -364,7 +364,7 @@ class RemovedNodeTest {
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
             nodes.leader();
 
-            nodes.log("n1").onEnded();
+            nodes.log("n1").onClosedByRatis();
 
             await().atMost(2, TimeUnit.MINUTES).until(() -> !nodes.broken.isEmpty());
             assertThat(nodes.broken.get(0))

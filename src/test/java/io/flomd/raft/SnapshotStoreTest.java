@@ -68,7 +68,7 @@ class SnapshotStoreTest {
 
     private Path add(long index) throws IOException {
         MD5Hash digest = SnapshotFile.write(
-                folder.draft(), List.of(Texts.bytes("up to " + index)).iterator(), () -> false);
+                folder.draft(), List.of(Utf8.encode("up to " + index)).iterator(), () -> false);
         return folder.add(TermIndex.valueOf(3, index), folder.draft(), digest);
     }
 
@@ -207,7 +207,7 @@ class SnapshotStoreTest {
         received("one", 20);
         Path complete = received("two", 20);
         Files.createFile(complete.resolve("snapshot.3_20.md5"));
-        folder.keepReceived();
+        folder.syncReceived();
         assertThat(names(drafts())).containsExactly("snapshot-two");
     }
 

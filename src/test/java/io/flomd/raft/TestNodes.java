@@ -283,7 +283,7 @@ final class TestNodes implements AutoCloseable {
     void commit(String entry) {
         await("the entry " + entry.substring(0, Math.min(20, entry.length())), () -> {
             try {
-                log(leader()).propose(Texts.bytes(entry)).toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                log(leader()).propose(Utf8.encode(entry)).toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
                 return true;
             } catch (ExecutionException e) {
                 return false;

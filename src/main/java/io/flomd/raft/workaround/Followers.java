@@ -23,8 +23,8 @@ public final class Followers {
     }
 
     /** Sends the commit index to all followers at once. */
-    public void tellCommitted() {
-        appenders.values().forEach(ImmediateCommitAppender::tellCommitted);
+    public void sendCommitIndex() {
+        appenders.values().forEach(ImmediateCommitAppender::sendCommitIndex);
     }
 
     /** Returns what Ratis knows about a follower, or null if this node does not send its log there. */

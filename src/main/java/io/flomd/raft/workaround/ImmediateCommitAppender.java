@@ -16,7 +16,7 @@ import org.apache.ratis.util.AwaitForSignal;
  * with the next entry or heartbeat, which would delay a lock by a quarter of the election timeout.
  */
 final class ImmediateCommitAppender extends GrpcLogAppender {
-    private static final int DISK_TIMES = 4;
+    private static final int DISK_TIMEOUT_FACTOR = 4;
 
     private final Events events = new Events(this);
     /** Commit index that the follower should learn at once. */
@@ -48,7 +48,7 @@ final class ImmediateCommitAppender extends GrpcLogAppender {
         }
     }
 
-    void tellCommitted() {
+    void sendCommitIndex() {
         commitToSend = getRaftLog().getLastCommittedIndex();
         notifyLogAppender();
     }
@@ -78,7 +78,7 @@ final class ImmediateCommitAppender extends GrpcLogAppender {
             confirmed = getFollower().getMatchIndex();
             waitingNanos = System.nanoTime();
         } else if (!hasPendingDataRequests() && super.getHeartbeatWaitTimeMs() <= 0) {
-            sendAgain();
+            resendUnconfirmed();
         }
         AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
         if (request != null) {
@@ -102,19 +102,19 @@ final class ImmediateCommitAppender extends GrpcLogAppender {
      * Sends unconfirmed entries again. After a broken connection Ratis 3.3.0 skips them, and notices only when it sends
      * the next entry. A new leader sends none before its first entry is stored, so it would wait for ever.
      */
-    private void sendAgain() {
+    private void resendUnconfirmed() {
         getFollower().setNextIndex(firstUnconfirmed());
     }
 
     /**
      * Whether the follower has been silent for this time. Entries have their own connection, which can fail alone.
-     * Their confirmations may take {@link #DISK_TIMES} times as long, because disks can be slow.
+     * Their confirmations may take {@link #DISK_TIMEOUT_FACTOR} times as long, because disks can be slow.
      */
     boolean isSilentFor(Duration time) {
         return getFollower().getLastRpcResponseTime().elapsedTimeMs() >= time.toMillis()
                 || (isWaiting()
                         && getFollower().getMatchIndex() == confirmed
-                        && System.nanoTime() - waitingNanos >= DISK_TIMES * time.toNanos());
+                        && System.nanoTime() - waitingNanos >= DISK_TIMEOUT_FACTOR * time.toNanos());
     }
 
     /**
@@ -136,9 +136,9 @@ final class ImmediateCommitAppender extends GrpcLogAppender {
 
         @Override
         public boolean await(long time, TimeUnit unit) throws InterruptedException {
-            boolean came = signals.tryAcquire(time, unit);
+            boolean isSignalled = signals.tryAcquire(time, unit);
             signals.drainPermits();
-            return came;
+            return isSignalled;
         }
 
         @Override

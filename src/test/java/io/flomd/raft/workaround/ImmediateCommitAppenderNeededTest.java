@@ -86,7 +86,7 @@ class ImmediateCommitAppenderNeededTest {
         assertThat(Duration.ofNanos(resultOf(reportedNanos) - resultOf(confirmedNanos)))
                 .as(fixed(
                         "reports a commit at once",
-                        "tellCommitted and getHeartbeatWaitTimeMs of ImmediateCommitAppender"))
+                        "sendCommitIndex and getHeartbeatWaitTimeMs of ImmediateCommitAppender"))
                 .isGreaterThan(LONG_HEARTBEAT.dividedBy(2));
     }
 
@@ -131,7 +131,7 @@ class ImmediateCommitAppenderNeededTest {
         PlainRatis leader = startLeader(SHORT_HEARTBEAT);
         await("five requests after the broken connection").until(() -> laterRequests.size() >= 5);
 
-        String message = fixed("recovers from a lost confirmation", "ImmediateCommitAppender.sendAgain");
+        String message = fixed("recovers from a lost confirmation", "ImmediateCommitAppender.resendUnconfirmed");
         assertThat(laterRequests).as(message).allMatch(request -> request.getEntriesCount() == 0);
         assertThat(committedIndex(leader)).as(message).isEqualTo(RaftLog.INVALID_LOG_INDEX);
     }

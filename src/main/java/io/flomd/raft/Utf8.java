@@ -3,14 +3,14 @@ package io.flomd.raft;
 import java.nio.charset.StandardCharsets;
 
 /** Converts text to and from UTF-8. */
-final class Texts {
-    private Texts() {}
+final class Utf8 {
+    private Utf8() {}
 
-    static byte[] bytes(String text) {
+    static byte[] encode(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    static String of(byte[] bytes) {
+    static String decode(byte[] bytes) {
         return new String(bytes, StandardCharsets.UTF_8);
     }
 }

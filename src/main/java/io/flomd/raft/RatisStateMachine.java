@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Connects a {@link ReplicatedStateMachine} to Ratis. Every failure here ends the process, because the state may be
  * inconsistent.
  */
-final class RatisMachine extends BaseStateMachine {
+final class RatisStateMachine extends BaseStateMachine {
     /** Estimated heap for an entry in addition to its bytes. After a start, the whole log is in memory. */
     private static final int HEAP_BYTES = 512;
 
@@ -37,30 +37,30 @@ final class RatisMachine extends BaseStateMachine {
     private final SnapshotManager snapshots;
     private final FatalErrorHandler fatalErrors;
     private final Runnable onElected;
-    private final Runnable onEnded;
+    private final Runnable onClosedByRatis;
 
     private long entryBytes;
     private volatile long newestTerm;
-    private volatile boolean leads;
+    private volatile boolean isLeading;
     private volatile boolean isClosing;
 
     /**
      * @param onElected called when this node can begin to {@link #lead}
-     * @param onEnded called once if Ratis closes the log by itself; must not block
+     * @param onClosedByRatis called once if Ratis closes the log by itself; must not block
      */
-    RatisMachine(
+    RatisStateMachine(
             ReplicatedStateMachine machine,
             SnapshotManager snapshots,
             FatalErrorHandler fatalErrors,
             Runnable onElected,
-            Runnable onEnded) {
+            Runnable onClosedByRatis) {
         this.machine = machine;
         this.leadership = new SynchronizationContext(
                 (thread, failure) -> fatalErrors.onFatalError("the change of the leader", failure));
         this.snapshots = snapshots;
         this.fatalErrors = fatalErrors;
         this.onElected = onElected;
-        this.onEnded = onEnded;
+        this.onClosedByRatis = onClosedByRatis;
     }
 
     void onClosing() {
@@ -146,8 +146,8 @@ final class RatisMachine extends BaseStateMachine {
     void lead() {
         synchronized (leadership) {
             // The node may have lost leadership in the meantime.
-            if (!leads && isLeaderReady()) {
-                leads = true;
+            if (!isLeading && isLeaderReady()) {
+                isLeading = true;
                 report(true);
             }
         }
@@ -157,8 +157,8 @@ final class RatisMachine extends BaseStateMachine {
     @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) {
         synchronized (leadership) {
-            if (leads) {
-                leads = false;
+            if (isLeading) {
+                isLeading = false;
                 report(false);
             }
         }
@@ -188,7 +188,7 @@ final class RatisMachine extends BaseStateMachine {
     @Override
     public void close() {
         if (!isClosing) {
-            onEnded.run();
+            onClosedByRatis.run();
         }
     }
 }
