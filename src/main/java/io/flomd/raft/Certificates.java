@@ -14,20 +14,21 @@ import javax.net.ssl.X509TrustManager;
 import org.apache.ratis.thirdparty.io.grpc.util.AdvancedTlsX509KeyManager;
 
 /**
- * Identity of a node by a certificate that an authority has signed, and that names a node of the cluster. New
- * connections use replaced certificates. Thread-safe.
+ * Authenticates nodes with certificates from a certificate authority (CA). A peer is accepted if the CA has signed its
+ * certificate and the certificate names a node of the cluster. Certificates can be replaced at run time; the change
+ * affects only new connections. Thread-safe.
  */
 public final class Certificates {
-    /** Algorithms of the keys that TLS 1.3 allows. */
+    /** The key algorithms that TLS 1.3 allows. */
     private static final List<String> KEY_TYPES = List.of("EC", "RSA", "RSASSA-PSS", "EdDSA");
 
     private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
     private final Trust trust;
 
     /**
-     * @param names returns the names in a certificate
-     * @param nodes names of the nodes and their hosts; a certificate must contain one of them
-     * @throws IllegalArgumentException if there is no certificate or no authority
+     * @param names extracts the names from a certificate
+     * @param nodes the names of the cluster's nodes and their hosts; a peer's certificate must contain one of them
+     * @throws IllegalArgumentException if the key manager or the trust manager is missing
      */
     public Certificates(
             KeyManager[] keys, TrustManager[] trust, Function<X509Certificate, Set<String>> names, Set<String> nodes) {
@@ -36,9 +37,9 @@ public final class Certificates {
     }
 
     /**
-     * Replaces certificate and authority.
+     * Replaces this node's certificate and the trusted CA.
      *
-     * @throws IllegalArgumentException if one is missing; the old ones then stay
+     * @throws IllegalArgumentException if either is missing, in which case nothing is replaced
      */
     public void replaceBy(KeyManager[] nextKeys, TrustManager[] nextTrust) {
         X509TrustManager authority = first(nextTrust, X509TrustManager.class);
@@ -70,8 +71,8 @@ public final class Certificates {
 
     private static final class Trust extends NodeTrust {
         /**
-         * Key type that Java passes for servers in TLS 1.3. The one that it passes for clients is not valid for
-         * {@code checkServerTrusted}.
+         * The {@code authType} that the JDK passes when it checks a server certificate in TLS 1.3. The value that it
+         * passes for client certificates is not valid for {@code checkServerTrusted}.
          */
         private static final String SERVER_IN_TLS_1_3 = "UNKNOWN";
 
@@ -85,7 +86,9 @@ public final class Certificates {
             this.nodes = nodes;
         }
 
-        /** Checks clients like servers, because each node has one certificate for both roles. */
+        /**
+         * Checks every chain as a server certificate, because a node uses one certificate as both client and server.
+         */
         @Override
         void check(X509Certificate[] chain) throws CertificateException {
             authority.checkServerTrusted(chain, SERVER_IN_TLS_1_3);

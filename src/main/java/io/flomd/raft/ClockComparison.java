@@ -8,10 +8,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clock differences between this node and the other members.
+ * The result of comparing this node's clock with the clocks of the other members, and the rules that decide from it
+ * whether a node may be the leader. Immutable.
  *
- * @param members number of all members
- * @param differences microseconds by which each member that answered is ahead of this node, by member id
+ * @param members the number of members, including this node and those that did not respond
+ * @param differences for each member id that responded, the microseconds by which its clock is ahead of this node's
  */
 record ClockComparison(int members, Map<String, Long> differences) {
     static final ClockComparison NONE = new ClockComparison(Integer.MAX_VALUE, Map.of());
@@ -20,14 +21,19 @@ record ClockComparison(int members, Map<String, Long> differences) {
         differences = Map.copyOf(differences);
     }
 
+    /** What a node that has won an election does next. */
     enum Decision {
         LEAD,
-        /** More answers may show that the clock of this node is wrong. */
+        /** Wait for more responses, which may still show that this node's clock is wrong. */
         WAIT,
         TRANSFER_LEADERSHIP
     }
 
-    /** @param isComplete whether no more members will answer */
+    /**
+     * Decides whether this node should act as the leader.
+     *
+     * @param isComplete whether all members have responded or timed out
+     */
     Decision decide(Duration tolerance, boolean isComplete) {
         if (agreesWithMajority(tolerance)
                 || (isComplete && successors(tolerance).isEmpty())) {
@@ -37,9 +43,9 @@ record ClockComparison(int members, Map<String, Long> differences) {
     }
 
     /**
-     * Returns the members that should lead instead of this node, best first. If no majority decides who is right, those
-     * with an earlier time should: the time of the lock table never goes back, so only a clock that is ahead does
-     * lasting harm.
+     * Returns the members that should be the leader instead of this node, best candidate first. If no majority agrees
+     * on the time, members with an earlier clock are preferred: the lock table's time never moves backwards, so only a
+     * clock that is ahead does lasting harm.
      */
     List<String> successors(Duration tolerance) {
         if (isOutlier(0, tolerance)) {
@@ -52,7 +58,7 @@ record ClockComparison(int members, Map<String, Long> differences) {
                 .toList();
     }
 
-    /** Whether this node is close to the median of all members, whatever the missing answers say. */
+    /** Whether a majority of all members, counting this node, is within the tolerance of this node's clock. */
     boolean agreesWithMajority(Duration tolerance) {
         long close = differences.values().stream()
                 .filter(difference -> Math.abs(difference) <= micros(tolerance))
@@ -60,7 +66,11 @@ record ClockComparison(int members, Map<String, Long> differences) {
         return 1 + close > members / 2;
     }
 
-    /** Whether a majority of all members proves the clock of this member wrong. */
+    /**
+     * Whether a majority of all members is ahead of a member, or behind it, by more than the tolerance.
+     *
+     * @param ofMember the microseconds by which that member is ahead of this node
+     */
     private boolean isOutlier(long ofMember, Duration tolerance) {
         long ahead =
                 sorted().filter(time -> time - ofMember > micros(tolerance)).count();
@@ -70,7 +80,7 @@ record ClockComparison(int members, Map<String, Long> differences) {
     }
 
     /**
-     * Returns why a member must not lead, or null if it may.
+     * Returns why a member's clock disqualifies it as the leader, or null if it does not.
      *
      * @param ofMember microseconds by which the member is ahead of this node
      */
@@ -86,7 +96,7 @@ record ClockComparison(int members, Map<String, Long> differences) {
                 + " restart it";
     }
 
-    /** Microseconds by which this node is ahead of the median. */
+    /** Returns the microseconds by which this node's clock is ahead of the median of all clocks. */
     long aheadMicros() {
         return -medianMicros();
     }

@@ -10,21 +10,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts a new cluster from the log of one node, after the majority was lost or from a backup. The node becomes the
- * only member, with a new member id and a new cluster id, so no disk of the old cluster has a vote.
+ * Starts a new cluster from the log of one node, after the loss of the majority or from a backup. An operator requests
+ * this by creating the file {@code continue-alone} in the data directory. The node becomes the only member and gets a
+ * new member id and a new cluster id, so no data directory of the old cluster can vote in the new one.
  *
- * <p>The log is moved aside while the node looks for other members. Ratis can then answer on the port without opening
- * the log, so two survivors that start at the same time find each other. Storing the new record commits the recovery:
- * after a crash, {@link #moveLogBack} moves the log to the cluster that the record names.
+ * <p>While the node checks that no other member is running, its log is kept in a staging folder. Ratis can then answer
+ * handshakes without opening the log, so two survivors that start at the same time detect each other. The recovery is
+ * committed when the new {@link NodeRecord} is stored. After a crash, {@link #moveLogBack} gives the log to whichever
+ * cluster the stored record names.
  *
- * <p>The request counts for one start, so that a refused one has no later effect. The exception is a log with one
- * voter: after an ordinary start that node would lead without revoking leases, so its request stays until it succeeds.
+ * <p>The request file is normally valid for one start only, so that a refused request cannot take effect later. If this
+ * node is the only voter in its log, the file stays until the recovery succeeds, because an ordinary start would make
+ * the node the leader without revoking the clients' leases.
  */
 final class ClusterRecovery {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterRecovery.class);
 
-    /** Folder for the log during the recovery. */
+    /** The folder that holds the log during the recovery. */
     private static final String STAGING_FOLDER = "recovery";
 
     private final NodeSettings settings;
@@ -59,7 +62,7 @@ final class ClusterRecovery {
         return recovered.id();
     }
 
-    /** Moves the log aside. Must be called before Ratis starts. */
+    /** Moves the log to the staging folder. Must be called before Ratis starts. */
     void prepare() throws IOException {
         Path staging = Files.createDirectories(directory.root().resolve(STAGING_FOLDER));
         DurableFiles.force(directory.root());
@@ -67,9 +70,10 @@ final class ClusterRecovery {
     }
 
     /**
-     * Makes this node the only member, and opens its log. This node must already answer handshakes.
+     * Makes this node the only member and opens its log. The node must already be answering handshakes.
      *
-     * @throws StartRefusedException if another node runs with a log; nothing is changed then
+     * @throws StartRefusedException if another node is running as a member of a cluster, in which case nothing is
+     *     changed
      */
     void complete(MembershipManager membership, RatisNode node) throws IOException {
         try {
@@ -112,7 +116,8 @@ final class ClusterRecovery {
     }
 
     /**
-     * Moves a log that was set aside to the cluster that the record names, which is the old one or the recovered one.
+     * Moves the log out of the staging folder, if it is there. The stored record decides whether the log returns to the
+     * old cluster or goes to the recovered one.
      */
     static void moveLogBack(DataDirectory directory) throws IOException {
         Path staging = directory.root().resolve(STAGING_FOLDER);

@@ -3,7 +3,7 @@ package io.flomd.raft;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Thrown if a file does not contain what was written. */
+/** Thrown if a file in the data directory is corrupt. */
 public final class DamagedFileException extends IOException {
     private static final long serialVersionUID = 1L;
 

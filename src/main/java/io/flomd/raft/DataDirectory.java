@@ -16,23 +16,25 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Data directory of a node. It is locked while open, so that no two processes act as the same node. Not thread-safe.
+ * The data directory of a node. It contains the {@link NodeRecord} (file {@code node}) and the Raft log with its
+ * snapshots (folder {@code raft}). It is locked while it is open, so that two processes cannot act as the same member.
+ * Opening it completes any operation that a crash interrupted. Not thread-safe.
  */
 final class DataDirectory implements AutoCloseable {
     private static final String LOCK = "lock";
     private static final String RECORD = "node";
     private static final String RAFT = "raft";
-    /** Log of releases without table levels. */
+    /** The folder in which releases before 0.3, which have no table levels, keep their log. */
     private static final String EARLIER_LOG = "log";
-    /** File with the reason why this directory must not be used again. */
+    /** A file whose presence prevents the node from starting. It contains the reason. */
     private static final String UNUSABLE_MARKER = "condemned";
-    /** Log of a removed node. Ratis would open it under its usual name. */
+    /** The folder to which the log of a removed node is moved, so that Ratis does not open it again. */
     private static final String REMOVED_LOG = "removed";
 
-    /** File with which an operator asks for a recovery. */
+    /** The file that an operator creates to request a {@link ClusterRecovery}. */
     static final String RECOVERY_REQUEST = "continue-alone";
 
-    /** Entries that a directory without a record may have. */
+    /** The files that may exist in a directory that has no node record yet. */
     private static final List<String> ALLOWED_WITHOUT_RECORD = List.of(LOCK, RECOVERY_REQUEST, "lost+found");
 
     private final Path root;
@@ -65,7 +67,8 @@ final class DataDirectory implements AutoCloseable {
                         + "; empty the directory, start this node, and add it to the cluster again");
             }
             NodeRecord record = read(root, settings);
-            // A backup of any node can be restored under any name, because the recovery makes a new member of it.
+            // During a recovery the name may differ, so that any node's backup can be restored on any node. The
+            // recovery assigns a new member id.
             if (!record.node().equals(settings.node()) && !isRecoveryRequested) {
                 throw new StartRefusedException("flom.cluster.data-directory = " + root + ": it is of the node "
                         + record.node() + ", and this is " + settings.node() + " (flom.cluster.node). To restore a"
@@ -89,7 +92,7 @@ final class DataDirectory implements AutoCloseable {
                 return file;
             }
         } catch (OverlappingFileLockException e) {
-            // This process holds the lock.
+            // This process has already locked the directory. That is refused like a lock of another process.
         }
         file.close();
         throw new StartRefusedException("flom.cluster.data-directory = " + root
@@ -121,12 +124,12 @@ final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Returns a member id that no other directory has. */
+    /** Returns a new, random member id for the node with this name. */
     static String newId(String name) {
         return MemberIds.of(name, new SecureRandom().nextLong());
     }
 
-    /** Completes what a crash has interrupted, and checks that the log is what the record says. */
+    /** Completes any move of the log that a crash interrupted, and checks that the log matches the node record. */
     private void checkLog() throws IOException {
         ClusterRecovery.moveLogBack(this);
         adoptEarlierLog();
@@ -142,8 +145,8 @@ final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Stores the member id of a new directory, or of a member that joined under an earlier release. From then on a copy
-     * cannot pass for another node by a change of the name in it.
+     * Writes the member id to the node record if the directory is new or was created by an earlier release. Afterwards,
+     * editing the node name in a copy of the directory no longer turns the copy into another member.
      */
     private void storeId() throws IOException {
         Path file = root.resolve(RECORD);
@@ -157,7 +160,7 @@ final class DataDirectory implements AutoCloseable {
         return record;
     }
 
-    /** Whether an operator has asked this start to continue as the only member. */
+    /** Whether the recovery request file existed when the directory was opened. */
     boolean isRecoveryRequested() {
         return isRecoveryRequested;
     }
@@ -168,7 +171,10 @@ final class DataDirectory implements AutoCloseable {
         DurableFiles.force(root);
     }
 
-    /** Stores the record. A new member gets its empty log first, so that a missing log always means lost files. */
+    /**
+     * Stores the record durably. If the node is becoming a member, its empty log is created first, so that a member
+     * without a log always indicates lost files.
+     */
     void store(NodeRecord next) throws IOException {
         UUID cluster = next.cluster();
         if (cluster != null && next.hasLog() && !record.hasLog()) {
@@ -185,7 +191,10 @@ final class DataDirectory implements AutoCloseable {
         DurableFiles.write(root.resolve(UNUSABLE_MARKER), Utf8.encode(why + "\n"));
     }
 
-    /** Moves the log of a release without table levels once the record allows this node to continue with it. */
+    /**
+     * Moves a log from before release 0.3 to the current folder, once the node record says that the upgrade may
+     * proceed.
+     */
     private void adoptEarlierLog() throws IOException {
         UUID cluster = record.cluster();
         Path earlier = root.resolve(EARLIER_LOG);
@@ -218,7 +227,8 @@ final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Returns the size of a file, or of all files below a directory. Missing ones have none: Ratis deletes old ones.
+     * Returns the size of a file, or the total size of the files below a directory. A file that has disappeared counts
+     * as 0, because Ratis may delete old files at any time.
      */
     static long bytes(File file) {
         File[] children = file.listFiles();

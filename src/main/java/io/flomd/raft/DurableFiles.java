@@ -13,13 +13,16 @@ import java.util.stream.Stream;
 final class DurableFiles {
     private DurableFiles() {}
 
-    /** Renames a complete file durably, replacing the target. */
+    /**
+     * Renames a file atomically, replacing the target, and syncs the target's directory. The file must already be
+     * synced.
+     */
     static void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         force(to.toAbsolutePath().resolveSibling(""));
     }
 
-    /** Writes a small file completely or not at all. */
+    /** Writes a small file atomically: after a crash it has either its old or its new content. */
     static void write(Path file, byte[] content) throws IOException {
         Path draft = file.resolveSibling(file.getFileName() + ".tmp");
         Files.write(draft, content);
@@ -27,7 +30,7 @@ final class DurableFiles {
         rename(draft, file);
     }
 
-    /** Syncs the content of a file, or the names in a directory. */
+    /** Syncs a file's content, or a directory's entries, to disk. */
     static void force(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);

@@ -13,11 +13,11 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * File of the replicated log: a header, records, and preallocated zeros.
+ * One segment file of the Raft log, as Ratis writes it: a header, one record for each entry, and preallocated zeros.
  *
- * @param first index of its first entry
- * @param isOpen whether entries are still appended
- * @param end index of its last entry; -1 for an open file
+ * @param first the index of the file's first entry
+ * @param isOpen whether Ratis still appends entries to this file
+ * @param end the index of the file's last entry, or -1 if the file is open
  */
 record LogFile(Path path, long first, boolean isOpen, long end) {
     static final String HEADER = "RaftLog1";
@@ -58,18 +58,23 @@ record LogFile(Path path, long first, boolean isOpen, long end) {
         return last;
     }
 
-    /** Record in a {@link LogFile}: length as a protobuf varint, content, and the CRC-32C of both. */
+    /**
+     * Parses the records of a {@link LogFile}. A record consists of its length as a protobuf varint, its content, and
+     * the CRC-32C of both.
+     */
     static final class LogRecord {
         static final int CHECKSUM_BYTES = Integer.BYTES;
         static final int MAX_LENGTH_BYTES = 5;
-        /** End of a record whose length is unreadable. */
+        /** The result of {@link #declaredEnd} if the record's length cannot be read. */
         static final long UNKNOWN = Long.MAX_VALUE;
 
         private static final int NUMBER_BITS = 7;
 
         private LogRecord() {}
 
-        /** Returns the end of the record at this offset, or -1 if it is damaged or incomplete. */
+        /**
+         * Returns the offset after the record that starts at {@code at}, or -1 if the record is damaged or incomplete.
+         */
         static int end(ByteBuffer content, int at) {
             long end = declaredEnd(content, at);
             return end <= content.limit()
@@ -84,7 +89,7 @@ record LogFile(Path path, long first, boolean isOpen, long end) {
             return (int) sum.getValue();
         }
 
-        /** Returns the end according to the record's length, or {@link #UNKNOWN}. */
+        /** Returns the offset at which the record ends according to its length field, or {@link #UNKNOWN}. */
         static long declaredEnd(ByteBuffer content, int at) {
             long length = 0;
             for (int i = 0; i < MAX_LENGTH_BYTES && at + i < content.limit(); i++) {

@@ -13,13 +13,13 @@ import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.ProtoUtils;
 import org.apache.ratis.util.SizeInBytes;
 
-/** The folder in which Ratis keeps the log of one cluster. Ratis must not have it open. */
+/** The folder in which Ratis keeps the log of one cluster. Use this class only while Ratis has not opened the log. */
 record LogFolder(Path path) {
 
-    /** File with the current term and the vote. */
+    /** The file in which Ratis stores the current term and this node's vote. */
     private static final String METADATA = "raft-meta";
 
-    /** File with the last applied configuration. It exists once the log has had a committed entry. */
+    /** The file in which Ratis stores the last applied configuration. It exists once an entry has been committed. */
     private static final String CONFIGURATION = "raft-meta.conf";
 
     private static final String SNAPSHOTS = "sm";
@@ -40,8 +40,8 @@ record LogFolder(Path path) {
     }
 
     /**
-     * Checks the log of a member. Ratis would silently create an empty one, and the node would forget its votes and its
-     * locks.
+     * Checks that a member's log exists and is intact. If it were missing, Ratis would silently create an empty one,
+     * and the node would forget its votes and the locks.
      *
      * @throws StartRefusedException if the log is missing
      * @throws DamagedFileException if it is damaged
@@ -62,7 +62,7 @@ record LogFolder(Path path) {
     }
 
     private boolean isEmpty() throws IOException {
-        // A crash while a snapshot is installed can leave the folder of the snapshots under another name.
+        // A crash during the installation of a snapshot can leave the snapshot folder with a suffix in its name.
         for (Path folder : children(path)) {
             if (folder.getFileName().toString().startsWith(SNAPSHOTS)
                     && !children(folder).isEmpty()) {
@@ -73,7 +73,7 @@ record LogFolder(Path path) {
     }
 
     /**
-     * Deletes the logs in this folder, which a crash has left before the node became a member.
+     * Deletes the empty logs in this folder. Such a log remains if the node crashed just before it became a member.
      *
      * @throws StartRefusedException if one of them has entries
      */
@@ -87,7 +87,7 @@ record LogFolder(Path path) {
         }
     }
 
-    /** Returns the files in a folder; none if it does not exist. */
+    /** Returns the files in a folder, or an empty list if the folder does not exist. */
     static List<Path> children(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
             return List.of();
@@ -113,7 +113,10 @@ record LogFolder(Path path) {
                 : List.of();
     }
 
-    /** Replaces the voters. The new configuration has an index after all entries, so it overrides those in the log. */
+    /**
+     * Overwrites the set of voters without consensus, for a recovery. The new configuration gets an index after the
+     * last entry, so it overrides the configurations in the log.
+     */
     void forceVoters(List<RaftPeer> voters) throws IOException {
         List<LogFile> files = LogFile.all(current());
         LogEntryProto entry = LogEntryProto.newBuilder()

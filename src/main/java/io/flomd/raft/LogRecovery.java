@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the whole log before Ratis opens it. A power failure can leave an incomplete last record. No client has seen
- * it confirmed, so it is truncated. Other damage may affect confirmed entries, so the node refuses to start.
+ * Checks the whole Raft log before Ratis opens it. A power failure can leave the last record incomplete. This node has
+ * never acknowledged such a record, so it is safe to truncate. Any other damage may affect acknowledged entries, so the
+ * node refuses to start.
  */
 final class LogRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
@@ -25,8 +26,8 @@ final class LogRecovery {
     /**
      * Checks all files of the log and truncates an incomplete last record.
      *
-     * @param directory need not exist
-     * @throws DamagedFileException if a power failure does not explain the damage
+     * @param directory the folder with the log files, which need not exist
+     * @throws DamagedFileException if there is damage that a power failure cannot explain
      */
     static void check(Path directory) throws IOException {
         for (LogFile file : LogFile.all(directory)) {
@@ -52,7 +53,10 @@ final class LogRecovery {
         }
     }
 
-    /** Checks the header, which is on disk before the first record is written. */
+    /**
+     * Checks the file's header. Ratis syncs it before the first record, so only a file without records may lack part of
+     * it.
+     */
     private static void checkHeader(Path file, ByteBuffer content, int end, boolean mayBeTorn) throws IOException {
         byte[] found = new byte[Math.min(end, HEADER.length)];
         content.get(0, found);

@@ -22,13 +22,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the clock of this node with those of the other members. A node with a wrong clock must not lead, because the
- * lock table uses the leader's time. For the same reason, a node's time jumps only when a majority agrees. Thread-safe.
+ * Compares this node's clock with the clocks of the other members, periodically and after each election that it wins.
+ *
+ * <p>The lock table uses the leader's time, so a node with a wrong clock must not act as the leader. An elected node
+ * therefore starts to lead only after {@link ClockComparison} has approved its clock; otherwise it transfers
+ * leadership. For the same reason, a node's time jumps forward only after a majority has confirmed the new time.
+ * Thread-safe.
  */
 final class MemberClocks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberClocks.class);
     private static final Duration INTERVAL = Duration.ofSeconds(5);
-    /** Time after which a comparison is concluded without the members that have not answered. */
+    /** How long a comparison waits for members to respond before it decides without them. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Duration RETRY = Duration.ofMillis(500);
@@ -49,9 +53,9 @@ final class MemberClocks implements AutoCloseable {
     private boolean isRetryScheduled;
 
     /**
-     * @param machine has the time that this node would use as leader
-     * @param tolerance largest difference from the median with which a node may lead
-     * @param lead makes this node lead if it is elected and does not lead yet
+     * @param machine provides the time that this node would use as the leader
+     * @param tolerance how far a leader's clock may differ from the median of all members
+     * @param lead makes this node start acting as the leader, if it has been elected and has not started yet
      */
     MemberClocks(RatisNode node, NodeLinks links, ReplicatedStateMachine machine, Duration tolerance, Runnable lead) {
         this.node = node;
@@ -61,7 +65,11 @@ final class MemberClocks implements AutoCloseable {
         this.lead = lead;
     }
 
-    /** @param transferTo makes the first of these members that accepts it lead instead */
+    /**
+     * Starts the periodic comparisons.
+     *
+     * @param transferTo transfers leadership to the first of the given members that accepts it
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // failures are logged
     void start(Consumer<List<String>> transferTo) {
         transferLeadership = transferTo;
@@ -81,7 +89,7 @@ final class MemberClocks implements AutoCloseable {
         return new ClusterAdmin.Clock(latest.aheadMicros(), latest.problem("this node", 0, tolerance));
     }
 
-    /** Returns why the member with this id must not lead, or null if it may. */
+    /** Returns why the clock of the member with this id disqualifies it as the leader, or null if it does not. */
     @Nullable
     String problem(String member) {
         ClockComparison latest = last;
@@ -122,23 +130,24 @@ final class MemberClocks implements AutoCloseable {
         }
     }
 
-    /** @param hasMajority whether more than half of the members have answered, including this node */
+    /**
+     * Acts on the responses so far: reports a wrong clock and, if this node has been elected, either starts to lead or
+     * transfers leadership.
+     *
+     * @param isComplete whether all members have responded or timed out
+     * @param hasMajority whether more than half of the members have responded, counting this node
+     */
     private void conclude(ClockComparison comparison, boolean isComplete, boolean hasMajority) {
         if (isComplete) {
             last = comparison;
-            String problem = comparison.problem("this node", 0, tolerance);
-            if (problem != null && !isClockWrong) {
-                LOG.warn("{}", problem);
-            } else if (problem == null && isClockWrong) {
-                LOG.info("this node may lead again: its time is that of the other members");
-            }
-            isClockWrong = problem != null;
+            logIfClockStateChanged(comparison.problem("this node", 0, tolerance));
         }
         if (node.divisionIfLeader() == null) {
             return;
         }
         if (!hasMajority) {
-            // The majority that elected this node can be reached, so its answers are worth waiting for.
+            // A majority has just elected this node and so is reachable. Wait for its responses instead of deciding
+            // alone.
             if (isComplete) {
                 scheduleRetry();
             }
@@ -147,14 +156,23 @@ final class MemberClocks implements AutoCloseable {
         switch (comparison.decide(tolerance, isComplete)) {
             case LEAD -> lead.run();
             case WAIT -> {
-                // The next answer or timeout decides.
+                // The next response or timeout triggers another decision.
             }
             case TRANSFER_LEADERSHIP -> {
                 transferLeadership.accept(comparison.successors(tolerance));
-                // The transfer may fail because the other members lack part of the log.
+                // Check again soon, because the transfer fails if the other members have not caught up with the log.
                 scheduleRetry();
             }
         }
+    }
+
+    private void logIfClockStateChanged(@Nullable String problem) {
+        if (problem != null && !isClockWrong) {
+            LOG.warn("{}", problem);
+        } else if (problem == null && isClockWrong) {
+            LOG.info("this node may lead again: its time is that of the other members");
+        }
+        isClockWrong = problem != null;
     }
 
     @Override
@@ -162,7 +180,7 @@ final class MemberClocks implements AutoCloseable {
         thread.shutdownNow();
     }
 
-    /** One comparison with all other members. Used only on {@link #thread}. */
+    /** One round of requests for the time of all other members. Used only on {@link #thread}. */
     private final class Round {
         private final List<RaftPeer> others = new ArrayList<>();
         private final Map<String, Long> differences = new HashMap<>();
@@ -197,7 +215,7 @@ final class MemberClocks implements AutoCloseable {
                 answered++;
                 differences.put(other.getId().toString(), Long.parseLong(Utf8.decode(answer)) - midpointMicros);
             } else if (failure != null && Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED) {
-                // Members of release 3db6ca8 do not send their time.
+                // Members that run release 0.3 do not report their time. They count as having responded.
                 answered++;
             }
             evaluate();

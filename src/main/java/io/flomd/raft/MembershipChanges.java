@@ -23,12 +23,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds and removes members and transfers leadership, one change at a time. Only the leader makes changes; other nodes
- * forward them.
+ * Adds members, removes members and transfers leadership, one change at a time. This code runs on the leader; the other
+ * nodes forward their requests to it. A change blocks its caller, possibly for minutes.
  *
- * <p>Each configuration differs from the one before by at most one voter, so a replacement is a removal and then an
- * addition. A leader of Ratis 3.3.0 that is elected during a change skips the joint configuration, which is safe only
- * if the old and the new majorities overlap.
+ * <p>To add a node, the leader checks the node's handshake, tells it to join, and waits until Ratis has sent it the log
+ * and made it a voter. To remove a node, the leader checks that a majority will remain ({@link QuorumCheck}), waits
+ * until the node has no clients ({@link NodeDecommission}), and then commits the new configuration.
+ *
+ * <p>Two consecutive configurations must differ by at most one voter, so a node is replaced by a removal followed by an
+ * addition. The reason is that in Ratis 3.3.0, a leader that is elected during a change skips the joint configuration.
+ * That is safe only if every old majority overlaps every new one.
  */
 final class MembershipChanges {
     static final String NOT_LEADING = "this node does not lead";
@@ -39,10 +43,10 @@ final class MembershipChanges {
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration QUICK_TRANSFER_TIMEOUT = Duration.ofMillis(500);
-    /** Shortest wait for a voter to answer the leader. A busy host may be silent for seconds. */
+    /** The minimum time to wait for a voter to respond to the leader. A busy host may not respond for seconds. */
     private static final Duration MIN_ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
-    /** Time after which a node that is catching up counts as lost if it answers no handshake. */
+    /** How long a new node that is receiving the log may fail to answer handshakes before it is considered lost. */
     private static final Duration LEARNER_TIMEOUT = Duration.ofSeconds(30);
 
     private static final long LEARNER_CHECK_MILLIS = 1_000;
@@ -79,7 +83,8 @@ final class MembershipChanges {
     /**
      * Changes the members or the leader.
      *
-     * @param change {@link #ADD}, {@link #REMOVE} or {@link #LEAD}, the name of a node, and its address or the reason
+     * @param change three strings: the kind ({@link #ADD}, {@link #REMOVE} or {@link #LEAD}), the node's name, and the
+     *     node's address (for an addition) or the reason (for a removal)
      */
     void make(List<String> change) throws IOException, RefusedChangeException {
         String name = change.get(1);
@@ -104,8 +109,8 @@ final class MembershipChanges {
     }
 
     /**
-     * Makes the disk at this address a voter, or commits the new address of a voter. If another disk has the vote of
-     * that name, removes that one first.
+     * Makes the node at this address a voter. If it is already a voter, commits its new address instead. If a voter
+     * with the same name but another data directory exists, that voter is removed first.
      */
     private void add(RaftServer.Division division, NodeAddress added) throws IOException, RefusedChangeException {
         NodeHandshake own = membership.ownHandshake();
@@ -113,38 +118,63 @@ final class MembershipChanges {
         checkNode(added, found, own);
         String id = found.record().id();
         RaftPeer voter = division.getRaftConf().getPeer(RaftPeerId.valueOf(id));
-        String removal = Stream.of(found.record().removal(), machine.removal(id), found.leaving())
-                .filter(why -> !why.isEmpty())
-                .findFirst()
-                .orElse(null);
-        if (removal != null) {
-            // A disk that an earlier release has removed can have the same id as a healthy voter.
-            boolean isVoterLeaving = found.record().state() == NodeRecord.State.MEMBER
-                    || !machine.removal(id).isEmpty();
-            if (voter != null && isVoterLeaving) {
-                // The node has drained its clients for good, so the interrupted removal can only be completed.
-                remove(division, voter, removal);
-            }
-            throw new RefusedChangeException(
-                    added.name() + " was removed by " + removal + "; its data directory has to be empty");
-        }
+        refuseIfRemoved(division, added, found, voter);
         if (voter != null) {
             checkMove(division, voter, added);
         } else {
             checkGrowth(own);
-            RaftPeer predecessor = find(division, added.name());
-            if (predecessor != null) {
-                remove(division, predecessor, "its successor at " + added.address());
-            }
-            // Waits long, because the disk may be slow. The link detects a lost node earlier.
-            byte[] joined = links.to(added.address()).call(NodeMessages.JOIN, own.bytes(), ClusterAdmin.CHANGE_LIMIT);
-            if (!membership.isFrom(id, NodeHandshake.of(joined))) {
-                throw new RefusedChangeException(added + " has another data directory by now; ask again");
-            }
+            removePredecessor(division, added);
+            requestJoin(added, id, own);
         }
         List<RaftPeer> voters = others(division, RaftPeerId.valueOf(id));
         voters.add(RatisNode.peer(new NodeAddress(id, added.address())));
         awaitVote(division, id, added, node.setVoters(division, voters));
+    }
+
+    /**
+     * Refuses to add a node that has been removed or is being removed. Completes its removal if that was interrupted.
+     *
+     * @param voter the voter that has the node's member id, or null if there is none
+     */
+    private void refuseIfRemoved(
+            RaftServer.Division division, NodeAddress added, NodeHandshake found, @Nullable RaftPeer voter)
+            throws IOException, RefusedChangeException {
+        String id = found.record().id();
+        String removal = Stream.of(found.record().removal(), machine.removal(id), found.leaving())
+                .filter(why -> !why.isEmpty())
+                .findFirst()
+                .orElse(null);
+        if (removal == null) {
+            return;
+        }
+        // In earlier releases the member id was just the node name, so a removed data directory can share its id with
+        // a healthy voter. That voter must stay.
+        boolean isVoterLeaving = found.record().state() == NodeRecord.State.MEMBER
+                || !machine.removal(id).isEmpty();
+        if (voter != null && isVoterLeaving) {
+            // The node has permanently stopped serving clients, so its removal cannot be undone.
+            remove(division, voter, removal);
+        }
+        throw new RefusedChangeException(
+                added.name() + " was removed by " + removal + "; its data directory has to be empty");
+    }
+
+    /** Removes the voter that has the same name as the new node, if there is one. */
+    private void removePredecessor(RaftServer.Division division, NodeAddress added)
+            throws IOException, RefusedChangeException {
+        RaftPeer predecessor = find(division, added.name());
+        if (predecessor != null) {
+            remove(division, predecessor, "its successor at " + added.address());
+        }
+    }
+
+    /** Asks the new node to create an empty log for this cluster, and checks that it still has the expected id. */
+    private void requestJoin(NodeAddress added, String id, NodeHandshake own) throws RefusedChangeException {
+        // The timeout is long because the node's disk may be slow. The link's keepalive detects a dead node sooner.
+        byte[] joined = links.to(added.address()).call(NodeMessages.JOIN, own.bytes(), ClusterAdmin.CHANGE_LIMIT);
+        if (!membership.isFrom(id, NodeHandshake.of(joined))) {
+            throw new RefusedChangeException(added + " has another data directory by now; ask again");
+        }
     }
 
     private NodeHandshake handshake(NodeAddress added) throws RefusedChangeException {
@@ -177,7 +207,10 @@ final class MembershipChanges {
         }
     }
 
-    /** Refuses to grow while this node, after the loss of its disk, could bootstrap a cluster without asking anyone. */
+    /**
+     * Refuses to add a node while this node's settings list only itself. If this node later lost its disk, it could
+     * bootstrap a second cluster without consulting the other members.
+     */
     private static void checkGrowth(NodeHandshake own) throws RefusedChangeException {
         if (own.bootstrap() && own.settings().size() == 1) {
             throw new RefusedChangeException(
@@ -187,7 +220,10 @@ final class MembershipChanges {
         }
     }
 
-    /** Checks that a voter, which still has its disk, can move to this address, and needs to. */
+    /**
+     * Checks that an existing voter's address needs to change, and that the voter is not still running at its old
+     * address.
+     */
     private void checkMove(RaftServer.Division division, RaftPeer voter, NodeAddress found)
             throws RefusedChangeException {
         if (!node.addresses().of(voter).equals(found.address())) {
@@ -200,17 +236,18 @@ final class MembershipChanges {
         }
     }
 
-    /** Returns the address of a voter if that very disk answers there; otherwise null. */
+    /** Returns a voter's address if a node with the voter's member id responds there, and null otherwise. */
     private @Nullable String locate(RaftServer.Division division, RaftPeer voter) {
-        // The log may have a newer address than the caller.
+        // The configuration may have changed since the caller read it, so look up the voter's current address.
         RaftPeer current = Objects.requireNonNullElse(division.getRaftConf().getPeer(voter.getId()), voter);
         String address = node.addresses().of(current);
         return membership.isFrom(voter.getId().toString(), membership.tryHandshake(address)) ? address : null;
     }
 
     /**
-     * Waits until the new node has caught up and votes. If its disk is gone, this node steps down, because Ratis has no
-     * other way to cancel a change and would refuse further ones for minutes.
+     * Waits until the new node has caught up and become a voter. If the new node is lost, this node steps down as the
+     * leader. That is the only way to cancel a change in Ratis, which would otherwise refuse further changes for
+     * minutes.
      */
     private void awaitVote(RaftServer.Division division, String id, NodeAddress added, CompletableFuture<Void> change)
             throws IOException, RefusedChangeException {
@@ -266,7 +303,8 @@ final class MembershipChanges {
             if (membership.leaving().isEmpty()) {
                 throw new RefusedChangeException(name + " leads; have another node lead first");
             }
-            // This node was elected after its removal was interrupted. The next leader completes the removal.
+            // This node's own removal was interrupted, and it has since been elected. Let another leader complete the
+            // removal.
             transferLeadership(ids(quorum.await(division, remaining, 1)));
             throw new RefusedChangeException(NOT_LEADING);
         }
@@ -284,15 +322,16 @@ final class MembershipChanges {
             throw new RefusedChangeException(problem);
         }
         if (quorum.await(division, List.of(next), 1).isEmpty()) {
-            // If the call fails at once, Ratis 3.3.0 refuses all entries until another node leads.
+            // Do not attempt the transfer: if its call fails immediately, Ratis 3.3.0 refuses all entries until another
+            // node is elected.
             throw new RefusedChangeException(nameOf(next) + " does not follow the leader");
         }
         node.transfer(division, next.getId(), TRANSFER_TIMEOUT.toMillis());
     }
 
     /**
-     * Transfers leadership before this node stops, so that clients need not wait for an election. Skipped during a
-     * change, which may take minutes.
+     * Transfers leadership to any other member before this node shuts down, so that clients need not wait for an
+     * election. Does nothing while a membership change is in progress, because that may take minutes.
      */
     void transferLeadership() {
         RaftServer.Division division = node.divisionIfLeader();

@@ -21,11 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls the other nodes at the start, and whenever this node is not a voter with a leader. The answers let an empty
- * node bootstrap a cluster or learn that one exists, and they tell a member that it was removed.
+ * Exchanges handshakes with the other nodes at startup, and whenever this node is not a voter or knows no leader. From
+ * the responses, a node with an empty data directory bootstraps a cluster or learns that one exists, and a member
+ * learns that it has been removed.
  *
- * <p>Safety does not depend on these calls once a cluster exists: Raft ignores a removed member whether or not that
- * member knows. Thread-safe.
+ * <p>Once a cluster exists, safety does not depend on these handshakes: Raft ignores a removed member whether or not
+ * that member knows of its removal. Thread-safe.
  */
 final class MembershipProbe {
 
@@ -35,12 +36,16 @@ final class MembershipProbe {
     private static final Duration MEMBER_PAUSE = Duration.ofMillis(250);
 
     /**
-     * Wait before a node that lists only itself bootstraps a cluster. It has no node to ask, but the members of a
-     * cluster that it belonged to call it within this time if they can reach it.
+     * How long a node whose settings list only itself waits before it bootstraps a cluster. It has no other node to
+     * ask. But if it belonged to a cluster before it lost its disk, the members that can reach it will call it within
+     * this time.
      */
     private static final Duration SOLE_FOUNDER_WAIT = Duration.ofSeconds(3);
 
-    /** Time to find out whether Ratis has closed the log because this node was removed. */
+    /**
+     * After Ratis has closed the log, how long to wait for another member to confirm that this node was removed.
+     * Without a confirmation, the closed log is a fatal error.
+     */
     private static final Duration REMOVAL_NOTICE_TIMEOUT = Duration.ofSeconds(30);
 
     private static final String EARLIER =
@@ -56,7 +61,7 @@ final class MembershipProbe {
     private volatile @Nullable String problem = "it has not met the other nodes yet";
     private volatile boolean isFirstRoundDone;
 
-    /** Time at which Ratis closed the log by itself; null while it is open. */
+    /** The {@link System#nanoTime} at which Ratis closed the log on its own, or null while the log is open. */
     private volatile @Nullable Long closedNanos;
 
     MembershipProbe(
@@ -87,8 +92,9 @@ final class MembershipProbe {
     }
 
     /**
-     * Whether the first round of calls is over. A node must not lead before that. Otherwise nodes that were given up
-     * for lost could grant locks before they hear that the cluster was recovered without them.
+     * Whether this node has tried a handshake with every other node since it started. It must not act as the leader
+     * before that. Otherwise, nodes that an operator believed lost could return and grant locks before they learn that
+     * the cluster was recovered without them.
      */
     boolean isFirstRoundDone() {
         return isFirstRoundDone;
@@ -144,19 +150,22 @@ final class MembershipProbe {
         }
     }
 
-    /** One round of answers proves nothing, because members confirm no removal while a configuration is uncommitted. */
+    /**
+     * Whether another member may still confirm this node's removal. One round of handshakes is not enough, because
+     * members do not confirm a removal until the new configuration is committed.
+     */
     private boolean mayStillLearnOfRemoval(long closedAtNanos) {
         return !others(settings, peers()).isEmpty()
                 && System.nanoTime() - closedAtNanos < REMOVAL_NOTICE_TIMEOUT.toNanos();
     }
 
-    /** Calls all other nodes at once, and acts on their answers. */
+    /** Sends a handshake to all other nodes in parallel, and updates this node's record from the responses. */
     private void probe() {
         Map<NodeAddress, CompletableFuture<NodeHandshake>> calls = new LinkedHashMap<>();
         others(settings, peers()).forEach(other -> calls.put(other, membership.handshake(other.address())));
         List<NodeHandshake> answers = new ArrayList<>();
         String missing = null;
-        String earlier = null;
+        String incompatible = null;
         for (Map.Entry<NodeAddress, CompletableFuture<NodeHandshake>> call : calls.entrySet()) {
             try {
                 NodeHandshake answer = call.getValue().join();
@@ -165,21 +174,29 @@ final class MembershipProbe {
                 answers.add(answer);
             } catch (CompletionException | StatusRuntimeException e) {
                 if (Status.fromThrowable(e).getCode() == Status.Code.UNIMPLEMENTED) {
-                    earlier = call.getKey() + EARLIER + settings.release().name();
+                    incompatible = call.getKey() + EARLIER + settings.release().name();
                 }
                 missing = call.getKey() + " does not answer: " + NodeLink.reason(e);
             }
         }
+        updateRecord(answers, incompatible != null);
+        report(explain(membership.ownHandshake(), answers, incompatible == null ? missing : incompatible));
+    }
+
+    /**
+     * Advances a bootstrap or an upgrade if the responses allow it.
+     *
+     * @param hasIncompatibleNode whether a node still runs a release before 0.3
+     */
+    private void updateRecord(List<NodeHandshake> answers, boolean hasIncompatibleNode) {
         if (!isWaitingAlone()) {
             membership.update(own -> ClusterBootstrap.conclude(own, answers, UUID::randomUUID));
         }
-        if (earlier == null) {
-            List<NodeRecord> records =
-                    answers.stream().map(NodeHandshake::record).toList();
+        if (!hasIncompatibleNode) {
+            List<NodeRecord> records = answers.stream().map(NodeHandshake::record).toList();
             membership.update(own -> ClusterBootstrap.continueEarlierLog(
                     own.record(), records, settings.members().size()));
         }
-        report(explain(membership.ownHandshake(), answers, earlier == null ? missing : earlier));
     }
 
     private List<RaftPeer> peers() {
@@ -204,11 +221,12 @@ final class MembershipProbe {
         return settings.members().size() == 1 && System.nanoTime() - startNanos < SOLE_FOUNDER_WAIT.toNanos();
     }
 
-    /** Asks another member whether the log says that this node was removed. */
+    /** Asks another member whether this node has been removed, and records the removal if so. */
     private void checkForRemoval(String address, NodeHandshake other) {
         NodeHandshake own = membership.ownHandshake();
         String id = own.record().id();
-        // A member that lags behind may still know the removal of an earlier disk that had the same bare name.
+        // If this node's id is a bare name, a member with an older configuration might report the removal of an earlier
+        // data directory with the same name.
         boolean mayMeanPredecessor = MemberIds.isBareName(id) && other.configuration() < own.configuration();
         if (own.record().state() == State.MEMBER && other.isMemberWith(own.record()) && !mayMeanPredecessor) {
             String why = Utf8.decode(links.to(address).call(NodeMessages.REMOVAL, Utf8.encode(id), ANSWER_TIMEOUT));
@@ -225,7 +243,11 @@ final class MembershipProbe {
         problem = now;
     }
 
-    /** @param missing why one of the nodes did not answer; null if all did */
+    /**
+     * Returns why this node is not yet a working member, or null if there is nothing to report.
+     *
+     * @param missing why one of the nodes did not respond, or null if all responded
+     */
     private @Nullable String explain(NodeHandshake self, List<NodeHandshake> answers, @Nullable String missing) {
         NodeRecord own = self.record();
         if (own.state() == State.REMOVED) {

@@ -13,7 +13,7 @@ import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
-/** Discards the metrics of Ratis, which does not start without a metrics library. */
+/** A metrics implementation for Ratis that discards everything. Ratis does not start without an implementation. */
 public final class NoMetrics extends MetricRegistries {
     private static final Timekeeper TIMER = () -> () -> 0;
 

@@ -1,13 +1,13 @@
 package io.flomd.raft;
 
 /**
- * Name and address of a node.
+ * The name and address of a node.
  *
- * @param name name of the node, or its member id
- * @param address host and port; the host is resolved for each new connection and cached for up to a second
+ * @param name the node's name or its member id
+ * @param address the host and port; the host name is resolved for each new connection and cached for up to a second
  */
 public record NodeAddress(String name, String address) implements Comparable<NodeAddress> {
-    /** Host without the port, and without the brackets of an IPv6 address. */
+    /** Returns the host part of the address, without the brackets of an IPv6 address. */
     public String host() {
         String host = address.substring(0, address.lastIndexOf(':'));
         return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;

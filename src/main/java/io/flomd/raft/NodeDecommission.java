@@ -10,21 +10,23 @@ import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Disconnects the clients of a node before its removal. If the node does not answer, its locks are freed when its lease
- * has expired, so that no lock has two holders.
+ * Makes sure that a node has no clients before it is removed. A running node is asked to drain its clients. If the node
+ * does not respond, the leader waits until the node's membership lease has expired, so that no lock can have two
+ * holders.
  *
- * @param isLeader whether this node leads and can change the lock table
- * @param limit longest time to wait for a node
+ * @param isLeader whether this node is the leader and can change the lock table
+ * @param limit the longest time to wait for the node
  */
 record NodeDecommission(ReplicatedStateMachine machine, NodeLinks links, BooleanSupplier isLeader, Duration limit) {
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
     /**
-     * Waits until a member has no clients, and the log bars it from accepting new ones.
+     * Waits until the member has no clients and a log entry bars it from accepting new ones.
      *
-     * @param address returns where the member answers now, or null. It may move or be replaced during the wait
-     * @param why who removes the node, and why
+     * @param address returns the address at which the member currently responds, or null; the member may move or be
+     *     replaced during the wait
+     * @param why who is removing the node, and why
      */
     void drain(String id, Supplier<@Nullable String> address, String why) throws RefusedChangeException {
         long startNanos = System.nanoTime();
@@ -40,7 +42,10 @@ record NodeDecommission(ReplicatedStateMachine machine, NodeLinks links, Boolean
         }
     }
 
-    /** Asks a node to drain its clients. Returns what it waits for; empty if it has no clients or does not answer. */
+    /**
+     * Asks a node to drain its clients. Returns what the node is still waiting for, or an empty string if it has no
+     * clients or does not respond.
+     */
     private String requestDrain(String address, String why) {
         try {
             return Utf8.decode(links.to(address).call(NodeMessages.DRAIN, Utf8.encode(why), ANSWER_TIMEOUT));
@@ -49,7 +54,9 @@ record NodeDecommission(ReplicatedStateMachine machine, NodeLinks links, Boolean
         }
     }
 
-    /** Pauses before the next attempt, if there may be one. */
+    /**
+     * Pauses before the next attempt, or throws if this node has lost leadership, has timed out, or is shutting down.
+     */
     private void pause(long startNanos, String state) throws RefusedChangeException {
         if (!isLeader.getAsBoolean()) {
             throw new RefusedChangeException(MembershipChanges.NOT_LEADING);

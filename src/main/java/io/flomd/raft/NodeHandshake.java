@@ -5,14 +5,14 @@ import java.util.Objects;
 import java.util.Properties;
 
 /**
- * State of a node, which nodes exchange outside of the log.
+ * What a node tells another node about itself, outside the Raft log.
  *
- * @param level table level; 0 if the node has no lock table
- * @param release release of the node, with the highest table level that it supports
- * @param settings members in its settings; empty for release 3db6ca8, which does not send them
- * @param bootstrap whether its settings allow it to bootstrap a cluster
- * @param configuration index of the last configuration in its log; -1 if there is none
- * @param leaving who is removing the node, and why; empty unless it drains its clients for that
+ * @param level the level of the node's lock table, or 0 if it has none
+ * @param release the node's release, with the highest table level that it supports
+ * @param settings the members listed in the node's settings; empty for release 0.3, which does not send them
+ * @param bootstrap whether the node's settings allow it to bootstrap a cluster
+ * @param configuration the index of the last configuration in the node's log, or -1 if there is none
+ * @param leaving who is removing the node, and why; empty unless the node is being removed
  */
 record NodeHandshake(
         NodeRecord record,
@@ -23,7 +23,7 @@ record NodeHandshake(
         long configuration,
         String leaving) {
 
-    /** Value of {@link #configuration} for releases without member ids, which do not send it. */
+    /** The value of {@link #configuration} for releases before 1.0.0, which do not send it and have no member ids. */
     private static final long NOT_SENT = Long.MAX_VALUE;
 
     /**
@@ -56,12 +56,12 @@ record NodeHandshake(
                 + "\n");
     }
 
-    /** Whether the release of the node tells members apart by their ids. */
+    /** Whether the node's release distinguishes members by their ids rather than by their names. */
     boolean supportsMemberIds() {
         return configuration != NOT_SENT;
     }
 
-    /** Whether the node has the log of the same cluster as the node with this record, and has not been removed. */
+    /** Whether the node is a current member of the cluster that the given record names. */
     boolean isMemberWith(NodeRecord other) {
         return record.state() == NodeRecord.State.MEMBER && Objects.equals(record.cluster(), other.cluster());
     }

@@ -9,7 +9,7 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 
-/** Certificate of this node, and the check of those of other nodes. */
+/** The TLS credentials for connections between nodes: this node's key, and the trust manager that checks its peers. */
 public record NodeIdentity(X509ExtendedKeyManager keys, X509ExtendedTrustManager trust) {
     private static final String PROTOCOL = "TLSv1.3";
     /** Limits how long a resumed session can outlive an expired or replaced certificate. */

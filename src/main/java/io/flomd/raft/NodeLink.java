@@ -8,7 +8,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -25,54 +25,33 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends messages to one other node, in order, over a stream that is reopened after a failure. Thread-safe. Only
- * {@link #call} blocks.
+ * A gRPC connection to one other node, independent of the connections of Ratis. It carries request-response calls, and
+ * an ordered stream of messages that is reopened after a failure. Thread-safe. Only {@link #call} blocks.
  */
 final class NodeLink implements AutoCloseable {
     /** Idle time after which the link sends a keepalive. */
     private static final Duration KEEPALIVE = Duration.ofSeconds(10);
 
     /**
-     * Shortest interval between keepalives that a server accepts. gRPC's default of 5 minutes would close the
-     * connection.
+     * The shortest keepalive interval that the server side accepts. With gRPC's default of 5 minutes, the server would
+     * close the connections of other nodes for sending too many keepalives.
      */
     private static final Duration KEEPALIVE_PERMITTED = Duration.ofSeconds(1);
 
     /**
-     * Time limit for the answer to a keepalive and, where the system supports it, for the acknowledgement of sent data.
+     * The timeout for the response to a keepalive. Where the operating system supports it, it also applies to the TCP
+     * acknowledgement of sent data.
      */
     private static final Duration KEEPALIVE_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Short, because a lost host may not answer, and its name may already resolve to another address. */
+    /** This timeout is short because a lost host never responds, and its name may already resolve to a new address. */
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
     /**
-     * Repeats a question that changes nothing if its connection ends. The process of a node that has restarted may have
-     * left one that still seems to be open.
+     * Makes gRPC retry idempotent calls once if the connection breaks. After the other node has restarted, the
+     * connection to its previous process may still appear to be open.
      */
-    private static final Map<String, ?> RETRY_POLICY = Map.of(
-            "methodConfig",
-            List.of(Map.of(
-                    "name",
-                    Stream.of(NodeMessages.HANDSHAKE, NodeMessages.REMOVAL)
-                            .map(request -> Map.of(
-                                    "service",
-                                    NodeMessages.SERVICE,
-                                    "method",
-                                    String.valueOf(request.getBareMethodName())))
-                            .toList(),
-                    "retryPolicy",
-                    Map.of(
-                            "maxAttempts",
-                            2.0,
-                            "initialBackoff",
-                            "0.01s",
-                            "maxBackoff",
-                            "0.01s",
-                            "backoffMultiplier",
-                            1.0,
-                            "retryableStatusCodes",
-                            List.of(Code.UNAVAILABLE.name())))));
+    private static final Map<String, ?> RETRY_POLICY = retryOnce(List.of(NodeMessages.HANDSHAKE, NodeMessages.REMOVAL));
 
     private final NettyChannelBuilder channels;
     private ManagedChannel channel;
@@ -100,6 +79,21 @@ final class NodeLink implements AutoCloseable {
         channel = channels.build();
     }
 
+    /** Returns a gRPC service configuration that retries these methods once if the connection is unavailable. */
+    private static Map<String, ?> retryOnce(List<MethodDescriptor<byte[], byte[]>> methods) {
+        List<Map<String, String>> names = methods.stream()
+                .map(method -> Map.of("service", NodeMessages.SERVICE, "method", String.valueOf(method.getBareMethodName())))
+                .toList();
+        Map<String, ?> policy = Map.ofEntries(
+                Map.entry("maxAttempts", 2.0),
+                Map.entry("initialBackoff", "0.01s"),
+                Map.entry("maxBackoff", "0.01s"),
+                Map.entry("backoffMultiplier", 1.0),
+                Map.entry("retryableStatusCodes", List.of(Code.UNAVAILABLE.name())));
+        return Map.of("methodConfig", List.of(Map.of("name", names, "retryPolicy", policy)));
+    }
+
+    /** Configures the server side of the links: keepalives, and TLS if there is an identity. */
     static NettyServerBuilder serve(NettyServerBuilder server, @Nullable NodeIdentity identity) {
         server.permitKeepAliveTime(KEEPALIVE_PERMITTED.toMillis(), TimeUnit.MILLISECONDS);
         return identity == null ? server : server.sslContext(identity.forServer());
@@ -115,7 +109,7 @@ final class NodeLink implements AutoCloseable {
         if (current == null) {
             current = new MessageStream();
             stream = current;
-            // This may fail at once and set the field to null again.
+            // Opening may fail immediately and reset the field to null, so use the local variable.
             current.open(channel());
         }
         return current.send(message);
@@ -163,12 +157,12 @@ final class NodeLink implements AutoCloseable {
     }
 
     /**
-     * Returns a channel, replacing a failed one. gRPC would pause up to two minutes after a failure and fail all calls
-     * until then, even if the node is back.
+     * Returns the channel, and replaces it first if it has failed. After a failure, gRPC would back off for up to two
+     * minutes and fail all calls during that time, even if the node is reachable again.
      */
     private synchronized ManagedChannel channel() {
         ConnectivityState state = channel.getState(false);
-        // Calls fail shortly before the channel changes its state.
+        // A call fails shortly before the channel's state shows the failure, so hasFailed is checked too.
         if (state == ConnectivityState.TRANSIENT_FAILURE || (hasFailed && state != ConnectivityState.READY)) {
             channel.shutdown();
             channel = channels.build();
@@ -204,7 +198,7 @@ final class NodeLink implements AutoCloseable {
         channel.shutdownNow();
     }
 
-    /** Stream of messages, with the callers that wait for an answer. */
+    /** One gRPC stream of messages, and the callers that are waiting for their messages to be acknowledged. */
     private final class MessageStream implements StreamObserver<byte[]> {
         private final Queue<CompletableFuture<Void>> unanswered = new ArrayDeque<>();
         private @Nullable StreamObserver<byte[]> requests;
@@ -215,7 +209,10 @@ final class NodeLink implements AutoCloseable {
                     ClientCalls.asyncBidiStreamingCall(over.newCall(NodeMessages.FORWARD, CallOptions.DEFAULT), this);
         }
 
-        /** The caller must hold the link's lock, so that messages and callers have the same order. */
+        /**
+         * Sends a message. The caller must hold the link's monitor, so that acknowledgements are matched in sending
+         * order.
+         */
         CompletionStage<Void> send(byte[] message) {
             CompletableFuture<Void> answer = new CompletableFuture<>();
             synchronized (unanswered) {

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.jspecify.annotations.Nullable;
 
-/** Links by address. Thread-safe. */
+/** The {@link NodeLink}s to the other nodes, created on demand, one for each address. Thread-safe. */
 final class NodeLinks implements AutoCloseable {
     private final @Nullable SslContext tls;
     private final Map<String, NodeLink> links = new HashMap<>();
@@ -27,8 +27,10 @@ final class NodeLinks implements AutoCloseable {
     }
 
     /**
-     * Pauses between two calls. Returns whether this node is shutting down, or interrupts the thread. Both end the
-     * pause.
+     * Waits for the given time, or until these links are closed or the thread is interrupted. Retry loops use this as
+     * their pause.
+     *
+     * @return true if the wait was cut short, in which case the caller should stop
      */
     boolean awaitClose(Duration pause) {
         try {

@@ -7,25 +7,32 @@ import java.io.UncheckedIOException;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor.MethodType;
 
-/** gRPC methods between nodes, on the port and with the security of Ratis. */
+/** The gRPC methods that nodes call on each other. They share the port and the TLS settings of Ratis. */
 final class NodeMessages {
-    /** Releases without table levels use another name, so that neither side answers the other. */
+    /** Releases before 0.3 use another service name, so their nodes and current nodes cannot call each other. */
     static final String SERVICE = "flomd.Members";
 
     private static final MethodDescriptor.Marshaller<byte[]> BYTES = new Bytes();
 
-    /** Sends messages to the leader's state machine, in order. Each is confirmed by an empty answer. */
+    /**
+     * Streams messages to the leader's state machine, in order. The leader acknowledges each with an empty response.
+     */
     static final MethodDescriptor<byte[], byte[]> FORWARD = method("Tell", MethodType.BIDI_STREAMING);
     /** Exchanges {@link NodeHandshake}s. */
     static final MethodDescriptor<byte[], byte[]> HANDSHAKE = method("Meet", MethodType.UNARY);
     /** Makes a node with an empty disk join the leader's cluster. */
     static final MethodDescriptor<byte[], byte[]> JOIN = method("Join", MethodType.UNARY);
-    /** Asks the leader to change the members. Returns the reason for a refusal, or an empty text. */
+    /** Asks the leader to change the members. The response is the reason for a refusal, or empty on success. */
     static final MethodDescriptor<byte[], byte[]> CHANGE = method("Change", MethodType.UNARY);
 
-    /** Asks a node to drain its clients before its removal. Returns what it waits for, or an empty text. */
+    /**
+     * Asks a node to drain its clients before its removal. The response says what the node is still waiting for, or is
+     * empty when it has finished.
+     */
     static final MethodDescriptor<byte[], byte[]> DRAIN = method("Leave", MethodType.UNARY);
-    /** Asks who removed the member with an id, and why. Returns an empty text if it was not removed. */
+    /**
+     * Asks who removed the member with a given id, and why. The response is empty if the member has not been removed.
+     */
     static final MethodDescriptor<byte[], byte[]> REMOVAL = method("Removal", MethodType.UNARY);
 
     /** Asks for the time of a node, in microseconds since the epoch. */

@@ -14,13 +14,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Membership of a node, stored in its data directory and sent to other nodes.
+ * A node's membership state. It is stored in the file {@code node} of the data directory and sent to other nodes in
+ * handshakes. Immutable.
  *
- * @param id member id of the data directory, which Ratis uses as the peer id
- * @param cluster id of the cluster; null for {@link State#NEW}
- * @param founders ids and addresses of the first members, sorted; empty for a node that joined later
- * @param hasSeenCluster whether this node has heard from an existing cluster while it had no log
- * @param removal who removed the node, and why, in one line; empty unless {@link State#REMOVED}
+ * @param id the member id of the data directory, which Ratis uses as the peer id
+ * @param cluster the cluster id; null for {@link State#NEW}
+ * @param founders the ids and addresses of the members that bootstrapped the cluster, sorted; empty for a node that
+ *     joined later
+ * @param hasSeenCluster whether this node heard from an existing cluster while it had no log, in which case it must not
+ *     bootstrap one
+ * @param removal who removed the node, and why, in one line; empty unless the state is {@link State#REMOVED}
  */
 record NodeRecord(
         String id,
@@ -31,13 +34,18 @@ record NodeRecord(
         Lineage lineage,
         String removal) {
 
-    /** Format of a record that earlier releases would misread, because they take the name for the member id. */
+    /**
+     * The current file format. Earlier releases must refuse it, because they would use the node name as the member id.
+     */
     private static final String FORMAT = "3";
 
-    /** Format of all handshakes, and of members that joined under an earlier release and may return to it. */
+    /**
+     * The format of all handshakes. It is also the file format of members that joined under an earlier release, so that
+     * they can be rolled back to it.
+     */
     private static final String FORMAT_2 = "2";
 
-    /** Format of releases without table levels; only read. */
+    /** The file format of releases before 0.3. It is read but never written. */
     private static final String FORMAT_1 = "1";
 
     NodeRecord {
@@ -48,11 +56,11 @@ record NodeRecord(
     }
 
     /**
-     * Recoveries that led to a cluster.
+     * The history of recoveries from which a cluster originates.
      *
-     * @param predecessors ids of the clusters from which it was recovered, oldest first
-     * @param recoveredTerm last term before the latest recovery, or 0. Every member knows it, because any of them may
-     *     be the first to write an entry
+     * @param predecessors the ids of the clusters from which it was recovered, oldest first
+     * @param recoveredTerm the last term before the latest recovery, or 0. Every member stores it, because any member
+     *     may become the first leader that writes an entry after the recovery
      */
     record Lineage(List<UUID> predecessors, long recoveredTerm) {
         static final Lineage NONE = new Lineage(List.of(), 0);
@@ -62,7 +70,7 @@ record NodeRecord(
         }
     }
 
-    /** Thrown for data in a format of a later release. */
+    /** Thrown if a record has a format that only a later release can read. */
     static final class LaterFormatException extends IllegalArgumentException {
         private static final long serialVersionUID = 1L;
 
@@ -78,12 +86,12 @@ record NodeRecord(
         /** The node has agreed to bootstrap this cluster, but has no log yet. */
         PREPARED,
         /**
-         * The log is from a release without table levels, which cannot share it with this release. The disk stays
-         * unchanged until a majority runs this release.
+         * The log was written by a release before 0.3, whose nodes cannot share a cluster with this release. The data
+         * directory stays unchanged until a majority of the nodes has been upgraded.
          */
         EARLIER,
         MEMBER,
-        /** The node was removed. Its log is useless. */
+        /** The node has been removed from its cluster, and its log can no longer be used. */
         REMOVED
     }
 
@@ -98,8 +106,8 @@ record NodeRecord(
     }
 
     /**
-     * Returns the log's id in Ratis. Releases without table levels use another one, so that neither side accepts the
-     * other's messages.
+     * Returns the Raft group id for a cluster. Releases before 0.3 derive a different id, so their nodes and current
+     * nodes reject each other's Raft messages.
      */
     static UUID logOf(UUID cluster) {
         return UUID.nameUUIDFromBytes(Utf8.encode(cluster + "/" + FORMAT_2));
@@ -117,18 +125,18 @@ record NodeRecord(
         return new NodeRecord(id, State.PREPARED, newCluster, newFounders, hasSeenCluster, lineage, "");
     }
 
-    /** Returns the record of a member of the cluster that this record already names. */
+    /** Returns this record with the state {@link State#MEMBER}, for the cluster that it already names. */
     NodeRecord member() {
         return new NodeRecord(id, State.MEMBER, cluster, founders, false, lineage, "");
     }
 
-    /** Returns the record of a node that an administrator adds to the cluster of this leader. */
+    /** Returns this node's record after an administrator has added it to the given leader's cluster. */
     NodeRecord joined(NodeRecord leader) {
         return new NodeRecord(id, State.MEMBER, leader.cluster, List.of(), false, leader.lineage, "");
     }
 
     /**
-     * Returns the record of the only member of a new cluster that continues with this node's log.
+     * Returns this node's record after a recovery, as the only member of a new cluster that continues the node's log.
      *
      * @param survivor new member id and address of this node
      * @param lastTerm last term that this node has seen

@@ -9,18 +9,18 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 
-/** Server side of {@link NodeMessages}. */
+/** The server side of the {@link NodeMessages}. */
 final class NodeService {
     private static final byte[] EMPTY = {};
 
     private NodeService() {}
 
     /**
-     * Several threads may call these functions at once.
+     * Creates the gRPC service. Several threads may call the given functions concurrently.
      *
-     * @param onMessage receives a message for the leader's state machine; returns whether this node leads and accepted
-     *     it
-     * @param answers answers each kind of question; may block
+     * @param onMessage receives a message for the leader's state machine, and returns false if this node is not the
+     *     leader
+     * @param answers the handler for each request-response method; handlers may block
      */
     static ServerServiceDefinition of(
             Predicate<byte[]> onMessage, Map<MethodDescriptor<byte[], byte[]>, UnaryOperator<byte[]>> answers) {
@@ -31,7 +31,7 @@ final class NodeService {
         return service.build();
     }
 
-    /** Returns a function of bytes for one of texts. */
+    /** Adapts a handler of strings to a handler of UTF-8 bytes. */
     static UnaryOperator<byte[]> ofText(UnaryOperator<String> answer) {
         return request -> Utf8.encode(answer.apply(Utf8.decode(request)));
     }
@@ -64,7 +64,7 @@ final class NodeService {
 
         @Override
         public void onError(Throwable failure) {
-            // The other node is gone. It repeats what was not confirmed.
+            // The sender has disconnected. It will resend the messages that were not acknowledged.
         }
 
         @Override

@@ -6,17 +6,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings of this node and its cluster.
+ * The settings of this node's Raft log.
  *
- * @param node name of this node, one of the members
- * @param members nodes that bootstrap the cluster, and addresses at which members may be found later
- * @param directory directory for the log and the snapshots of this node
+ * @param node the name of this node, which must be one of the members
+ * @param members the nodes that bootstrap the cluster; later, additional addresses at which to look for members
+ * @param directory the directory for this node's log and snapshots
  * @param bootstrap whether this node may form a new cluster while its directory is empty
- * @param listenHost host or address for the port for other nodes; null for all addresses of this host
- * @param listenPort port for other nodes
- * @param electionTimeout longest silence of a leader before an election; the shortest is half of it
- * @param maxClockDifference largest difference from the members' median time with which this node leads
- * @param snapshotBytes growth of the log after which a snapshot is written
+ * @param listenHost the host or address on which to listen for other nodes; null for all addresses of this host
+ * @param listenPort the port on which to listen for other nodes
+ * @param electionTimeout the longest time that a follower waits for the leader before it starts an election; the
+ *     shortest is half of it
+ * @param maxClockDifference how far the leader's clock may differ from the median of all members
+ * @param snapshotBytes the number of bytes by which the log grows before a snapshot is written
  */
 public record NodeSettings(
         String node,
@@ -30,9 +31,9 @@ public record NodeSettings(
         long snapshotBytes,
         Release release) {
     /**
-     * Release of flomd.
+     * A release of flomd.
      *
-     * @param level highest table level that it supports
+     * @param level the highest table level that the release supports
      */
     public record Release(String name, int level) {}
 

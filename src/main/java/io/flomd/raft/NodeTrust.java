@@ -7,11 +7,13 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Checks certificates of other nodes for incoming and outgoing connections. */
+/** A trust manager that applies the same check to incoming and outgoing connections between nodes. */
 abstract class NodeTrust extends X509ExtendedTrustManager {
     /**
-     * @param chain certificate of the other node first; TLS proves that the node has its key
-     * @throws CertificateException if it is no node of this cluster
+     * Checks that the peer is a node of this cluster.
+     *
+     * @param chain the peer's certificate chain, leaf first; TLS has proved that the peer has the leaf's private key
+     * @throws CertificateException if the peer is not a node of this cluster
      */
     abstract void check(X509Certificate[] chain) throws CertificateException;
 

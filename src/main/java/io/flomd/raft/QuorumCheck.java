@@ -11,19 +11,20 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.util.Timestamp;
 
 /**
- * Asks Ratis on the leader which voters take part. A voter does if it answers a request that was sent after the check
- * began, and has every entry that was committed by then. A process that merely runs, such as a node with an empty disk,
- * does not count.
+ * Determines, on the leader, which voters are active. A voter is active if it responds to an AppendEntries request that
+ * was sent after the check began, and has every entry that was committed at that time. A running process is not enough:
+ * a node with an empty disk, for example, does not count.
  *
- * @param timeout longest wait for voters to answer
+ * @param timeout the longest time to wait for voters to respond
  */
 record QuorumCheck(Followers followers, NodeLinks links, Duration timeout) {
 
     private static final Duration PAUSE = Duration.ofMillis(20);
 
     /**
-     * Checks that majorities of both the remaining and the present voters take part, because both must commit the
-     * removal. Ratis 3.3.0 keeps a leader without a majority for as long as any follower acknowledges new entries.
+     * Checks that a majority of the remaining voters and a majority of the current voters are active, because both must
+     * commit the removal. Being the leader does not prove this: in Ratis 3.3.0, a leader without a majority stays in
+     * office as long as any follower acknowledges new entries.
      */
     void requireMajority(RaftServer.Division leader, String removed, List<RaftPeer> remaining)
             throws RefusedChangeException {
@@ -40,7 +41,7 @@ record QuorumCheck(Followers followers, NodeLinks links, Duration timeout) {
         }
     }
 
-    /** Returns the names of the voters that do not take part, or none if a majority does. */
+    /** Returns the names of the inactive voters, or an empty list if a majority is active. */
     private List<String> missingForMajority(RaftServer.Division leader, List<RaftPeer> voters) {
         int majority = voters.size() / 2 + 1;
         List<RaftPeer> following = await(leader, voters, majority);
@@ -60,7 +61,7 @@ record QuorumCheck(Followers followers, NodeLinks links, Duration timeout) {
                 : String.join(", ", absent) + " do not follow the leader; " + remedy + " those nodes first";
     }
 
-    /** Waits until this many of the voters take part, or the timeout is over. Returns those that do. */
+    /** Waits until {@code enough} of the voters are active or the timeout expires, and returns the active ones. */
     List<RaftPeer> await(RaftServer.Division leader, List<RaftPeer> voters, int enough) {
         Timestamp start = Timestamp.currentTime();
         long committed = leader.getRaftLog().getLastCommittedIndex();

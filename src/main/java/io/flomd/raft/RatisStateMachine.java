@@ -20,17 +20,20 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects a {@link ReplicatedStateMachine} to Ratis. Every failure here ends the process, because the state may be
- * inconsistent.
+ * Adapts a {@link ReplicatedStateMachine} to the state machine interface of Ratis. Any failure in this class is a fatal
+ * error, because the state may be inconsistent afterwards.
  */
 final class RatisStateMachine extends BaseStateMachine {
-    /** Estimated heap for an entry in addition to its bytes. After a start, the whole log is in memory. */
+    /**
+     * The estimated heap overhead of an entry, in addition to its content. It counts towards the next snapshot, because
+     * Ratis loads the whole log into memory at startup.
+     */
     private static final int HEAP_BYTES = 512;
 
     private final ReplicatedStateMachine machine;
     /**
-     * Reports changes of leadership, in order and without blocking. Ratis reports a loss while it holds the lock that
-     * the state machine needs for its first proposal.
+     * Delivers leadership changes to the state machine in order and without blocking. Blocking could deadlock: Ratis
+     * reports the loss of leadership while it holds a lock that the state machine needs for its first proposal.
      */
     private final SynchronizationContext leadership;
 
@@ -45,8 +48,8 @@ final class RatisStateMachine extends BaseStateMachine {
     private volatile boolean isClosing;
 
     /**
-     * @param onElected called when this node can begin to {@link #lead}
-     * @param onClosedByRatis called once if Ratis closes the log by itself; must not block
+     * @param onElected called when this node has won an election and may call {@link #lead}
+     * @param onClosedByRatis called once if Ratis closes the log on its own; must not block
      */
     RatisStateMachine(
             ReplicatedStateMachine machine,
@@ -83,7 +86,10 @@ final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Prepares for a complete snapshot of the leader, with which Ratis replaces the files. */
+    /**
+     * Called when Ratis has received a complete snapshot from the leader and is about to replace the local ones with
+     * it.
+     */
     @Override
     public void pause() {
         snapshots.prepareReplacement();
@@ -131,7 +137,10 @@ final class RatisStateMachine extends BaseStateMachine {
         return snapshots.offer(getLastAppliedTermIndex(), bytes);
     }
 
-    /** Notes the term, because each leader begins with such an entry. */
+    /**
+     * Records the current term. Every leader begins its term with a configuration entry, so this is called for each
+     * term.
+     */
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
         newestTerm = term;
@@ -142,7 +151,7 @@ final class RatisStateMachine extends BaseStateMachine {
         onElected.run();
     }
 
-    /** Reports that this node leads, if it does and has not reported it. */
+    /** Tells the state machine that this node is the leader, unless it is not or the state machine already knows. */
     void lead() {
         synchronized (leadership) {
             // The node may have lost leadership in the meantime.
@@ -184,7 +193,10 @@ final class RatisStateMachine extends BaseStateMachine {
         fatalErrors.onFatalError("the log on disk", cause);
     }
 
-    /** Reports that Ratis closed the log by itself, because this node was removed or after repeated failures. */
+    /**
+     * Reports if Ratis has closed the log on its own, which it does when this node is removed or after repeated
+     * failures.
+     */
     @Override
     public void close() {
         if (!isClosing) {

@@ -20,18 +20,19 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects requests that Ratis must not process.
+ * A gRPC interceptor that rejects two kinds of Raft requests before Ratis sees them:
  *
  * <ul>
- *   <li>Requests for another member, whose former address this node has. Ratis would count this node's disk twice.
- *   <li>Requests of a leader that knows more of this node's log than its disk contains. The disk is then an old copy,
- *       for example of a virtual machine. Leaders report how far each node has committed the log, and all nodes
- *       remember it.
+ * <li>Requests that are addressed to another member, whose former address this node now has. If Ratis processed them,
+ * this node would count twice towards a majority.
+ * <li>Requests that show that this node once had more entries than its disk has now. The disk is then a stale copy,
+ * such as a restored virtual machine. This can be detected because leaders distribute the commit index of every node,
+ * and all nodes remember it.
  * </ul>
  *
- * @param node member id of this node
- * @param onStaleCopy receives the problem with the disk; called by any thread, perhaps repeatedly
- * @param onPredecessorCalled called for each request that is meant for another disk with the name of this node
+ * @param node the member id of this node
+ * @param onStaleCopy receives a description if the disk is a stale copy; called on any thread, possibly repeatedly
+ * @param onPredecessorCalled called for each request that is addressed to another data directory with this node's name
  */
 record RequestCheck(
         String node,
@@ -77,7 +78,8 @@ record RequestCheck(
             return "this is the node " + node + ", not " + addressee;
         }
         RaftServer.Division current = division.get();
-        // While a node is being added, other nodes may remember its previous disk.
+        // Skip the check while this node is being added, because the others may remember the commit index of its
+        // previous disk.
         if (current == null || !(message instanceof AppendEntriesRequestProto request) || request.getInitializing()) {
             return null;
         }

@@ -19,11 +19,14 @@ import java.security.Signature;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 
-/** Creates a self-signed certificate in DER (RFC 5280, section 4.1). The JDK offers this only in its keytool. */
+/**
+ * Creates a self-signed X.509 certificate (RFC 5280, section 4.1). The JDK has no public API for this, only keytool.
+ */
 final class SelfSignedCertificate {
-    /** Object ids 2.5.4.3 and 1.2.840.10045.4.3.2. */
+    /** The object id 2.5.4.3. */
     private static final byte[] COMMON_NAME = {0x55, 0x04, 0x03};
 
+    /** The object id 1.2.840.10045.4.3.2. */
     private static final byte[] ECDSA_WITH_SHA256 = {0x2A, (byte) 0x86, 0x48, (byte) 0xCE, 0x3D, 0x04, 0x03, 0x02};
     private static final byte[] V3 = {2};
 
@@ -32,8 +35,8 @@ final class SelfSignedCertificate {
     /**
      * Creates a certificate that never expires.
      *
-     * @param keys pair of an elliptic curve
-     * @param serial positive, at most 20 bytes
+     * @param keys an elliptic curve key pair
+     * @param serial the serial number, which must be positive and at most 20 bytes long
      */
     static X509Certificate of(String commonName, KeyPair keys, BigInteger serial) throws GeneralSecurityException {
         byte[] algorithm = element(SEQUENCE, element(OBJECT_ID, ECDSA_WITH_SHA256));

@@ -24,20 +24,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Identity of nodes that share a secret instead of a certificate authority. Each node creates a key at startup, and a
- * certificate whose serial number is an HMAC of the public key. TLS proves that the node has the key, and the HMAC that
- * it knows the secret.
+ * Authenticates nodes with a shared secret instead of a certificate authority. At startup, each node generates a key
+ * pair and a self-signed certificate whose serial number is an HMAC of the public key. TLS proves that a peer has the
+ * private key, and the HMAC proves that it knows the secret.
  *
- * <p>Every caller sees the certificate and can test guesses offline, so the secret is stretched first.
+ * <p>Anyone who connects sees the certificate and can test guesses of the secret offline, so the HMAC key is derived
+ * from the secret with PBKDF2.
  */
 public final class SharedSecret {
-    /** In characters. */
+    /** The minimum length of the secret, in characters. */
     public static final int MIN_LENGTH = 16;
 
-    /** Longest serial number that RFC 5280 allows. */
+    /** The HMAC is truncated to the longest serial number that RFC 5280 allows. */
     private static final int HMAC_BYTES = 20;
 
-    /** Pause between warnings, since nodes call each other several times a second. */
+    /** The minimum time between two warnings. A node with the wrong secret connects several times per second. */
     private static final long WARNING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedSecret.class);
@@ -46,7 +47,9 @@ public final class SharedSecret {
     private static final int KEY_BITS = 256;
     private static final byte[] SALT = "flomd nodes, 1".getBytes(StandardCharsets.US_ASCII);
 
-    /** Subject of the certificates that nodes create. An attacker may send any other text. */
+    /**
+     * The subject of a genuine node certificate. Other subjects are not logged, because an attacker can choose them.
+     */
     private static final Pattern NAME = Pattern.compile("CN=([A-Za-z0-9-]{1,63})");
 
     private final SecretKeySpec key;
@@ -59,9 +62,9 @@ public final class SharedSecret {
     }
 
     /**
-     * Creates the identity of a node. Takes a tenth of a second.
+     * Creates the TLS identity of a node. This takes about a tenth of a second.
      *
-     * @param node name for log messages
+     * @param node the node's name, which other nodes use in log messages
      */
     public static NodeIdentity identity(String node, String secret) {
         try {
@@ -80,8 +83,8 @@ public final class SharedSecret {
     }
 
     /**
-     * Returns the HMAC of the key, beginning with the bits 01, so that the serial number is positive and of constant
-     * length.
+     * Returns the truncated HMAC of a public key. The first two bits are set to 01, so that the result is a positive
+     * serial number of constant length.
      */
     private byte[] hmac(PublicKey of) throws GeneralSecurityException {
         Mac mac = Mac.getInstance(key.getAlgorithm());
@@ -109,7 +112,10 @@ public final class SharedSecret {
             }
         }
 
-        /** Logs the reason at a node that is already a member, whose connections would otherwise fail silently. */
+        /**
+         * Logs that a peer has a different secret. On an existing member, nothing else would report the refused
+         * connections.
+         */
         private void warn(X509Certificate other) {
             long now = System.nanoTime();
             long next = nextWarning.get();

@@ -23,12 +23,15 @@ import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 
-/** Snapshot on disk: a magic number, then each segment after its length and CRC-32C, then a length of 0. */
+/**
+ * Reads and writes a snapshot file. The file begins with a magic number. Each segment follows as its length, its
+ * CRC-32C and its content. A length of 0 marks the end.
+ */
 final class SnapshotFile implements Iterator<byte[]>, AutoCloseable {
     private static final int VERSION = 1;
     /** "flomsnp", with the version in the last byte. */
     private static final long MAGIC = 0x666C6F6D736E7000L | VERSION;
-    /** Longer than any segment, so that a damaged length does not exhaust the heap. */
+    /** An upper bound on a segment's length, so that a corrupt length field cannot exhaust the heap. */
     private static final int MAX_SEGMENT_BYTES = 64 << 20;
 
     private static final int BUFFER_BYTES = 1 << 16;
@@ -58,7 +61,9 @@ final class SnapshotFile implements Iterator<byte[]>, AutoCloseable {
         }
     }
 
-    /** Opens a file to read its segments. {@link #next} throws an {@link UncheckedIOException} for a damaged one. */
+    /**
+     * Opens a file to read its segments. {@link #next} throws an {@link UncheckedIOException} if a segment is damaged.
+     */
     static SnapshotFile open(Path file) throws IOException {
         return new SnapshotFile(file, Files.newInputStream(file));
     }

@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes snapshots on its own thread when the log has grown enough, and keeps the last two. The log is purged up to the
- * older one, so that a slow node still finds its entries. Otherwise it would install a snapshot and lose its clients.
+ * Writes a snapshot on a background thread whenever the log has grown enough, and keeps the last two snapshots. The log
+ * is purged only up to the older one, so that a slow follower can still catch up from log entries. A follower that has
+ * to install a snapshot instead loses its clients' sessions.
  */
 final class SnapshotManager implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotManager.class);
@@ -33,13 +34,13 @@ final class SnapshotManager implements AutoCloseable {
     private final ExecutorService writer = Executors.newSingleThreadExecutor(task ->
             Daemon.newBuilder().setName("flom-snapshots").setRunnable(task).build());
 
-    /** Changes when snapshots that are being written become useless. */
+    /** Incremented to cancel the snapshot that is being written. */
     private volatile long generation;
     /** Whether Ratis is replacing the snapshots of this node with a received one. */
     private boolean isReplaced;
 
     private volatile boolean isWriting;
-    /** Index up to which the log can be purged, until Ratis has asked for it; or -1. */
+    /** The index up to which the log can be purged, or -1 once {@link #offer} has passed it to Ratis. */
     private volatile long purgeable = NONE;
 
     private long logBytes;
@@ -58,7 +59,7 @@ final class SnapshotManager implements AutoCloseable {
      * Restores the state machine from the last snapshot.
      *
      * @return the last entry in the snapshot, or null if there is none
-     * @throws IOException like {@link SnapshotStore#open}
+     * @throws IOException for the reasons given at {@link SnapshotStore#open}
      */
     synchronized @Nullable TermIndex restore() throws IOException {
         generation++;
@@ -80,7 +81,10 @@ final class SnapshotManager implements AutoCloseable {
         return last.getTermIndex();
     }
 
-    /** Gives up snapshots that are being written, because Ratis will replace them with a received one. */
+    /**
+     * Cancels the snapshot that is being written, because Ratis is about to install one that it received from the
+     * leader.
+     */
     synchronized void prepareReplacement() {
         generation++;
         isReplaced = true;

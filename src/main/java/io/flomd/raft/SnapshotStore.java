@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Last two snapshots of a node, each with a digest for other nodes. Ratis asks for the last one with every message, so
- * its description stays in memory. Only one thread at a time may change the folder.
+ * Stores the last two snapshots of a node. Each has an MD5 file, which Ratis needs to send the snapshot to another
+ * node. Ratis asks for the latest snapshot on every message, so its description is cached in memory. Only one thread at
+ * a time may modify the store.
  */
 final class SnapshotStore implements StateMachineStorage {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);
@@ -39,8 +40,9 @@ final class SnapshotStore implements StateMachineStorage {
     private volatile @Nullable SingleFileSnapshotInfo last;
 
     /**
-     * Completes or removes what a crash interrupted. Ratis receives a snapshot among the drafts, renames the folder of
-     * this node, and moves the received one there.
+     * Cleans up after a crash during the installation of a snapshot. Ratis receives a snapshot in the drafts folder,
+     * renames the local snapshot folder, and then moves the received folder into its place. A crash can happen between
+     * any two of these steps.
      */
     @Override
     public void init(RaftStorage storage) throws IOException {
@@ -70,7 +72,7 @@ final class SnapshotStore implements StateMachineStorage {
         }
     }
 
-    /** Syncs a received snapshot to disk, and deletes incomplete ones, which have no digest. */
+    /** Syncs a received snapshot to disk, and deletes incomplete downloads, which have no digest file. */
     void syncReceived() throws IOException {
         for (Path received : files(drafts, RECEIVED)) {
             if (files(received, ANY).stream().noneMatch(file -> file.toString().endsWith(DIGEST))) {
@@ -85,12 +87,12 @@ final class SnapshotStore implements StateMachineStorage {
     }
 
     /**
-     * Opens the newest undamaged snapshot. The log reaches back to the older one, so a single damaged file loses
-     * nothing.
+     * Opens the newest undamaged snapshot. The log reaches back to the older snapshot, so nothing is lost if only the
+     * newer one is damaged.
      *
-     * @return the snapshot, or null if the log contains everything
-     * @throws DamagedFileException if undamaged files do not cover all entries
-     * @throws StartRefusedException if a later release has written the newest one, or a file is missing
+     * @return the snapshot, or null if there is none and the log starts with its first entry
+     * @throws DamagedFileException if the undamaged files do not cover all entries
+     * @throws StartRefusedException if a later release wrote the newest snapshot, or a file is missing
      */
     @Nullable
     SingleFileSnapshotInfo open() throws IOException {
@@ -110,6 +112,17 @@ final class SnapshotStore implements StateMachineStorage {
                 damage = damage == null ? e : damage;
             }
         }
+        checkLogFollowsSnapshot(files, damage);
+        return last;
+    }
+
+    /**
+     * Checks that the log contains every entry after the snapshot that was opened.
+     *
+     * @param files all snapshots, newest first
+     * @param damage the damage in the newest snapshot, or null if it is intact
+     */
+    private void checkLogFollowsSnapshot(List<Path> files, @Nullable DamagedFileException damage) throws IOException {
         long next = last == null ? 0 : last.getIndex() + 1;
         List<LogFile> entries = LogFile.all(log);
         if (damage != null) {
@@ -122,7 +135,6 @@ final class SnapshotStore implements StateMachineStorage {
                     log + " begins with entry " + entries.get(0).first() + ", and " + folder
                             + " has no snapshot with what was before: files are missing");
         }
-        return last;
     }
 
     private static boolean reaches(List<LogFile> entries, long from, long to) throws IOException {
@@ -148,7 +160,10 @@ final class SnapshotStore implements StateMachineStorage {
         return new SingleFileSnapshotInfo(new FileInfo(file, digest), termIndex(file));
     }
 
-    /** Returns null if the digest is unreadable, because it can be computed again. */
+    /**
+     * Returns the digest that was stored with a snapshot, or null if it cannot be read. The caller then computes it
+     * again.
+     */
     private static @Nullable MD5Hash storedDigest(Path file) {
         try {
             return MD5FileUtil.readStoredMd5ForFile(file.toFile());
@@ -188,6 +203,6 @@ final class SnapshotStore implements StateMachineStorage {
 
     @Override
     public void format() {
-        // The folder is empty.
+        // There is nothing to format, because the folder of a new log is empty.
     }
 }

@@ -3,7 +3,7 @@ package io.flomd.raft;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Thrown if a node cannot start with these settings or on this disk. */
+/** Thrown if a node cannot start with its settings or its data directory. The message tells the operator why. */
 public final class StartRefusedException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -15,7 +15,10 @@ public final class StartRefusedException extends IOException {
         super("the log in " + log + " cannot be opened: " + cause, cause);
     }
 
-    /** Unwraps a failure that Ratis reports. Returns flomd's own exception, or a new one with the innermost cause. */
+    /**
+     * Unwraps a failure that Ratis reports. Returns the first {@code StartRefusedException} or {@link
+     * DamagedFileException} among its causes, or else a new exception for the root cause.
+     */
     static IOException of(Path log, Throwable failure) {
         Throwable cause = failure;
         while (!(cause instanceof StartRefusedException) && !(cause instanceof DamagedFileException)) {

@@ -4,8 +4,8 @@ import io.flomd.raft.LogFile.LogRecord;
 import java.nio.ByteBuffer;
 
 /**
- * Distinguishes a last record that was never complete from one that was damaged later. A power failure leaves unwritten
- * sectors, which contain zeros. A changed bit leaves no such hole.
+ * Distinguishes a torn write from later corruption in the last record of a log file. A power failure during a write
+ * leaves unwritten sectors, which read as zeros because the file is preallocated. A flipped bit leaves no such gap.
  */
 final class TornRecord {
     private static final int SECTOR_BYTES = 512;
@@ -21,7 +21,8 @@ final class TornRecord {
     }
 
     /**
-     * Whether the record at this offset is the last one, and lacks its end or a sector.
+     * Whether the record at offset {@code at} is the last one in the file, and either its end or one of its sectors was
+     * never written.
      *
      * @param dataEnd offset after the last byte of the file that is not zero
      */
@@ -39,7 +40,10 @@ final class TornRecord {
                 : dataEnd <= end && (isEndMissing(end) || isSectorMissing(end));
     }
 
-    /** Whether one changed bit in the length explains the damage. Such a record seems to end elsewhere. */
+    /**
+     * Whether flipping one bit of the length field makes the record valid. Such a record is corrupt, although its wrong
+     * length can make it look incomplete.
+     */
     private boolean hasFlippedLengthBit() {
         ByteBuffer copy = ByteBuffer.allocate(content.limit() - at);
         copy.put(content.slice(at, copy.limit())).flip();
@@ -81,7 +85,8 @@ final class TornRecord {
         if (missing <= 0 || missing >= LogRecord.CHECKSUM_BYTES) {
             return missing > 0;
         }
-        // Compare only the bytes that exist. They must match, because checksums may end with zeros.
+        // Part of the checksum reads as zeros, but a complete checksum may end with zeros too. The record is torn only
+        // if the written bytes match the expected checksum and a single flipped bit cannot explain the rest.
         int sumAt = (int) end - LogRecord.CHECKSUM_BYTES;
         int found = 0;
         for (int i = 0; i < LogRecord.CHECKSUM_BYTES; i++) {
@@ -92,7 +97,7 @@ final class TornRecord {
                 && (end > content.limit() || Integer.bitCount(difference) > 1);
     }
 
-    /** Whether a sector is unwritten. Ignores the first and the last one. */
+    /** Whether a sector that lies entirely within the record contains only zeros. */
     private boolean isSectorMissing(long end) {
         for (int sector = sectorEnd(at); sector + SECTOR_BYTES <= end; sector += SECTOR_BYTES) {
             if (isZero(sector, sector + SECTOR_BYTES)) {

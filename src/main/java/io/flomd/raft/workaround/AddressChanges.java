@@ -4,14 +4,14 @@ import java.util.List;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftConfiguration;
 
-/** Makes Ratis commit new addresses. Ratis 3.3.0 ignores a configuration in which only addresses have changed. */
+/** Makes Ratis commit a change of addresses. Ratis 3.3.0 ignores a new configuration if only addresses have changed. */
 public final class AddressChanges {
 
     private AddressChanges() {}
 
     /**
-     * Returns the voters with equal priorities, so that any of them may lead. If the voters are the current ones, the
-     * priority alternates between 0 and 1, which Ratis treats as a change.
+     * Returns the voters with a priority that makes Ratis see a change. All voters get the same priority, so that any
+     * of them can be elected. If the set of voters is unchanged, that priority alternates between 0 and 1.
      */
     public static List<RaftPeer> makeVisible(RaftConfiguration now, List<RaftPeer> voters) {
         boolean isSame = voters.size() == now.getCurrentPeers().size()

@@ -11,20 +11,24 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Gives each election more time than the last one until a node leads. A vote counts only when it is on disk, and Ratis
- * 3.3.0 repeats an election after a fixed time. With slower disks, no node would ever lead. Not thread-safe.
+ * Increases the election timeout after each failed election, until a leader is elected. A node must write its vote to
+ * disk before the vote counts, and Ratis 3.3.0 restarts an election after a fixed time. If the disks were slower than
+ * that, no election would ever succeed. Not thread-safe.
  */
 public final class ElectionTimeout {
-    /** Longest election, and longest time for a vote. */
+    /** The upper limit for the election timeout, which is also the timeout of a vote request. */
     public static final long MAX_MILLIS = 10_000;
-    /** Whether Ratis uses the timeouts of the first election, which can change. */
+    /**
+     * The private flag that makes Ratis use its "first election" timeouts. Unlike the regular timeouts, those can be
+     * changed at run time.
+     */
     private static final Field IS_FIRST = isFirst();
 
     private final long usualMillis;
-    /** Term of the last leader, or of the start. */
+    /** The last term in which a leader was known, or the term at startup. */
     private long lastTerm = -1;
 
-    /** @param usual longest time of the first election after a leader is lost */
+    /** @param usual the timeout of the first election after a leader is lost */
     public ElectionTimeout(Duration usual) {
         usualMillis = usual.toMillis();
     }
@@ -40,19 +44,19 @@ public final class ElectionTimeout {
         }
     }
 
-    /** Called at intervals. */
+    /** Adjusts the timeout to the number of elections that have failed. Must be called periodically. */
     public void update(RaftServer.Division division) {
         DivisionInfo info = division.getInfo();
         if (lastTerm < 0 || info.getLeaderId() != null) {
             lastTerm = info.getCurrentTerm();
         }
-        // Elections without a majority do not begin a term.
+        // An attempt that fails in the pre-vote does not increase the term, so only real elections are counted.
         long elections = 1 + info.getCurrentTerm() - lastTerm;
         long millis = Math.min(MAX_MILLIS, elections * usualMillis);
         boolean isLonger = millis > usualMillis;
         if (isLonger) {
             RaftProperties settings = division.getRaftServer().getProperties();
-            // In this order, because Ratis may read the two in between.
+            // Raise the maximum before the minimum, because Ratis may read both between the two calls.
             RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(settings, time(millis));
             RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(settings, time(millis / 2));
         }

@@ -21,15 +21,16 @@ import org.apache.ratis.util.ProtoUtils;
  * addresses until its next start. This happens in three cases:
  *
  * <ul>
- *   <li>The configuration arrives with entries that replace those of an earlier leader.
- *   <li>The leader repeats entries that precede the configuration.
- *   <li>An outdated snapshot arrives.
+ * <li>The configuration arrives with entries that replace those of an earlier leader.
+ * <li>The leader repeats entries that precede the configuration.
+ * <li>An outdated snapshot arrives.
  * </ul>
  */
 record FollowerConfiguration(RaftServer server) {
 
     /**
-     * Passes entries to Ratis, unless the log has them already. Ratis then receives a heartbeat that follows them.
+     * Passes entries to Ratis. If the log already contains them, passes a heartbeat with the same position instead,
+     * because repeated entries would make Ratis forget later configurations.
      *
      * @param request a request with at least one entry; all earlier requests must have been answered
      */
@@ -54,7 +55,10 @@ record FollowerConfiguration(RaftServer server) {
         return server.appendEntriesAsync(heartbeat).thenApply(reply -> asReplyToEntries(reply, last));
     }
 
-    /** Makes a stored entry known as a configuration, if it is one. Ratis has no public method for this. */
+    /**
+     * Makes Ratis use a stored entry as its current configuration, if the entry is a configuration. Ratis has no public
+     * method for this.
+     */
     private static void adopt(RaftServer.Division follower, LogEntryProto entry) {
         if (!entry.hasConfigurationEntry()) {
             return;
@@ -82,7 +86,10 @@ record FollowerConfiguration(RaftServer server) {
         return converted.build();
     }
 
-    /** Passes a chunk of a snapshot to Ratis, without its configuration if that is outdated. */
+    /**
+     * Passes a snapshot chunk to Ratis, and strips the configuration from the request if that configuration is
+     * outdated.
+     */
     InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
         RaftServer.Division follower = division(request.getServerRequest());
         boolean isFromFormerLeader =

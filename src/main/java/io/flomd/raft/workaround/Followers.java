@@ -11,8 +11,8 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The followers to which this node sends its log while it leads. Ratis 3.3.0 keeps their progress in private classes,
- * so {@link PatchedGrpc} registers each appender here. Thread-safe.
+ * The followers to which this node replicates its log while it is the leader. Ratis 3.3.0 hides their progress in
+ * private classes, so {@link PatchedGrpc} registers each log appender here. Thread-safe.
  */
 public final class Followers {
 
@@ -22,18 +22,21 @@ public final class Followers {
         appenders.put(appender.getFollowerId(), appender);
     }
 
-    /** Sends the commit index to all followers at once. */
+    /** Sends the commit index to all followers immediately. */
     public void sendCommitIndex() {
         appenders.values().forEach(ImmediateCommitAppender::sendCommitIndex);
     }
 
-    /** Returns what Ratis knows about a follower, or null if this node does not send its log there. */
+    /** Returns the replication progress of a follower, or null if this node is not replicating to it. */
     public @Nullable FollowerInfo progressOf(RaftPeerId node) {
         ImmediateCommitAppender appender = appenders.get(node);
         return appender == null || !appender.isRunning() ? null : appender.getFollower();
     }
 
-    /** Returns the followers that have been silent for this time; none while this node does not lead. */
+    /**
+     * Returns the followers that have not responded for the given time. The list is empty unless this node is the
+     * leader.
+     */
     public List<RaftPeer> silentFor(Duration time) {
         return appenders.values().stream()
                 .filter(LogAppender::isRunning)

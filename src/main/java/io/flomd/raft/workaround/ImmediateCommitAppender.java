@@ -12,23 +12,24 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.AwaitForSignal;
 
 /**
- * Sends the log to one follower, and reports commits at once if its clients wait for them. Ratis 3.3.0 reports a commit
- * with the next entry or heartbeat, which would delay a lock by a quarter of the election timeout.
+ * Replicates the log to one follower, and can send it a new commit index immediately. Ratis 3.3.0 sends the commit
+ * index only with the next entry or heartbeat, which would delay a grant to the follower's clients by a quarter of the
+ * election timeout.
  */
 final class ImmediateCommitAppender extends GrpcLogAppender {
     private static final int DISK_TIMEOUT_FACTOR = 4;
 
     private final Events events = new Events(this);
-    /** Commit index that the follower should learn at once. */
+    /** The commit index that must be sent to the follower immediately. */
     private volatile long commitToSend = -1;
     /** Highest commit index that was sent to the follower. */
     private volatile long sentCommit = -1;
 
     private volatile long firstSent = Long.MAX_VALUE;
-    /** Index that the follower had confirmed when the last request was built. */
+    /** The follower's match index at the time when the last request was built. */
     private volatile long confirmed = -1;
 
-    /** Start of the current wait for a confirmation. */
+    /** When this appender began to wait for the follower to acknowledge the outstanding entries. */
     private volatile long waitingNanos = System.nanoTime();
 
     ImmediateCommitAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
@@ -40,7 +41,9 @@ final class ImmediateCommitAppender extends GrpcLogAppender {
         return events;
     }
 
-    /** Wakes the thread only if there is something to send, because Ratis calls this several times per entry. */
+    /**
+     * Wakes the appender's thread only if there is something to send. Ratis calls this several times for each entry.
+     */
     @Override
     public void notifyLogAppender() {
         if (shouldSendAppendEntries()) {
@@ -54,8 +57,8 @@ final class ImmediateCommitAppender extends GrpcLogAppender {
     }
 
     /**
-     * Returns 0 if a commit must be reported and no entry will carry it. Ratis cannot report it while entries are in
-     * transit.
+     * Returns 0, which triggers a heartbeat, if a commit index must be sent and no entry is available to carry it.
+     * Ratis cannot send the index while entries are in flight.
      */
     @Override
     public long getHeartbeatWaitTimeMs() {
@@ -64,8 +67,8 @@ final class ImmediateCommitAppender extends GrpcLogAppender {
     }
 
     /**
-     * Waits for the next heartbeat if there are no entries. Without a connection to the follower, Ratis 3.3.0 does not
-     * wait although it has nothing to send, and keeps a processor busy.
+     * Makes the thread sleep until the next heartbeat if there are no entries to send. Ratis 3.3.0 would run a busy
+     * loop while it has no connection to the follower.
      */
     @Override
     public long getWaitTimeMs() {
@@ -99,16 +102,18 @@ final class ImmediateCommitAppender extends GrpcLogAppender {
     }
 
     /**
-     * Sends unconfirmed entries again. After a broken connection Ratis 3.3.0 skips them, and notices only when it sends
-     * the next entry. A new leader sends none before its first entry is stored, so it would wait for ever.
+     * Resends the entries that the follower has not acknowledged. After a broken connection, Ratis 3.3.0 skips them and
+     * notices the gap only when it sends the next entry. A new leader sends no further entry until its first one is
+     * committed, so it would wait forever.
      */
     private void resendUnconfirmed() {
         getFollower().setNextIndex(firstUnconfirmed());
     }
 
     /**
-     * Whether the follower has been silent for this time. Entries have their own connection, which can fail alone.
-     * Their confirmations may take {@link #DISK_TIMEOUT_FACTOR} times as long, because disks can be slow.
+     * Whether the follower has stopped responding for the given time. Entries use a separate connection from
+     * heartbeats, which can fail on its own, so both are checked. Entries get {@link #DISK_TIMEOUT_FACTOR} times as
+     * long, because the follower's disk may be slow.
      */
     boolean isSilentFor(Duration time) {
         return getFollower().getLastRpcResponseTime().elapsedTimeMs() >= time.toMillis()
@@ -118,8 +123,8 @@ final class ImmediateCommitAppender extends GrpcLogAppender {
     }
 
     /**
-     * Signal that is not lost if no thread waits for it. The class of Ratis 3.3.0 loses it, and the event waits for the
-     * next heartbeat.
+     * A signal that is remembered until a thread waits for it. {@code AwaitForSignal} in Ratis 3.3.0 drops a signal if
+     * no thread is waiting, which delays the work until the next heartbeat.
      */
     static final class Events extends AwaitForSignal {
         private final Semaphore signals = new Semaphore(0);
@@ -143,7 +148,7 @@ final class ImmediateCommitAppender extends GrpcLogAppender {
 
         @Override
         public void signal() {
-            // No thread takes the signals for a removed follower, so they must not accumulate.
+            // Keep at most one permit. After a follower has been removed, no thread consumes the permits.
             signals.drainPermits();
             signals.release();
         }

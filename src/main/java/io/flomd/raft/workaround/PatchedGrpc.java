@@ -11,14 +11,15 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * The gRPC transport of Ratis 3.3.0 with {@link ImmediateCommitAppender}, {@link SequentialAppends} and
- * {@link FollowerConfiguration}. Ratis creates it by its class name.
+ * The gRPC transport of Ratis 3.3.0 with {@link ImmediateCommitAppender}, {@link SequentialAppends} and {@link
+ * FollowerConfiguration}. Ratis instantiates this class by reflection.
  */
 public final class PatchedGrpc implements RpcType {
     private static final String FOLLOWERS = Followers.class.getName();
 
     /**
-     * Registers the object to which the factory adds its followers. Ratis creates the factory with these parameters.
+     * Puts the {@link Followers} into the parameters that Ratis passes to {@link #newFactory}, so that the factory can
+     * add to them.
      */
     public static void register(Parameters parameters, Followers followers) {
         parameters.put(FOLLOWERS, followers, Followers.class);

@@ -15,8 +15,9 @@ import org.apache.ratis.util.PeerProxyMap;
 import org.apache.ratis.util.function.CheckedSupplier;
 
 /**
- * Addresses at which Ratis calls the other nodes: those in the log, or others at which members were found. Ratis 3.3.0
- * keeps the first address of a node until the process ends. Thread-safe.
+ * Controls the addresses at which Ratis connects to the other nodes. An address normally comes from the configuration
+ * in the log, but is overridden if the member has been found elsewhere. On its own, Ratis 3.3.0 uses a node's first
+ * address until the process exits. Thread-safe.
  */
 public final class PeerAddresses {
     private static final Field PEERS = field("peers");
@@ -26,8 +27,8 @@ public final class PeerAddresses {
     private final Map<RaftPeerId, PeerAddress> byNode = new ConcurrentHashMap<>();
 
     /**
-     * @param committed address in the log
-     * @param used differs if the member was found elsewhere and the log does not say so yet
+     * @param committed the address in the log
+     * @param used the address in use, which differs if the member has moved and the log has not been updated yet
      */
     private record PeerAddress(String committed, String used) {}
 
@@ -82,7 +83,8 @@ public final class PeerAddresses {
                 ((Map<?, ?>) PEERS.get(connections)).remove(node);
                 connections.addRaftPeers(List.of(peer));
             }
-            // Interrupts Ratis, which would wait three seconds for pending calls. On a dead connection they never end.
+            // Set the interrupt flag so that close() does not wait three seconds for pending calls, which never
+            // complete on a dead connection.
             Thread.currentThread().interrupt();
             before.get().close();
         } catch (IllegalAccessException e) {

@@ -14,14 +14,14 @@ import org.apache.ratis.util.JavaUtils;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * Passes entries of a leader to Ratis only after earlier ones are written. While Ratis 3.3.0 writes entries, it makes
- * mistakes about others:
+ * A proxy for the Ratis server that passes a leader's entries on only after all earlier entries have been written.
+ * While Ratis 3.3.0 is writing entries, it mishandles other requests in two ways:
  *
  * <ul>
- *   <li>It takes entries with the same first index for repetitions, even from a new leader. It then confirms an entry
- *       that it does not have, and the leader never sends that again.
- *   <li>It answers heartbeats with the leader's commit index as that of this node. If the node crashed then, the others
- *       would take its disk for an old copy.
+ * <li>It treats entries with the same first index as duplicates, even if they come from a new leader. It then
+ * acknowledges an entry that it does not have, and the leader never resends that entry.
+ * <li>It answers heartbeats with the leader's commit index instead of its own. If this node crashed at that moment, its
+ * disk would later be mistaken for a stale copy.
  * </ul>
  */
 final class SequentialAppends {
