@@ -4,7 +4,7 @@ import static io.flomd.tls.Der.OCTET_STRING;
 import static io.flomd.tls.Der.SEQUENCE;
 import static io.flomd.tls.Der.element;
 
-import io.flomd.resource.TextFileDecoder;
+import io.flomd.text.TextFileDecoder;
 import io.flomd.tls.TlsFileException.Role;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
