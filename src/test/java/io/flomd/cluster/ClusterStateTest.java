@@ -25,7 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What entries do to the table that all nodes have: terms, epochs, streams and leases. */
+/** Tests how log entries change the replicated state: terms, epochs, command numbering and membership leases. */
 class ClusterStateTest {
     private final List<LockEffect> effects = new ArrayList<>();
     private final ClusterState table = new ClusterState((command, itsEffects) -> effects.addAll(itsEffects));
@@ -44,7 +44,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void aTableIsFoundedByItsFirstLeader() {
+    void firstLeaderCreatesTableWithItsWallClockAsFirstToken() {
         table.apply(3, start(3));
         assertThat(table.term()).isEqualTo(3);
         table.apply(3, entry(3, 10, open("a", 1)));
@@ -56,15 +56,15 @@ class ClusterStateTest {
                         assertThat(((LockEffect.Granted) grant).token()).isEqualTo(WALL));
     }
 
-    /** A restored cluster does not know how many tokens were given out since its backup. */
+    /** A cluster that was restored from a backup does not know which tokens were issued after the backup. */
     @Test
-    void eachTermRaisesTheNextTokenToTheWallClock() {
+    void newTermRaisesNextTokenToWallClock() {
         begin();
         List<LockCommand> all = locks(1, 1, "r", "s", "t", "u");
         table.apply(1, entry(1, 1, commands(1, 1, 1, all.subList(0, 2))));
         table.apply(2, start(2, LEASE, WALL + 5_000));
         table.apply(2, entry(2, 1, commands(1, 1, 3, all.subList(2, 3))));
-        // Nodes of the release before would give out another token.
+        // The table is at level 2, where a new term must not raise the token, because nodes of release 0.3 would not.
         assertThat(tokens()).containsExactly(WALL, WALL + 1);
         table.apply(2, entry(2, 6_000, raise(3), commands(1, 1, 4, all.subList(3, 4))));
         table.apply(3, start(3, LEASE, WALL + 7_000));
@@ -101,7 +101,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void commandsAreTakenOnceAndInOrder() {
+    void appliesEachCommandOnceAndInOrder() {
         begin();
         List<LockCommand> all = locks(1, 1, "r", "s", "t");
         table.apply(1, entry(1, 1, commands(1, 1, 3, all.subList(2, 4))));
@@ -114,7 +114,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void anEntryCountsOnlyInTheTermOfTheLeaderThatMadeIt() {
+    void ignoresEntryThatWasCommittedInAnotherTerm() {
         begin();
         byte[] old = entry(1, 1, commands(1, 1, 1, locks(1, 1, "r")));
         table.apply(2, old);
@@ -127,7 +127,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void aNodeIsExpiredWhenItsLeaseIsOverAndNotOneMicrosecondBefore() {
+    void expiresNodeExactlyWhenItsLeaseRunsOut() {
         begin();
         table.apply(1, entry(1, 1, commands(1, 1, 1, locks(1, 1, "r"))));
         assertThat(table.expirations(LEASE - 1)).isEmpty();
@@ -144,7 +144,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void aSignOfLifeThatComesBeforeTheEndCounts() {
+    void heartbeatAppliedBeforeExpirationKeepsNodeAlive() {
         begin();
         table.apply(1, entry(1, 1, commands(1, 1, 1, locks(1, 1, "r"))));
         table.apply(1, entry(1, LEASE, renew(1, 1), expire(1, 1), expire(2, 1)));
@@ -154,7 +154,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void aNewLeaderGivesEveryNodeAWholeLease() {
+    void newLeaderGivesEveryNodeAFullLease() {
         begin();
         table.apply(1, entry(1, LEASE - 1, renew(2, 1)));
         table.apply(2, start(2));
@@ -163,7 +163,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void aShorterLeaseTakesNothingFromTheOneThatNodesCountOn() {
+    void shorterLeaseSettingDoesNotShortenRunningLeases() {
         begin();
         table.apply(2, start(2, LEASE / 5));
         table.apply(2, entry(2, 1, renew(1, 1)));
@@ -174,7 +174,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void anEpochBeginsOnceAndEndsTheSessionsOfTheOneBefore() {
+    void newEpochStartsOnceAndClosesSessionsOfPreviousEpoch() {
         begin();
         table.apply(1, entry(1, 1, commands(1, 1, 1, locks(1, 1, "r"))));
         table.apply(1, entry(1, 2, open("a", 1), open("a", 3)));
@@ -186,7 +186,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void aSnapshotHasTheNodesToo() {
+    void snapshotIncludesNodesAndTheirLeases() {
         begin();
         table.apply(1, entry(1, 1, commands(1, 1, 1, locks(1, 1, "r"))));
         ClusterState restored = ClusterState.restore(table.segments(), (command, itsEffects) -> {});
@@ -198,7 +198,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void aNodeIsRemovedWhenItsClientsCannotCountOnTheirLocksAnyMore() {
+    void removesNodeOnlyAfterItsLeaseHasExpired() {
         begin();
         table.apply(1, entry(1, 1, commands(1, 1, 1, locks(1, 1, "r"))));
         table.apply(1, entry(1, LEASE - 1, bar("a", "ada: old")));
@@ -216,7 +216,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void aNodeThatNeverHadClientsCanBeRemovedToo() {
+    void removesNodeThatNeverHadClients() {
         begin();
         table.apply(1, entry(1, 1, bar("c", "ada: new"), open("c", 1)));
         assertThat(table.removal("c")).isEqualTo("ada: new");
@@ -224,14 +224,14 @@ class ClusterStateTest {
     }
 
     @Test
-    void onlyTheLeaderRemovesNodes() {
+    void rejectsFollowerMessageThatRemovesNode() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> MessageValidator.isUrgent(bar("a", "")))
                 .withMessageContaining("only the leader");
     }
 
     @Test
-    void onlyTheLeaderRaisesTheLevelHoweverItIsSaid() {
+    void rejectsFollowerCommandThatRaisesTableLevel() {
         byte[] message = commands(1, 1, 1, List.of(new LockCommand.RaiseLevel(LockTable.NEWEST_LEVEL, 0)));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> MessageValidator.isUrgent(message))
@@ -239,7 +239,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void whatALaterReleaseWroteIsRefusedAndNeverSkipped() {
+    void rejectsEntryWithUnknownVersionOrOperation() {
         begin();
         byte[] laterVersion = entry(1, 1);
         laterVersion[0] = 6;

@@ -16,14 +16,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When a node sends commands, as the leader to the log or otherwise to the leader, and what is in an entry. */
+/**
+ * Tests when a node sends its commands (to the log if it is the leader, otherwise to the leader), and how they are
+ * batched.
+ */
 class CommandReplicatorTest {
     private static final int RESEND_MICROS = 50;
     private static final byte[] NOTHING = {};
 
     private long micros;
     private final List<byte[]> sent = new ArrayList<>();
-    /** Result of the last message or entry. */
+    /** The result of the message or entry that was sent last. */
     private CompletableFuture<Void> result = new CompletableFuture<>();
 
     private final CommandReplicator replicator = new CommandReplicator(
@@ -65,18 +68,18 @@ class CommandReplicatorTest {
         }
     }
 
-    private void give() {
+    private void submitCommand() {
         replicator.pending.add(new LockCommand.RevokeSession(new SessionId(1, 1), 0, ""));
         replicator.requestFlush();
         replicator.run();
     }
 
     @Test
-    void aLeaderWritesOnlyItsFirstEntryUntilThatIsApplied() {
+    void newLeaderSendsNoCommandsUntilItsFirstEntryIsApplied() {
         replicator.pending.begin(1, 1);
         replicator.onLeader(true, 7);
         replicator.onTermStarted(6);
-        give();
+        submitCommand();
         assertThat(sent).hasSize(1);
         assertThat(replicator.pending.hasUnsent()).isTrue();
         replicator.onTermStarted(7);
@@ -87,11 +90,11 @@ class CommandReplicatorTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void whileCommandsAreUnderWayTheNextOnesGather(boolean leads) {
+    void batchesCommandsWhileEarlierOnesAreInFlight(boolean leads) {
         begin(leads);
-        give();
-        give();
-        give();
+        submitCommand();
+        submitCommand();
+        submitCommand();
         assertThat(sent).hasSize(1);
         result.complete(null);
         assertThat(sent).hasSize(2);
@@ -100,9 +103,9 @@ class CommandReplicatorTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void whatIsLostSilentlyIsSentAgain(boolean leads) {
+    void resendsCommandsThatGetNoResult(boolean leads) {
         begin(leads);
-        give();
+        submitCommand();
         CompletableFuture<Void> lost = result;
         micros += RESEND_MICROS - 1;
         replicator.sweep(NOTHING);
@@ -110,25 +113,25 @@ class CommandReplicatorTest {
         micros++;
         replicator.sweep(NOTHING);
         assertThat(sent).hasSize(2);
-        give();
+        submitCommand();
         lost.complete(null);
         assertThat(sent).as("a late result counts for nothing").hasSize(2);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aLogThatRefusesIsAskedAgainAfterAWhile(boolean leads) {
+    void retriesAtNextSweepWhenLogRefusesCommands(boolean leads) {
         begin(leads);
-        give();
+        submitCommand();
         result.completeExceptionally(new IllegalStateException("refused"));
-        give();
+        submitCommand();
         assertThat(sent).hasSize(1);
         replicator.sweep(NOTHING);
         assertThat(sent).hasSize(2);
     }
 
     @Test
-    void messagesFillAnEntryUpToItsLimitAndWaitUpToTheirs() {
+    void limitsSizeOfEntriesAndOfQueuedMessages() {
         begin(true);
         byte[] message = new byte[EntryBatcher.MAX_ENTRY_BYTES / 2];
         int most = EntryBatcher.MAX_WAITING_BYTES / message.length;

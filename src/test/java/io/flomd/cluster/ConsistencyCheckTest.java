@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Who must stop when nodes have different tables, and who may go on. */
+/** Tests which nodes must stop when the digests of their lock tables differ. */
 class ConsistencyCheckTest {
     private static final Set<String> MEMBERS = Set.of("n1", "n2", "n3");
 
@@ -16,7 +16,7 @@ class ConsistencyCheckTest {
     }
 
     @Test
-    void allGoOnIfTheirTablesAreEqual() {
+    void noNodeStopsWhenAllDigestsAreEqual() {
         checks.begin(7);
         assertThat(add("n1", 5)).isNull();
         assertThat(add("n2", 5)).isNull();
@@ -26,7 +26,7 @@ class ConsistencyCheckTest {
     }
 
     @Test
-    void theOneThatDiffersFromMostStopsAsSoonAsItKnows() {
+    void nodeStopsWhenMajorityHasAnotherDigest() {
         checks.begin(7);
         add("n1", 5);
         assertThat(add("n2", 6)).isNull();
@@ -34,7 +34,7 @@ class ConsistencyCheckTest {
     }
 
     @Test
-    void theOthersGoOn() {
+    void nodeInMajorityKeepsRunningWhenAnotherNodeDiffers() {
         checks.begin(7);
         add("n3", 6);
         add("n1", 5);
@@ -43,7 +43,7 @@ class ConsistencyCheckTest {
     }
 
     @Test
-    void noNodeStopsWithoutAMajority() {
+    void noNodeStopsWhenNoDigestHasMajority() {
         checks.begin(7);
         add("n1", 4);
         add("n2", 5);
@@ -52,7 +52,7 @@ class ConsistencyCheckTest {
     }
 
     @Test
-    void digestsOfOtherChecksAndStrangersDoNotCount() {
+    void ignoresDigestsOfOtherChecksAndOfNonMembers() {
         checks.begin(7);
         add("n1", 5);
         checks.add("n2", 6, 6, MEMBERS);

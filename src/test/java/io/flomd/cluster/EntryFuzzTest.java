@@ -13,8 +13,8 @@ import io.flomd.fuzz.FuzzHarness;
 import java.util.List;
 
 /**
- * Any bytes are an entry or refused; and what a leader takes from another node never stops the nodes that find it in
- * the log.
+ * Checks that arbitrary bytes are either applied as an entry or rejected cleanly, and that a message which the leader
+ * accepts from another node never fails when it is applied.
  */
 class EntryFuzzTest extends FuzzHarness {
     @Override
@@ -25,7 +25,7 @@ class EntryFuzzTest extends FuzzHarness {
         try {
             table.apply(1, input);
         } catch (IllegalArgumentException refused) {
-            // Damaged, or of a later release.
+            // This is the expected failure for an entry that is damaged or comes from a later release.
         }
         try {
             MessageValidator.isUrgent(input);

@@ -18,9 +18,9 @@ class LeaderMaintenanceTest {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
     private static final int CHECKS = 3;
 
-    /** The time of the table may stand still for long: after a leader whose clock was ahead. */
+    /** The table's time can stand still for a long time after a leader whose clock was ahead. */
     @Test
-    void eachCheckHasANumberOfItsOwnThoughTheTimeOfTheTableStandsStill() {
+    void consistencyChecksGetUniqueNumbersWhileTableTimeStandsStill() {
         AtomicLong monotonicNanos = new AtomicLong();
         MemoryLog log = new MemoryLog();
         ClusterSettings settings = new ClusterSettings(
@@ -44,7 +44,7 @@ class LeaderMaintenanceTest {
             await().pollInterval(Duration.ofMillis(5))
                     .atMost(Duration.ofMinutes(1))
                     .until(() -> {
-                        // The node looks after its cluster several times in each lease.
+                        // Advance the clock far enough to trigger the engine's next periodic sweep.
                         monotonicNanos.addAndGet(Duration.ofMinutes(1).toNanos());
                         return numbers(log).size() >= CHECKS;
                     });
@@ -58,7 +58,7 @@ class LeaderMaintenanceTest {
         ClusterState table = new ClusterState(new ClusterState.Listener() {
             @Override
             public void onApplied(LockCommand command, List<LockEffect> effects) {
-                // Checks change nothing.
+                // Only the check numbers are of interest.
             }
 
             @Override

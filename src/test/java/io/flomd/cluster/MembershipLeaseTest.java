@@ -9,19 +9,19 @@ import io.flomd.table.timestamp.TableZone;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Time for which a node goes on without the others, and the leases that are refused. */
+/** Tests how long a node may serve clients without hearing from the cluster, and which lease settings are rejected. */
 class MembershipLeaseTest {
     private static final long LEASE = 5_000;
 
     private long monotonicMicros = 1_000;
-    /** Time that the host has slept, or by which its clock was set. */
+    /** How far the wall clock has jumped, because the host was suspended or the clock was set. */
     private long jumpMicros;
 
     private final MembershipLease lease =
             new MembershipLease(new SlewingClock(() -> monotonicMicros + jumpMicros, () -> monotonicMicros * 1_000));
 
     @Test
-    void itIsOverFourFifthsOfALeaseAfterTheHeartbeatWasSent() {
+    void expiresFourFifthsOfLeaseTimeAfterHeartbeatWasSent() {
         assertThat(lease.isExpired()).isTrue();
         long sent = lease.beginHeartbeat(LEASE);
         monotonicMicros += 3_999;
@@ -37,7 +37,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void aConfirmationThatComesLateShortensNothing() {
+    void lateConfirmationOfOlderHeartbeatDoesNotShortenLease() {
         long first = lease.beginHeartbeat(LEASE);
         monotonicMicros += 500;
         lease.onConfirmed(lease.beginHeartbeat(LEASE), LEASE);
@@ -48,7 +48,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void afterASleepItNeedsAHeartbeatThatWasSentSince() {
+    void needsNewHeartbeatAfterHostWasSuspended() {
         for (long jump : new long[] {-LEASE, LEASE, 1_000 * LEASE}) {
             long before = lease.beginHeartbeat(LEASE);
             lease.onConfirmed(before, LEASE);
@@ -66,7 +66,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void aFiftiethOfTheLeaseMayPassUnnoticed() {
+    void toleratesClockJumpOfOneFiftiethOfLeaseTime() {
         lease.onConfirmed(lease.beginHeartbeat(LEASE), LEASE);
         jumpMicros = LEASE / 50;
         assertThat(lease.isConfirmed()).isTrue();
@@ -75,7 +75,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void aLeaseHasRoomForTenRenewalsAndFourElections() {
+    void rejectsLeaseShorterThanTenHeartbeatsOrFourElectionTimeouts() {
         settings("a", Duration.ofMillis(5_000), Duration.ofMillis(500)).checkElectionTimeout(Duration.ofMillis(1_250));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> settings("a", Duration.ofMillis(4_999), Duration.ofMillis(500)))
@@ -87,7 +87,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void theNameOfANodeHasAtMost63Characters() {
+    void rejectsNodeNameLongerThan63Characters() {
         settings("n".repeat(63), Duration.ofMillis(5_000), Duration.ofMillis(500));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> settings("n".repeat(64), Duration.ofMillis(5_000), Duration.ofMillis(500)))

@@ -11,8 +11,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The log of a cluster of one node, in memory: an entry is applied by a thread of its own as soon as it is proposed,
- * unless the log is held.
+ * An in-memory log for a single-node cluster. A separate thread applies each entry as soon as it is proposed, unless
+ * the test has paused the log.
  */
 public class MemoryLog implements ReplicatedLog {
     static final long TERM = 1;
@@ -23,8 +23,8 @@ public class MemoryLog implements ReplicatedLog {
         return made;
     });
     final List<byte[]> entries = new CopyOnWriteArrayList<>();
-    /** How often other nodes would have been told at once what is committed. */
-    final AtomicInteger told = new AtomicInteger();
+    /** The number of calls of {@link #reportCommit}. */
+    final AtomicInteger reportedCommits = new AtomicInteger();
 
     private final long term;
     private final List<byte[]> earlier;
@@ -37,25 +37,25 @@ public class MemoryLog implements ReplicatedLog {
     }
 
     /**
-     * The log of a node that starts again.
+     * Creates the log of a restarted node.
      *
-     * @param earlier entries of the first term
+     * @param earlier the entries of the first term, which are replayed at the start
      */
     MemoryLog(long term, List<byte[]> earlier) {
         this.term = term;
         this.earlier = earlier;
     }
 
-    /** Commits nothing until {@link #letGo()}, as a log whose other nodes are out of reach. */
-    void hold() {
+    /** Stops committing entries until {@link #resume()} is called, as if the other nodes were unreachable. */
+    void pause() {
         mayApply.acquireUninterruptibly();
     }
 
-    void letGo() {
+    void resume() {
         mayApply.release();
     }
 
-    /** Number of entries that are applied, or wait until the log is let go. */
+    /** Returns the number of proposed entries, including those that wait because the log is paused. */
     int proposed() {
         return proposed.get();
     }
@@ -96,7 +96,7 @@ public class MemoryLog implements ReplicatedLog {
 
     @Override
     public void reportCommit() {
-        told.incrementAndGet();
+        reportedCommits.incrementAndGet();
     }
 
     @Override

@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Commands that wait to be applied: their numbers, their limits, and that they may be sent again. */
+/** Tests the numbering, the limits and the resending of commands that have not been applied yet. */
 class PendingCommandsTest {
     private final PendingCommands stream = new PendingCommands();
 
@@ -28,7 +28,7 @@ class PendingCommandsTest {
         }
     }
 
-    /** The numbers of the commands that are sent next: the first, and how many. */
+    /** Sends the next batch, and returns the number of its first command and the count of its commands. */
     private List<Long> send() {
         SnapshotWriter out = new SnapshotWriter();
         stream.send(out, 0);
@@ -38,7 +38,7 @@ class PendingCommandsTest {
     }
 
     @Test
-    void commandsAreNumberedWithoutGapsAndSentAgainUntilTheyAreApplied() {
+    void numbersCommandsConsecutivelyAndResendsThemUntilApplied() {
         add(3);
         assertThat(send()).containsExactly(1L, 3L);
         add(2);
@@ -55,14 +55,14 @@ class PendingCommandsTest {
     }
 
     @Test
-    void aNodeGivesOnlySoManyCommandsAtATime() {
+    void limitsNumberOfCommandsPerMessage() {
         add(PendingCommands.MAX_COMMANDS_PER_MESSAGE + 1);
         assertThat(send()).containsExactly(1L, (long) PendingCommands.MAX_COMMANDS_PER_MESSAGE);
         assertThat(send()).containsExactly(PendingCommands.MAX_COMMANDS_PER_MESSAGE + 1L, 1L);
     }
 
     @Test
-    void itIsFullAtItsLimitOfCommandsAndNotOneBefore() {
+    void isFullExactlyAtCommandLimit() {
         add(PendingCommands.MAX_COMMANDS - 1);
         assertThat(stream.isFull()).isFalse();
         add(1);
@@ -74,7 +74,7 @@ class PendingCommandsTest {
     }
 
     @Test
-    void itIsFullAtItsLimitOfBytes() {
+    void isFullAtByteLimit() {
         LockCommand command = new LockCommand.RevokeSession(new SessionId(1, 1), 0, "x".repeat(250));
         int length = CommandCodec.write(command).length;
         while (stream.bytes() + length < PendingCommands.MAX_BYTES) {
@@ -86,9 +86,9 @@ class PendingCommandsTest {
     }
 
     @Test
-    void aCommandMayBeAsLongAsTheLimitAndNotOneByteLonger() {
+    void rejectsCommandLongerThanLimit() {
         int rest = CommandCodec.write(release(1_000)).length - 1_000;
-        // A length takes one byte more from 8,192 on.
+        // Lengths of 8,192 and more need one more byte in the encoding.
         int longest = PendingCommands.MAX_COMMAND_BYTES - rest - 1;
         assertThat(stream.add(release(longest))).isTrue();
         assertThat(stream.bytes()).isEqualTo(PendingCommands.MAX_COMMAND_BYTES);
@@ -101,7 +101,7 @@ class PendingCommandsTest {
     }
 
     @Test
-    void itStallsWhenNothingIsAppliedForLong() {
+    void isStalledWhenNoSentCommandIsAppliedWithinTimeout() {
         assertThat(stream.isStalled(1_000, 10)).isFalse();
         add(2);
         stream.send(new SnapshotWriter(), 1_000);
@@ -113,7 +113,7 @@ class PendingCommandsTest {
         assertThat(stream.isStalled(9_999, 10)).isFalse();
     }
 
-    /** Notes the number of the first command and how many there are. */
+    /** Records the number of the first command in a batch, and the count of its commands. */
     private record ClusterPartsRecorder(List<Long> sent) implements EntryOperations.Handler {
         @Override
         public void onOpenNode(String name, long epoch, long process, long sentMicros, int level) {}

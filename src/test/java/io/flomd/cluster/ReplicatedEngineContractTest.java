@@ -7,7 +7,7 @@ import io.flomd.table.LockLimits;
 import io.flomd.table.TableLimit;
 import io.flomd.table.timestamp.TableZone;
 
-/** The engine of a cluster keeps what every engine promises. */
+/** Runs the contract tests that every lock engine must pass against the replicated engine. */
 class ReplicatedEngineContractTest extends LockEngineContract {
     @Override
     protected LockEngine startEngine() {

@@ -22,8 +22,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Nodes that come from a release without levels may have different tables: they take that of their first leader before
- * anything goes on.
+ * Tests the upgrade from a release without table levels. The nodes' tables may differ, so all nodes adopt the table of
+ * the first upgraded leader before they serve clients.
  */
 class SharedTableTest {
     private final List<LockEffect> effects = new ArrayList<>();
@@ -36,7 +36,7 @@ class SharedTableTest {
             table.apply(1, earlier(entry(1, 0, open("a", 1))));
             table.apply(1, earlier(entry(1, 1, commands(1, 1, 1, locks(1, 1, "r", "s")))));
         }
-        // What an earlier release got wrong on one of them.
+        // Make one table differ, as a bug in an earlier release could.
         locks(1, 2, "t").forEach(others.locks()::apply);
         assertThat(leaders.locks().level()).isEqualTo(LockTable.FIRST_LEVEL);
     }
@@ -64,7 +64,7 @@ class SharedTableTest {
     }
 
     @Test
-    void allHaveTheTableOfTheLeaderBeforeAClientIsLetIn() {
+    void nodesAdoptLeadersTableBeforeAcceptingClients() {
         apply(2, start(2));
         apply(2, entry(2, 5_000_000, open("a", 2), expire(1, 1)));
         assertThat(others.node("a").epoch).isEqualTo(1);
@@ -85,7 +85,7 @@ class SharedTableTest {
     }
 
     @Test
-    void anotherLeaderSharesItsTableFromTheStart() {
+    void newLeaderRestartsInterruptedTableTransfer() {
         apply(2, start(2));
         List<byte[]> pieces = pieces();
         SnapshotWriter half = new SnapshotWriter();
@@ -94,13 +94,13 @@ class SharedTableTest {
         apply(3, start(3));
         assertThat(others.sharedSegments()).isZero();
         pieces.forEach(part -> apply(3, entry(3, 1, part)));
-        // What comes twice or late changes nothing.
+        // Duplicate or late segments must have no effect.
         pieces.forEach(part -> apply(3, entry(3, 2, part)));
         assertThat(TableReplica.checksum(others.segments())).isEqualTo(TableReplica.checksum(leaders.segments()));
     }
 
     @Test
-    void aLevelThatThisReleaseDoesNotKnowSaysWhichOneDoes() {
+    void unknownTableLevelIsRejectedWithNameOfRequiredRelease() {
         ClusterState table = new ClusterState((command, itsEffects) -> {});
         table.apply(1, start(1));
         SnapshotWriter out = new SnapshotWriter();

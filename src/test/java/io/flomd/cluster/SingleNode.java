@@ -15,11 +15,11 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 
-/** Makes the engine of a cluster of one node, with a log in memory. */
+/** Creates the engine of a single-node cluster with an in-memory log. */
 public final class SingleNode {
     private SingleNode() {}
 
-    /** An engine that takes clients. */
+    /** Starts an engine and waits until it accepts clients. */
     public static ReplicatedEngine start(
             LockLimits limits,
             TableZone zone,
@@ -29,7 +29,7 @@ public final class SingleNode {
         ClusterSettings settings = settings("n1", Duration.ofSeconds(5), Duration.ofMillis(500), limits, zone, false);
         ReplicatedEngine engine =
                 start(settings, new MemoryLog(), clock(wall, System::nanoTime), observer, fatalErrors);
-        // The log names no members, so the leader does not know that all of them have this release.
+        // The in-memory log lists no members, so the leader never raises the table level by itself.
         for (int level = engine.query(LockTable::level) + 1; level <= LockTable.NEWEST_LEVEL; level++) {
             int next = level;
             engine.submit(now -> new LockCommand.RaiseLevel(next, now));
@@ -38,14 +38,14 @@ public final class SingleNode {
         return engine;
     }
 
-    /** Settings of a node that never compares tables. */
+    /** Returns settings with consistency checks turned off. */
     static ClusterSettings settings(
             String node, Duration lease, Duration renewal, LockLimits limits, TableZone zone, boolean setsZone) {
         return new ClusterSettings(
                 node, lease, renewal, limits, zone, setsZone, LockTable.NEWEST_LEVEL, Duration.ZERO, "test");
     }
 
-    /** A clock whose wall time a test can set, or stop, while leases go by another one. */
+    /** Returns a clock whose wall time a test can set or stop, while leases use a separate time source. */
     static SlewingClock clock(EngineClock wall, LongSupplier leaseNanos) {
         return new SlewingClock(wall, () -> wall.nowMicros() * 1_000) {
             @Override
@@ -70,7 +70,7 @@ public final class SingleNode {
                 settings,
                 log,
                 clock,
-                new SteadyBeat(),
+                new PeriodicTimer(),
                 ForkJoinPool.commonPool(),
                 ThreadLocalRandom.current().nextLong(),
                 observer,

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
-/** Snapshots are of one moment, whatever comes while they are taken. */
+/** Tests that a snapshot shows the state at one point in the log, even if entries arrive while it is being read. */
 class SnapshotReplicaTest {
     private final Deque<Runnable> background = new ArrayDeque<>();
     private final Map<Long, Long> told = new HashMap<>();
@@ -56,7 +56,7 @@ class SnapshotReplicaTest {
     }
 
     @Test
-    void aSnapshotIsOfTheMomentAtWhichItBegan() {
+    void snapshotExcludesEntriesAddedAfterItStarted() {
         begin();
         lock("r");
         long then = checksum();
@@ -70,7 +70,7 @@ class SnapshotReplicaTest {
     }
 
     @Test
-    void anotherSnapshotEndsTheOneBefore() {
+    void startingNewSnapshotAbortsPreviousOne() {
         begin();
         Iterator<byte[]> first = shadow.segments();
         first.next();
@@ -80,7 +80,7 @@ class SnapshotReplicaTest {
     }
 
     @Test
-    void aSnapshotIsGivenUpWhenTooMuchWaitsForIt() {
+    void abortsSnapshotWhenTooManyEntriesQueueUp() {
         begin();
         Iterator<byte[]> snapshot = shadow.segments();
         snapshot.next();
@@ -98,7 +98,7 @@ class SnapshotReplicaTest {
     }
 
     @Test
-    void itContinuesFromARestoredTable() {
+    void appliesEntriesAfterRestoredSnapshot() {
         begin();
         lock("r");
         SnapshotReplica other = new SnapshotReplica(Runnable::run, told::put, (where, cause) -> {});
@@ -110,7 +110,7 @@ class SnapshotReplicaTest {
     }
 
     @Test
-    void aDigestIsOfItsEntryAndWaitsForASnapshotThatIsUnderWay() {
+    void computesDigestAtCheckEntryAfterRunningSnapshotFinishes() {
         begin();
         lock("r");
         Iterator<byte[]> snapshot = shadow.segments();
@@ -126,16 +126,16 @@ class SnapshotReplicaTest {
         shadow.catchUp();
         runBackground();
         assertThat(told).isEmpty();
-        // The head of the lock table has the time, so the snapshot is the one before the entry with the check.
+        // Finish the snapshot that was started before the check entry. Only then can the replica compute the digest.
         snapshot.forEachRemaining(segment -> assertThat(segment).isNotEmpty());
         assertThat(then).isNotEqualTo(checksum());
         runBackground();
         assertThat(told).containsExactly(Map.entry(9L, expected));
     }
 
-    /** A digest may take seconds, and the process must end as usual meanwhile. */
+    /** Computing a digest may take seconds, and the process must be able to shut down normally during that time. */
     @Test
-    void aDigestThatEndsWhileTheNodeShutsDownIsDropped() {
+    void dropsDigestThatCompletesDuringShutdown() {
         begin();
         add(entry(1, 2, check(9)));
         shadow.catchUp();

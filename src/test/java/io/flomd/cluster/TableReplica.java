@@ -7,11 +7,11 @@ import io.flomd.table.WholeTable;
 import java.util.Iterator;
 import java.util.zip.CRC32;
 
-/** The table of a cluster, applied from the entries of its log without any engine. */
+/** A copy of a cluster's state that is built directly from log entries, without an engine. */
 public final class TableReplica {
     private final ClusterState table;
 
-    /** @param observer sees every command with its effects */
+    /** @param observer receives every command with its effects */
     public TableReplica(EngineObserver observer) {
         this.table = new ClusterState(observer::onApplied);
     }
@@ -20,12 +20,12 @@ public final class TableReplica {
         table.apply(term, entry);
     }
 
-    /** What is held and awaited now. */
+    /** Returns the current holders and waiters. */
     public LockView view() {
         return WholeTable.view(table.locks());
     }
 
-    /** Whether deadlines are left that were due. */
+    /** Whether the table has overdue deadlines that it has not processed yet. */
     public boolean isBehind() {
         return table.locks().hasOverdueWork();
     }
@@ -39,12 +39,12 @@ public final class TableReplica {
         return table.locks().level();
     }
 
-    /** A checksum of the whole state; 0 while the nodes do not have the same table yet. */
+    /** Returns a checksum of the whole state, or 0 while the leader is still sharing its table after an upgrade. */
     public long checksum() {
         return table.isUnshared() ? 0 : checksum(table.segments());
     }
 
-    /** Like {@link #checksum()}, but of a snapshot. */
+    /** Returns the same checksum as {@link #checksum()} for a snapshot. */
     public static long checksum(Iterator<byte[]> segments) {
         CRC32 sum = new CRC32();
         try {

@@ -16,7 +16,7 @@ import io.flomd.table.timestamp.TableZone;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Entries and parts of entries as a test wants them. */
+/** Builds log entries, and the operations in them, for tests. */
 final class TestEntries {
     static final long LEASE = 5_000_000;
     static final long WALL = 1_700_000_000_000_000L;
@@ -24,12 +24,12 @@ final class TestEntries {
 
     private TestEntries() {}
 
-    /** The first entry of a leader. */
+    /** Returns the first entry of a leader's term. */
     static byte[] start(long term) {
         return start(term, LEASE);
     }
 
-    /** The first entry of a leader with another lease time. */
+    /** Returns the first entry of a leader's term, with the given lease time. */
     static byte[] start(long term, long leaseMicros) {
         return start(term, leaseMicros, WALL);
     }
@@ -40,7 +40,7 @@ final class TestEntries {
                 out, new Head(EntryCodec.VERSION, term, wallMicros, 0, new TermStart(leaseMicros, settings))));
     }
 
-    /** An entry with these parts, made when its leader had led for that long. */
+    /** Returns an entry with these operations, written {@code elapsedMicros} after the start of the term. */
     static byte[] entry(long term, long elapsedMicros, byte[]... parts) {
         return written(out -> {
             EntryCodec.writeHead(out, new Head(EntryCodec.VERSION, term, WALL + elapsedMicros, elapsedMicros, null));
@@ -50,7 +50,7 @@ final class TestEntries {
         });
     }
 
-    /** The same entry as a release without levels has written it. */
+    /** Returns the entry in the format of releases without table levels. */
     static byte[] earlier(byte[] entry) {
         byte[] written = entry.clone();
         written[0] = 2 * EntryCodec.VERSION_1;
@@ -88,7 +88,7 @@ final class TestEntries {
         });
     }
 
-    /** What a client does that opens a session, takes some locks, one after another, and keeps them. */
+    /** Returns the commands of a client that opens a session and acquires these locks without releasing them. */
     static List<LockCommand> locks(int node, long session, String... names) {
         SessionId id = new SessionId(node, session);
         List<LockCommand> commands = new java.util.ArrayList<>();

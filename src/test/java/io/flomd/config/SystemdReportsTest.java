@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.config.SystemdConfiguration.NotifySocket;
 import io.flomd.config.SystemdConfiguration.SystemdReports;
-import io.flomd.image.HeardBySystemd;
+import io.flomd.image.SystemdNotifySocket;
 import io.flomd.observability.ServiceStatus;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -76,7 +76,7 @@ class SystemdReportsTest {
     @Test
     void aSocketMayBeAbstract() {
         String name = "flomd-" + UUID.randomUUID();
-        try (HeardBySystemd systemd = new HeardBySystemd("\0" + name);
+        try (SystemdNotifySocket systemd = new SystemdNotifySocket("\0" + name);
                 NotifySocket socket = new NotifySocket("@" + name)) {
             socket.send("READY=1");
             await().untilAsserted(() -> assertThat(systemd.lines()).containsExactly("READY=1"));

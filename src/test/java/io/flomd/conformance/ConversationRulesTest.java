@@ -21,14 +21,14 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** LK-2xx: conversations. */
+/** Tests the rules LK-2xx: the sequence of messages on a connection. */
 class ConversationRulesTest extends ServerUnderTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String QUIESCE = Peer.shutdown(false);
 
     @Test
     @Rule("LK-201")
-    void aBadMessageEndsItsOwnConnectionAndWhatThatHeld() {
+    void malformedMessageClosesOnlyItsConnectionAndReleasesItsLocks() {
         Peer holder = peer();
         Peer offender = peer();
         Peer waiter = peer();
@@ -37,7 +37,7 @@ class ConversationRulesTest extends ServerUnderTest {
         assertThat(waiter.lock("lost")).isEqualTo(ENQUEUED);
         assertThat(offender.say("<nonsense></msg>")).isEqualTo(Peer.END);
         assertThat(waiter.next()).isEqualTo(GRANTED_LATER);
-        holder.requireNoNews();
+        holder.assertNoPendingMessage();
         assertThat(peer().tryLock("kept")).isEqualTo(BUSY);
     }
 
@@ -54,22 +54,22 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-203")
-    void aWaiterHearsNothingBeforeItsGrantAtStep24() {
+    void waiterReceivesNothingUntilItsGrantAtStep24() {
         Peer holder = peer();
         Peer waiter = peer();
         Peer other = peer();
         holder.lock("w");
         assertThat(waiter.lock("w")).isEqualTo(ENQUEUED);
         other.tryLock("w");
-        waiter.requireNoNews();
+        waiter.assertNoPendingMessage();
         holder.release("w");
         assertThat(waiter.next()).isEqualTo(GRANTED_LATER);
-        waiter.requireNoNews();
+        waiter.assertNoPendingMessage();
     }
 
     @Test
     @Rule("LK-204")
-    void newsAfterAWaitForCreationHaveStep24EachTime() {
+    void everyAnswerAfterWaitForCreationHasStep24() {
         Peer waiter = peer();
         Peer creator = peer();
         assertThat(waiter.ask("made", "mode=5 wait=1 create=0")).isEqualTo(WAITING_FOR_CREATION);
@@ -95,12 +95,12 @@ class ConversationRulesTest extends ServerUnderTest {
         peer.lock("u");
         peer.release("u");
         assertThat(peer().tryLock("u")).isEqualTo(GRANTED);
-        peer.requireNoNews();
+        peer.assertNoPendingMessage();
     }
 
     @Test
     @Rule("LK-207")
-    void aClientThatHalfClosesIsGone() {
+    void halfCloseDisconnectsClientAndReleasesItsLocks() {
         Peer holder = peer();
         Peer waiter = peer();
         holder.lock("half");
@@ -112,7 +112,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-208")
-    void aResetReleasesAsWell() {
+    void connectionResetReleasesLocks() {
         Peer holder = peer();
         Peer waiter = peer();
         holder.lock("reset");
@@ -123,7 +123,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-209")
-    void locksAreFreeBeforeTheEndOfTheirConnectionIsSeen() {
+    void locksAreReleasedBeforeClientSeesConnectionClose() {
         Peer other = peer();
         for (int round = 0; round < 50; round++) {
             Peer holder = peer();
@@ -140,7 +140,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-210")
-    void aFirstRequestThatCannotBeServedAtAllEndsTheConversation() {
+    void firstRequestForInvalidOrMissingResourceClosesConnection() {
         for (String request : new String[] {
             Peer.request("no-name", Peer.EX), Peer.request("missing", "mode=5"), Peer.request("_t_%d[1]", Peer.EX)
         }) {
@@ -156,7 +156,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-211")
-    void otherRefusalsLeaveTheConnectionOpen() {
+    void refusalOfBusyLockOrOfLaterRequestLeavesConnectionOpen() {
         Peer holder = peer();
         holder.lock("open");
         Peer peer = peer();
@@ -170,7 +170,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-212")
-    void anUnlockOfWhatWasNeverAskedForEndsTheConnection() {
+    void unlockOfResourceThatWasNeverRequestedClosesConnection() {
         assertThat(peer().say(Peer.unlock("x", false))).isEqualTo(Peer.END);
         for (String name : new String[] {"other", "no-name"}) {
             Peer peer = peer();
@@ -185,14 +185,14 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-213")
-    void anUnlockEndsAWait() {
+    void unlockCancelsWaitingRequest() {
         Peer holder = peer();
         Peer waiter = peer();
         holder.lock("w213");
         assertThat(waiter.lock("w213")).isEqualTo(ENQUEUED);
         waiter.release("w213");
         holder.release("w213");
-        waiter.requireNoNews();
+        waiter.assertNoPendingMessage();
         assertThat(peer().tryLock("w213")).isEqualTo(GRANTED);
     }
 
@@ -203,7 +203,7 @@ class ConversationRulesTest extends ServerUnderTest {
         peer.lock("twice");
         peer.release("twice");
         peer.release("twice");
-        // Nor is it a violation if the connection has turned to something else since.
+        // It is also not a violation if the connection has locked another resource in the meantime.
         peer.lock("other");
         peer.release("twice");
         assertThat(peer().tryLock("other")).isEqualTo(BUSY);
@@ -212,12 +212,12 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-215")
-    void anUnlockEndsAWaitForCreation() {
+    void unlockCancelsWaitForCreation() {
         Peer waiter = peer();
         assertThat(waiter.ask("never", "mode=5 wait=1")).isEqualTo(WAITING_FOR_CREATION);
         waiter.release("never");
         assertThat(peer().lock("never")).isEqualTo(GRANTED);
-        waiter.requireNoNews();
+        waiter.assertNoPendingMessage();
     }
 
     @Test
@@ -228,12 +228,12 @@ class ConversationRulesTest extends ServerUnderTest {
         assertThat(waiter.ask("replaced", "mode=0 wait=1")).isEqualTo(WAITING_FOR_CREATION);
         assertThat(peer().lock("replaced")).isEqualTo(GRANTED);
         assertThat(waiter.next()).isEqualTo(GRANTED_LATER);
-        waiter.requireNoNews();
+        waiter.assertNoPendingMessage();
     }
 
     @Test
     @Rule("LK-217")
-    void messagesThatOnlyServersSendAndPingsEndTheConnection() {
+    void serverMessageOrPingFromClientClosesConnection() {
         String[] messages = {
             Peer.message(1, 16, "<answer rc=\"0\"/>"),
             Peer.message(1, 24, "<answer rc=\"0\"/>"),
@@ -253,7 +253,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-218")
-    void discoveryIsAnsweredOnAConnectionThatHasAskedForNoLock() {
+    void discoveryIsAnsweredOnlyBeforeFirstLockRequest() {
         Peer peer = peer();
         String answer = Peer.message(
                 4, 16, "<network address=\"\" port=\"" + server().address().getPort() + "\"/>");
@@ -267,7 +267,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-219")
-    void aQuietShutdownIsTakenFromAFirstMessageAndItsConnectionClosedAtOnce() {
+    void gracefulShutdownIsAcceptedAsFirstMessageAndClosesConnection() {
         TestServer server = ownServer(LockLimits.INITIAL);
         assertThat(peer(server).say(QUIESCE)).isEqualTo(Peer.END);
         await().atMost(PATIENCE).until(() -> server.seen.contains("shut down in order"));
@@ -275,7 +275,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-220")
-    void anImmediateShutdownCutsEverybodyOff() {
+    void immediateShutdownDisconnectsAllClients() {
         TestServer server = ownServer(LockLimits.INITIAL);
         Peer holder = peer(server);
         Peer waiter = peer(server);
@@ -299,7 +299,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-222")
-    void aShutdownAfterALockRequestEndsTheConnection() {
+    void shutdownMessageAfterLockRequestOnlyClosesConnection() {
         Peer holder = peer();
         holder.lock("s222");
         assertThat(holder.say(QUIESCE)).isEqualTo(Peer.END);

@@ -15,7 +15,7 @@ import io.flomd.table.LockLimits;
 import io.flomd.table.TableLimit;
 import org.junit.jupiter.api.Test;
 
-/** LK-7xx: hierarchical resources. */
+/** Tests the rules LK-7xx: hierarchical resources. */
 class HierarchyRulesTest extends ServerUnderTest {
     private static final String PR = "mode=3 wait=1 create=1";
 
@@ -43,7 +43,7 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-703")
-    void theMatrixOfSimpleResourcesHoldsAtEveryDistance() {
+    void modeCompatibilityAppliesToAncestorsAndDescendants() {
         peer().ask("/m/b", "mode=3 create=1");
         assertThat(peer().ask("/m", "mode=2")).isEqualTo(BUSY);
         assertThat(peer().ask("/m/b/c", "mode=4")).isEqualTo(BUSY);
@@ -67,7 +67,7 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-705")
-    void everyPathOfAConnectionEndsWithIt() {
+    void disconnectReleasesAllPathsOfConnection() {
         Peer creator = peer();
         Peer holder = peer();
         creator.lock("/e/a");
@@ -92,9 +92,9 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-707")
-    void levelsHoldAnyBytesButFour() {
+    void pathLevelMayContainAnyByteExceptSlashBackslashNewlineAndNul() {
         String message = Peer.request("NAME", Peer.EX);
-        // The bytes "/", ff, fe: not UTF-8.
+        // The name consists of the bytes "/", 0xFF and 0xFE, which are not valid UTF-8.
         assertThat(peer().say(message.replace(TestClient.base64("NAME"), "L//+")))
                 .isEqualTo(GRANTED);
         assertThat(peer().lock("/.[1] \u00e9/#")).isEqualTo(GRANTED);
@@ -128,7 +128,7 @@ class HierarchyRulesTest extends ServerUnderTest {
         assertThat(peer.lock("/l709".repeat(65))).isEqualTo(INVALID_NAME);
         assertThat(peer.lock("/l709".repeat(64) + "/")).isEqualTo(INVALID_NAME);
         assertThat(peer.tryLock("/l709")).isEqualTo(BUSY);
-        // As a first request it is the last of its connection, as any other that is no name.
+        // Like any invalid name, it closes the connection if it is the first request.
         Peer first = peer();
         assertThat(first.lock("/l709".repeat(65))).isEqualTo(INVALID_NAME);
         assertThat(first.next()).isEqualTo(Peer.END);

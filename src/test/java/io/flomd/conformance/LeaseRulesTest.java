@@ -21,7 +21,7 @@ import io.flomd.table.TableLimit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** LK-35x: leases, which outlive the connections that speak for them. */
+/** Tests the rules LK-35x: leases, which outlive the connections that use them. */
 class LeaseRulesTest extends ServerUnderTest {
     private static final String TTL = "ttl=60000";
     private static final String SHARED = "mode=3 wait=1 create=1";
@@ -31,7 +31,7 @@ class LeaseRulesTest extends ServerUnderTest {
         return LockLimits.INITIAL.with(TableLimit.LEASES, 1_000);
     }
 
-    /** Leases end by monotonic time, which no test changes. */
+    /** Uses the real clock, because leases expire by monotonic time, which these tests cannot advance. */
     @Override
     EngineClock clock() {
         return EngineClock.WALL;
@@ -41,7 +41,7 @@ class LeaseRulesTest extends ServerUnderTest {
         return test + "-0000000000000000000000";
     }
 
-    /** A client that speaks for a lease of its own. */
+    /** Returns a client that has opened its own lease. */
     private Peer leased(String test) {
         Peer peer = peer();
         assertThat(peer.say(Peer.lease(secret(test), TTL))).isEqualTo(OK + " opened");
@@ -54,14 +54,14 @@ class LeaseRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-350")
-    void aLeaseIsOpenedRenewedAndEnded() {
+    void leaseCanBeOpenedRenewedAndClosed() {
         Peer peer = peer();
         assertThat(peer.say(Peer.lease(secret("a350"), ""))).isEqualTo(CANNOT_LOCK + " no-lease");
         assertThat(peer.say(Peer.lease(secret("a350"), TTL))).isEqualTo(OK + " opened");
-        assertThat(peer.lastNews().leftMillis()).isEqualTo(60_000);
+        assertThat(peer.lastLeaseReply().leftMillis()).isEqualTo(60_000);
         assertThat(peer.say(Peer.lease(secret("a350"), "ttl=70000"))).isEqualTo(OK + " renewed");
         assertThat(peer.say(Peer.lease(secret("a350"), ""))).isEqualTo(OK + " renewed");
-        assertThat(peer.lastNews().leftMillis()).isEqualTo(70_000);
+        assertThat(peer.lastLeaseReply().leftMillis()).isEqualTo(70_000);
         assertThat(peer.say(Peer.lease(secret("a350"), "ttl=0"))).isEqualTo(OK + " lease-over");
         assertThat(peer.say(Peer.lease(secret("a350"), "ttl=0"))).isEqualTo(OK + " lease-over");
         assertThat(peer.say(Peer.lease(secret("a350"), TTL))).isEqualTo(CANNOT_LOCK + " lease-over");
@@ -70,7 +70,7 @@ class LeaseRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-351")
-    void theSameNumberIsTheSameLock() {
+    void repeatedRequestNumberReturnsSameLock() {
         Peer peer = leased("a351");
         assertThat(peer.say(lock(7, "a351", Peer.EX))).isEqualTo(GRANTED + " held 7");
         assertThat(peer.last().token()).isNull();
@@ -86,7 +86,7 @@ class LeaseRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-352")
-    void aRequestThatWaitsIsToldWhenItIsGrantedOrRefused() {
+    void waitingLeaseRequestIsNotifiedOfGrantOrRefusal() {
         Peer holder = peer();
         holder.lock("a352");
         Peer peer = leased("a352");
@@ -95,16 +95,16 @@ class LeaseRulesTest extends ServerUnderTest {
         assertThat(peer.say(lock(2, "a352", Peer.EX))).isEqualTo(ENQUEUED + " waiting 2");
         assertThat(peer.say(lock(3, "a352", Peer.EX + " limit=1"))).isIn(ENQUEUED + " waiting 3", BUSY + " refused 3");
         assertThat(peer.next()).isEqualTo(BUSY_LATER + " refused 3");
-        assertThat(peer.lastNews().reason()).isEqualTo("it has waited for as long as it might");
+        assertThat(peer.lastLeaseReply().reason()).isEqualTo("it has waited for as long as it might");
         holder.client.unlock("a352");
         assertThat(peer.next()).isEqualTo(GRANTED_LATER + " held 2");
         assertThat(peer.last().token()).isPositive();
-        assertThat(peer.lastNews().leftMillis()).isBetween(1L, 50_000L);
+        assertThat(peer.lastLeaseReply().leftMillis()).isBetween(1L, 50_000L);
     }
 
     @Test
     @Rule("LK-353")
-    void aLockIsGivenBackByItsNumber() {
+    void leaseLockIsReleasedByRequestNumber() {
         Peer peer = leased("a353");
         peer.say(lock(1, "a353", SHARED));
         peer.say(lock(2, "a353", SHARED));
@@ -118,13 +118,13 @@ class LeaseRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-354")
-    void aLockEndsOrIsKeptByItsTimes() {
+    void lockExpiresAfterHoldTimeAndStaysForKeepTime() {
         Peer peer = leased("a354");
         assertThat(peer.say(lock(1, "a354", Peer.EX + " hold=60000 keep=50000")))
                 .isEqualTo(GRANTED + " held 1");
-        assertThat(peer.lastNews().leftMillis()).isBetween(50_000L, 60_000L);
+        assertThat(peer.lastLeaseReply().leftMillis()).isBetween(50_000L, 60_000L);
         assertThat(peer.say(Peer.unlock(1, "a354"))).isEqualTo(OK + " kept 1");
-        assertThat(peer.lastNews().leftMillis()).isBetween(40_000L, 50_000L);
+        assertThat(peer.lastLeaseReply().leftMillis()).isBetween(40_000L, 50_000L);
         assertThat(peer().tryLock("a354")).isEqualTo(BUSY);
         assertThat(peer.say(lock(2, "b354", Peer.EX + " hold=1"))).isEqualTo(GRANTED + " held 2");
         assertThat(peer.next()).isEqualTo(BUSY_LATER + " expired 2");
@@ -133,21 +133,21 @@ class LeaseRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-355")
-    void whatALeaseLosesItsClientIsTold() {
+    void clientIsNotifiedOfRevokedLockAndExpiredLease() {
         Peer peer = leased("a355");
         peer.say(lock(1, "a355", Peer.EX));
         server().engine.revoke(LeaseSecret.keyOf(secret("a355")).session(), ResourceName.of("a355"), 1, "make room");
         assertThat(peer.next()).isEqualTo(BUSY_LATER + " revoked 1");
-        assertThat(peer.lastNews().reason()).isEqualTo("make room");
+        assertThat(peer.lastLeaseReply().reason()).isEqualTo("make room");
         assertThat(peer.say(Peer.lease(secret("b355"), "ttl=1000"))).isEqualTo(OK + " opened");
         assertThat(peer.next()).isEqualTo(CANNOT_LOCK_LATER + " lease-over");
-        assertThat(peer.lastNews().reason()).isEqualTo("nobody has renewed it in time");
+        assertThat(peer.lastLeaseReply().reason()).isEqualTo("nobody has renewed it in time");
         assertThat(peer.say(lock(2, "a355", Peer.EX))).isEqualTo(CANNOT_LOCK + " lease-over 2");
     }
 
     @Test
     @Rule("LK-356")
-    void aLeaseGoesOnWithoutItsConnectionAndHasSeveral() {
+    void leaseOutlivesItsConnectionAndCanBeSharedByConnections() {
         Peer first = leased("a356");
         first.say(lock(1, "a356", Peer.EX));
         Peer second = peer();
@@ -163,7 +163,7 @@ class LeaseRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-357")
-    void aConnectionSpeaksForOneLeaseAtATime() {
+    void connectionUsesOneLeaseAtATime() {
         Peer peer = leased("a357");
         peer.say(lock(1, "a357", Peer.EX));
         peer.client.send(lock(2, "b357", Peer.EX) + Peer.lease(secret("b357"), TTL) + lock(1, "c357", Peer.EX));
@@ -177,12 +177,12 @@ class LeaseRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-358")
-    void aValueThatIsNotAllowedIsToldAndTheConnectionStays() {
+    void invalidLeaseValueIsRefusedWithoutClosingConnection() {
         Peer peer = peer();
         assertThat(peer.say(lock(1, "a358", Peer.EX))).isEqualTo(INVALID_OPTION + " bad-value 1");
         assertThat(peer.say(Peer.lease("short", TTL))).isEqualTo(INVALID_OPTION + " bad-value");
         assertThat(peer.say(Peer.lease(secret("a358"), "ttl=999"))).isEqualTo(INVALID_OPTION + " bad-value");
-        assertThat(peer.lastNews().reason())
+        assertThat(peer.lastLeaseReply().reason())
                 .isEqualTo(
                         "ttl=999 is not allowed, allowed is 0, and 1000 to 86400000 ms (flom.lease.min-ttl, max-ttl)");
         assertThat(peer.say(Peer.lease(secret("a358"), TTL))).isEqualTo(OK + " opened");
@@ -193,7 +193,7 @@ class LeaseRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-360")
-    void aRequestThatComesLateIsNotOver() {
+    void delayedRequestWithUnusedLowerNumberIsStillGranted() {
         Peer peer = leased("a360");
         for (int number = 2; number <= 66; number++) {
             assertThat(peer.say(Peer.unlock(number, "a360"))).isEqualTo(OK + " released " + number);

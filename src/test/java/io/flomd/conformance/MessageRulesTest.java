@@ -14,14 +14,14 @@ import io.flomd.wire.MessageWriter;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-/** LK-1xx: framing and messages. */
+/** Tests the rules LK-1xx: framing and message syntax. */
 class MessageRulesTest extends ServerUnderTest {
     private static final String BODY = "<session peerid=\"x\"/><resource name=\"YQ==\" mode=\"0\" create=\"1\"/>";
     private static final String START = "<msg level=\"3\" verb=\"1\" step=\"8\">";
 
     @Test
     @Rule("LK-101")
-    void severalMessagesMayComeTogether() {
+    void acceptsSeveralMessagesInOneWrite() {
         Peer peer = peer();
         peer.client.send(Peer.request("a", Peer.EX)
                 + Peer.unlock("a", false)
@@ -34,7 +34,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-102")
-    void aMessageMayComeInPieces() {
+    void acceptsMessageSplitAcrossWrites() {
         Peer peer = peer();
         for (byte b : Peer.request("pieces", Peer.EX).getBytes(StandardCharsets.UTF_8)) {
             peer.client.send(new byte[] {b});
@@ -53,7 +53,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-104")
-    void answersAreTheSameBytesAsTheOriginals() {
+    void answersMatchFlomByteForByte() {
         Peer first = peer();
         Peer second = peer();
         first.client.send(Peer.request("red.blue", Peer.EX));
@@ -71,7 +71,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-105")
-    void whatTheMarkupParserOfTheOriginalTakesIsTaken() {
+    void acceptsXmlVariantsThatFlomAccepts() {
         accepted(START + BODY + "</msg>");
         accepted("<?xml version='1.0' encoding='ISO-8859-1'?>" + START + BODY + "</msg>");
         accepted("<!DOCTYPE msg><!-- a comment -->" + START + BODY + "</msg>");
@@ -81,7 +81,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-106")
-    void whatIsNoMarkupOrNotUtf8EndsTheConnection() {
+    void invalidXmlOrUtf8ClosesConnection() {
         malformed("\uFEFF" + START + BODY + "</msg>", "not_xml");
         malformed(START + "<resource name=YQ== /></msg>", "not_xml");
         malformed(START + "<session></msg>", "not_xml");
@@ -93,7 +93,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-107")
-    void theOrderOfAttributesAndElementsIsFree() {
+    void acceptsAttributesAndElementsInAnyOrder() {
         accepted("<msg step=\"8\" verb=\"1\" level=\"3\">"
                 + "<resource lifespan=\"0\" create=\"1\" mode=\"0\" name=\"YQ==\"></resource>"
                 + "<session peerid=\"x\"></session></msg>");
@@ -115,13 +115,13 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-110")
-    void textIsIgnored() {
+    void ignoresTextBetweenElements() {
         accepted(START + "hello " + BODY + " world</msg>");
     }
 
     @Test
     @Rule("LK-111")
-    void anAttributeOfTheOtherVerbIsMalformed() {
+    void rejectsUnlockAttributeInLockRequestAndViceVersa() {
         malformed(
                 START + "<resource name=\"YQ==\" mode=\"0\" create=\"1\" rollback=\"0\"/></msg>", "unexpected_content");
         for (String attribute : new String[] {"mode", "wait", "quantity", "create", "lifespan"}) {
@@ -131,7 +131,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-112")
-    void numbersAreReadAsByStrtol() {
+    void parsesNumbersLikeStrtol() {
         accepted(START + "<resource name=\"YQ==\" mode=\"  +0x\" create=\"1abc\" lifespan=\"none\"/></msg>");
         Peer holder = peer();
         assertThat(holder.say(START + "<resource name=\"c3RydG9s\" mode=\" 5 \" create=\"+1\"/></msg>"))
@@ -153,7 +153,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-114")
-    void theLevelIsThreeOrAbsent() {
+    void protocolLevelMustBeThreeOrAbsent() {
         accepted("<msg verb=\"1\" step=\"8\">" + BODY + "</msg>");
         malformed("<msg level=\"2\" verb=\"1\" step=\"8\">" + BODY + "</msg>", "wrong_level");
         malformed("<msg level=\"4\" verb=\"1\" step=\"8\">" + BODY + "</msg>", "wrong_level");
@@ -161,7 +161,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-115")
-    void verbAndStepMustNameAMessage() {
+    void rejectsUnknownVerbOrStep() {
         malformed("<msg level=\"3\" step=\"8\">" + BODY + "</msg>", "unknown_message");
         malformed(Peer.message(1, 40, BODY), "unknown_message");
         malformed(Peer.message(6, 8, BODY), "unknown_message");
@@ -169,7 +169,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-116")
-    void whatAMessageNeedsMustBeThere() {
+    void rejectsMessageWithoutRequiredElementOrAttribute() {
         malformed(START + "<session peerid=\"x\"/></msg>", "missing_content");
         malformed(START + "<resource mode=\"5\"/></msg>", "missing_content");
         malformed(Peer.message(2, 8, "<resource rollback=\"0\" />"), "missing_content");
@@ -178,7 +178,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-117")
-    void whatIsAbsentIsZero() {
+    void missingNumericAttributeDefaultsToZero() {
         assertThat(peer().ask("absentCreate", "mode=5")).isEqualTo(CANNOT_WAIT);
         Peer holder = peer();
         assertThat(holder.lock("absentMode")).isEqualTo(GRANTED);
@@ -199,7 +199,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-119")
-    void namesAreReadAsByTheOriginalsBase64() {
+    void decodesBase64NamesAsLenientlyAsFlom() {
         Peer holder = peer();
         assertThat(holder.lock("base")).isEqualTo(GRANTED);
         for (String encoded : new String[] {"YmFzZQ==", "YmFzZQ", "Ym!Fz ZQ=="}) {
@@ -210,7 +210,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-120")
-    void aMessageMayBeAsLongAsTheLimitAndNotOneByteMore() {
+    void rejectsMessageLongerThanLimit() {
         String message = START + "<!---->" + BODY + "</msg>";
         int room = TestServer.settings("127.0.0.1").maxMessageBytes() - message.length();
         accepted(message.replace("<!--", "<!--" + "x".repeat(room)));
@@ -219,7 +219,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-121")
-    void textsAreEscaped() {
+    void escapesXmlCharactersInAnswers() {
         FlomMessage answer = new FlomMessage.LockAnswer(16, "a&b", 0, "<\"c\">", null);
         assertThat(new String(MessageWriter.encode(answer), StandardCharsets.UTF_8))
                 .isEqualTo(TestClient.HEADER + "<msg level=\"3\" verb=\"1\" step=\"16\"><session peerid=\"a&amp;b\"/>"

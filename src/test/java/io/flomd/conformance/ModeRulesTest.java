@@ -6,14 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** LK-4xx: simple resources. */
+/** Tests the rules LK-4xx: simple resources and lock modes. */
 class ModeRulesTest extends ServerUnderTest {
-    /** Row: mode held; column: mode asked for; both NL, CR, CW, PR, PW, EX. */
+    /**
+     * The compatibility matrix. Rows are the held mode and columns the requested mode, both in the order NL, CR, CW,
+     * PR, PW, EX.
+     */
     private static final String[] MATRIX = {"yyyyyy", "yyyyyn", "yyynnn", "yynynn", "yynnnn", "ynnnnn"};
 
     @Test
     @Rule("LK-401")
-    void modesAreCompatibleAsInTheMatrix() {
+    void grantsFollowModeCompatibilityMatrix() {
         for (int held = 0; held < 6; held++) {
             for (int asked = 0; asked < 6; asked++) {
                 String name = "m" + held + "x" + asked;
@@ -42,7 +45,7 @@ class ModeRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-403")
-    void aHeldLockIsNotConverted() {
+    void secondRequestDoesNotUpgradeOrDowngradeHeldLock() {
         Peer peer = peer();
         peer.ask("convert", "mode=3 create=1");
         assertThat(peer.ask("convert", "mode=5 wait=1")).isEqualTo(BUSY);
@@ -52,7 +55,7 @@ class ModeRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-404")
-    void anUnknownModeEndsTheConnection() {
+    void unknownModeClosesConnection() {
         for (int mode : new int[] {-1, 6}) {
             assertThat(peer().ask("unknown", "create=1 mode=" + mode)).isEqualTo(Peer.END);
             assertThat(peer().ask("/unknown", "create=1 mode=" + mode)).isEqualTo(Peer.END);
@@ -63,7 +66,7 @@ class ModeRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-405")
-    void grantsCarryNoElement() {
+    void grantOfSimpleResourceHasNoElement() {
         Peer peer = peer();
         peer.client.send(Peer.request("plain", Peer.EX));
         assertThat(peer.client.receive()).doesNotContain("element");

@@ -11,11 +11,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** LK-30x: names. */
+/** Tests the rules LK-30x: resource names. */
 class NameRulesTest extends ServerUnderTest {
     @Test
     @Rule("LK-301")
-    void theNameDecidesTheType() {
+    void nameSyntaxDeterminesResourceType() {
         Map<String, ResourceType> types = Map.of(
                 "a1", ResourceType.SIMPLE,
                 "_RESOURCE", ResourceType.SIMPLE,
@@ -75,7 +75,7 @@ class NameRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-303")
-    void theWholeNameMustMatch() {
+    void rejectsNameWithNewlineAroundValidPart() {
         for (String name : new String[] {"a\nb", "a\n!!", "/a\n", "a\n", "\na"}) {
             assertThat(peer().lock(name)).as(name).isEqualTo(INVALID_NAME);
         }
@@ -83,14 +83,14 @@ class NameRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-304")
-    void aNameWithANulIsNoName() {
+    void rejectsNameThatContainsNul() {
         assertThat(peer().lock("a\0")).isEqualTo(INVALID_NAME);
         assertThat(peer().lock("/a\0b")).isEqualTo(INVALID_NAME);
     }
 
     @Test
     @Rule("LK-305")
-    void aNumberInBracketsHas31Bits() {
+    void numberInBracketsMustFitIn31Bits() {
         assertThat(peer().lock("n[2147483647]")).isEqualTo(GRANTED);
         assertThat(peer().lock("n[2147483648]")).isEqualTo(INVALID_NAME);
         assertThat(peer().lock("_s_n[4294967297]")).isEqualTo(INVALID_NAME);

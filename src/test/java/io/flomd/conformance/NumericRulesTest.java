@@ -10,11 +10,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** LK-5xx: numeric resources. */
+/** Tests the rules LK-5xx: numeric resources. */
 class NumericRulesTest extends ServerUnderTest {
     @Test
     @Rule("LK-501")
-    void unitsAreGrantedAsLongAsThereAreEnough() {
+    void grantsUnitsWhileEnoughAreFree() {
         assertThat(peer().ask("a[5]", "create=1 quantity=3")).isEqualTo(GRANTED);
         assertThat(peer().ask("a[5]", "quantity=3")).isEqualTo(BUSY);
         assertThat(peer().ask("a[5]", "quantity=2")).isEqualTo(GRANTED);
@@ -23,7 +23,7 @@ class NumericRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-502")
-    void moreThanTheTotalIsRefusedAtOnceAndStillCreatesTheResource() {
+    void requestForMoreThanTotalIsRefusedButCreatesResource() {
         assertThat(peer().ask("b[5]", "wait=1 create=1 quantity=6")).isEqualTo(IMPOSSIBLE);
         assertThat(peer().ask("b[5]", "quantity=5")).isEqualTo(GRANTED);
         assertThat(peer().ask("zero[0]", "wait=1 create=1 quantity=1")).isEqualTo(IMPOSSIBLE);
@@ -31,7 +31,7 @@ class NumericRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-503")
-    void aQuantityOfZeroIsGrantedAndTakesNothing() {
+    void quantityOfZeroIsGrantedWithoutUsingUnits() {
         assertThat(peer().ask("c[1]", "create=1 quantity=1")).isEqualTo(GRANTED);
         assertThat(peer().ask("c[1]", "quantity=0")).isEqualTo(GRANTED);
         assertThat(peer().ask("c[1]", "")).isEqualTo(GRANTED);
@@ -39,7 +39,7 @@ class NumericRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-504")
-    void aNegativeQuantityEndsTheConnection() {
+    void negativeQuantityClosesConnection() {
         assertThat(peer().ask("d[1]", "create=1 quantity=-1")).isEqualTo(Peer.END);
         assertThat(server().violations()).containsExactly("offence BAD_VALUE");
         assertThat(peer().ask("d[1]", "quantity=1")).isEqualTo(CANNOT_WAIT);
@@ -47,7 +47,7 @@ class NumericRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-505")
-    void theFirstThatFitsIsServedAndSmallRequestsOvertake() {
+    void smallRequestsOvertakeLargeOnesThatDoNotFit() {
         Peer holder = peer();
         Peer large = peer();
         Peer middle = peer();
@@ -57,12 +57,12 @@ class NumericRulesTest extends ServerUnderTest {
         assertThat(peer().ask("e[5]", "quantity=1")).isEqualTo(GRANTED);
         holder.release("e[5]");
         assertThat(middle.next()).isEqualTo(GRANTED_LATER);
-        large.requireNoNews();
+        large.assertNoPendingMessage();
     }
 
     @Test
     @Rule("LK-506")
-    void anUnlockGivesTheWholeQuantityBack() {
+    void unlockReleasesWholeQuantity() {
         Peer holder = peer();
         holder.ask("f[5]", "create=1 quantity=4");
         holder.release("f[5]");
@@ -71,7 +71,7 @@ class NumericRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-507")
-    void theModeIsNotLookedAt() {
+    void numericResourceIgnoresLockMode() {
         assertThat(peer().ask("g[2]", "create=1 quantity=1 mode=5")).isEqualTo(GRANTED);
         assertThat(peer().ask("g[2]", "quantity=1 mode=5")).isEqualTo(GRANTED);
         assertThat(peer().ask("g[2]", "quantity=1 mode=0")).isEqualTo(BUSY);

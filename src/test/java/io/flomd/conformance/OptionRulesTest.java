@@ -22,7 +22,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** LK-36x: options of requests, which FLoM does not have. */
+/** Tests the rules LK-36x: request options, which FLoM does not have. */
 class OptionRulesTest extends ServerUnderTest {
     private static final String LEASE = "option-rules-0000000000";
     private static final String LEASE_REQUEST = Peer.EX + " request=";
@@ -33,7 +33,7 @@ class OptionRulesTest extends ServerUnderTest {
         return LockLimits.INITIAL.with(TableLimit.LEASES, 10);
     }
 
-    /** A client that keeps its connection after a refusal, because it has a lock. */
+    /** Returns a client that holds a lock, so that a refusal does not close its connection. */
     private Peer user(TestServer server) {
         Peer peer = peer(server);
         assertThat(peer.lock("own" + peer.hashCode())).isEqualTo(GRANTED);
@@ -46,7 +46,7 @@ class OptionRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-361")
-    void optionsAreBehindANameWithAPlus() {
+    void optionsAreReadOnlyWhenNameStartsWithPlus() {
         Peer peer = user(server());
         assertThat(peer.ask("+a361", Peer.EX)).isEqualTo(INVALID_NAME);
         assertThat(peer.ask("+a361", Peer.EX + " priority=9 group=g reason=why"))
@@ -73,7 +73,7 @@ class OptionRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-362")
-    void aClusterThatIsBeingUpgradedRefusesOptionsAndSaysWhy() {
+    void refusesOptionsWithReasonWhileClusterIsBeingUpgraded() {
         TestServer server = closeAfterTest(new TestServer(Upgraded::new));
         Peer peer = user(server);
         assertThat(peer.lock("a362")).isEqualTo(GRANTED);
@@ -85,7 +85,7 @@ class OptionRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-363")
-    void theHighestPriorityIsNext() {
+    void waiterWithHighestPriorityIsGrantedFirst() {
         Peer holder = peer();
         assertThat(holder.lock("a363")).isEqualTo(GRANTED);
         Peer early = peer();
@@ -101,7 +101,7 @@ class OptionRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-365")
-    void aRequestReplacesThoseOfItsGroup() {
+    void newRequestReplacesWaitersOfSameGroup() {
         Peer holder = peer();
         assertThat(send(holder, "+a365", Peer.EX + PROCESS + " reason=migration"))
                 .contains("rc=\"0\"");
@@ -113,16 +113,16 @@ class OptionRulesTest extends ServerUnderTest {
         assertThat(other.ask("+a365", Peer.EX + " group=other")).isEqualTo(ENQUEUED);
         assertThat(leased.ask("+a365", LEASE_REQUEST + "5 group=deploy")).isEqualTo(ENQUEUED + " waiting 5");
         assertThat(old.next()).isEqualTo(BUSY_LATER + " replaced");
-        assertThat(old.lastNews().reason()).startsWith("replaced by 127.0.0.1:");
+        assertThat(old.lastLeaseReply().reason()).startsWith("replaced by 127.0.0.1:");
         assertThat(send(peer(), "+a365", Peer.EX + " process=ben group=deploy reason=v2"))
                 .contains("<answer rc=\"1\" holder=\"anna@web1/job[7] (migration)\"");
         assertThat(leased.next()).isEqualTo(BUSY_LATER + " replaced 5");
-        assertThat(leased.lastNews().reason()).isEqualTo("replaced by ben (v2)");
+        assertThat(leased.lastLeaseReply().reason()).isEqualTo("replaced by ben (v2)");
         assertThat(leased.ask("+a365", LEASE_REQUEST + "5 group=deploy")).isEqualTo(BUSY + " replaced 5");
         Peer late = peer();
         assertThat(late.ask("+a365", Peer.EX + " group=deploy waited=60000")).isEqualTo(ENQUEUED);
         assertThat(late.next()).isEqualTo(BUSY_LATER + " replaced");
-        assertThat(late.lastNews().reason()).isEqualTo("replaced by ben (v2)");
+        assertThat(late.lastLeaseReply().reason()).isEqualTo("replaced by ben (v2)");
         assertThat(send(old, "?a365", "mode=5")).contains("holder=\"anna@web1/job[7] (migration)\"");
         holder.leave();
         assertThat(other.next()).isEqualTo(GRANTED_LATER);
@@ -130,7 +130,7 @@ class OptionRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-367")
-    void aRequestGetsSeveralElementsOrACertainOne() {
+    void requestCanAskForSeveralSetElementsOrASpecificOne() {
         Peer peer = peer();
         assertThat(peer.ask("+a367.b.c", "wait=1 quantity=2 create=1 priority=0"))
                 .isEqualTo(GRANTED + " a367 b");
@@ -142,7 +142,7 @@ class OptionRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-364")
-    void whoWaitsMayAskForItsPosition() {
+    void waiterCanQueryItsQueuePosition() {
         Peer holder = peer();
         assertThat(holder.lock("a364")).isEqualTo(GRANTED);
         Peer first = peer();
@@ -163,7 +163,7 @@ class OptionRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-366")
-    void aGrantNamesAnotherPoolOfTheSameNameThatIsHeld() {
+    void grantWarnsWhenPoolWithSameNameButOtherSizeIsHeld() {
         Peer holder = peer();
         assertThat(send(holder, "a366[2]", Peer.EX + PROCESS)).doesNotContain("warning");
         Peer peer = peer();
@@ -177,7 +177,7 @@ class OptionRulesTest extends ServerUnderTest {
         assertThat(send(peer, "a366[5]", LEASE_REQUEST + "4")).contains(" warning=\"'a366[2]' is held, too");
     }
 
-    /** An engine whose table shows the level of the last release. */
+    /** An engine that reports table level 2, like a cluster in the middle of an upgrade. */
     private static final class Upgraded extends EngineDecorator {
         private final LockTable earlier = new LockTable(2, LockLimits.INITIAL, TableZone.UTC, 1);
 

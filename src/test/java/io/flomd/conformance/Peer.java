@@ -13,13 +13,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that tells answers in short: {@code 16/0} is step 16 with return code 0, {@code 24/0 red} a later grant of
- * element red, {@code end} the end of the connection. What is about a lease has its state and the number of the request
- * behind, as {@code 16/0 held 7}.
+ * A protocol client that returns answers in a short form. {@code 16/0} is step 16 with return code 0, {@code 24/0 red}
+ * is a later grant of the element "red", and {@code end} means that the server closed the connection. An answer about a
+ * lease also has the state and the request number, as in {@code 16/0 held 7}.
  */
 final class Peer implements AutoCloseable {
     static final String END = "end";
-    /** What an exclusive request that may wait and create says beside the name. */
+    /** The attributes of an exclusive request that may wait and may create the resource. */
     static final String EX = "mode=5 wait=1 quantity=1 create=1 lifespan=0";
 
     static final String EX_AT_ONCE = "mode=5 wait=0 quantity=1 create=1 lifespan=0";
@@ -31,12 +31,12 @@ final class Peer implements AutoCloseable {
         client = new TestClient(address);
     }
 
-    /** A whole message; attributes are written without quotes. */
+    /** Returns a complete message with this XML body. */
     static String message(int verb, int step, String body) {
         return TestClient.HEADER + "<msg level=\"3\" verb=\"" + verb + "\" step=\"" + step + "\">" + body + "</msg>";
     }
 
-    /** A lock request with these attributes beside the name, as {@code mode=5 wait=1}. */
+    /** Returns a lock request. The attributes are given without quotes, as in {@code mode=5 wait=1}. */
     static String request(String name, String attributes) {
         return message(
                 1,
@@ -54,7 +54,7 @@ final class Peer implements AutoCloseable {
         return message(5, 8, "<session peerid=\"x\"/><shutdown immediate=\"" + (immediate ? 1 : 0) + "\"/>");
     }
 
-    /** A message about a lease, with these attributes beside its secret, as {@code ttl=30000}. */
+    /** Returns a lease message. The attributes are given without quotes, as in {@code ttl=30000}. */
     static String lease(String secret, String attributes) {
         return message(
                 1,
@@ -63,7 +63,7 @@ final class Peer implements AutoCloseable {
                         + TestClient.base64("are-you-there") + "\" wait=\"0\" create=\"0\" lifespan=\"0\"/>");
     }
 
-    /** Gives the lock of a lease back. */
+    /** Returns the message that releases a lease's lock by its request number. */
     static String unlock(long request, String name) {
         return message(
                 2,
@@ -71,40 +71,40 @@ final class Peer implements AutoCloseable {
                 "<resource name=\"" + TestClient.base64(name) + "\" rollback=\"0\" request=\"" + request + "\" />");
     }
 
-    /** Asks for a lock and returns the first answer. */
+    /** Requests a lock and returns the first answer. */
     String ask(String name, String attributes) {
         return say(request(name, attributes));
     }
 
-    /** Asks for an exclusive lock, and would wait for it. */
+    /** Requests an exclusive lock with waiting allowed, and returns the first answer. */
     String lock(String name) {
         return ask(name, EX);
     }
 
-    /** Asks for an exclusive lock, and would not wait. */
+    /** Requests an exclusive lock without waiting, and returns the answer. */
     String tryLock(String name) {
         return ask(name, EX_AT_ONCE);
     }
 
-    /** Gives the lock back and returns when that is done. */
+    /** Releases the lock, and returns when the server has processed the release. */
     void release(String name) {
         release(name, false);
     }
 
     void release(String name, boolean rollback) {
         client.send(unlock(name, rollback));
-        requireNoNews();
+        assertNoPendingMessage();
     }
 
-    /** Fails if the server has sent anything that was not read yet, or has closed. */
-    void requireNoNews() {
+    /** Fails if the server has sent a message that has not been read yet, or has closed the connection. */
+    void assertNoPendingMessage() {
         String answer = ask("NoNews", "mode=0 create=1");
         if (!answer.equals(GRANTED)) {
             throw new AssertionError("expected no news but got " + answer);
         }
     }
 
-    /** Leaves as the original client does, and returns when the server has closed. */
+    /** Half-closes the connection as FLoM's client does, and waits until the server has closed it. */
     void leave() {
         client.tryHalfClose();
         if (!client.isClosedByPeer()) {
@@ -112,13 +112,13 @@ final class Peer implements AutoCloseable {
         }
     }
 
-    /** Sends a whole text and returns the first answer. */
+    /** Sends raw text and returns the first answer. */
     String say(String text) {
         client.send(text);
         return next();
     }
 
-    /** The next answer in short. */
+    /** Returns the next answer in its short form. */
     String next() {
         String text = client.receive();
         if (text.equals("<EOF>")) {
@@ -145,13 +145,13 @@ final class Peer implements AutoCloseable {
         return news.state() + (news.request() == 0 ? "" : " " + news.request());
     }
 
-    /** The last answer that was about a lease, with all that it says. */
+    /** Returns the last answer that concerned a lease, with all its attributes. */
     FlomMessage.LockAnswer last() {
         return Objects.requireNonNull(last, "no answer was about a lease");
     }
 
-    /** What it says of the lease. */
-    LeaseReplyAttributes lastNews() {
+    /** Returns the lease attributes of the last answer that concerned a lease. */
+    LeaseReplyAttributes lastLeaseReply() {
         return Objects.requireNonNull(last().lease());
     }
 

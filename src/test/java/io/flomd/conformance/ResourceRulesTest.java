@@ -14,26 +14,28 @@ import io.flomd.table.TableLimit;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** LK-31x and LK-32x: creation, lifespan, and the waiting line, which are the same for every type. */
+/**
+ * Tests the rules LK-31x and LK-32x: creation, lifespan and queueing, which are the same for every type of resource.
+ */
 class ResourceRulesTest extends ServerUnderTest {
     private static final String CR = "mode=1 wait=1 create=1";
 
     @Test
     @Rule("LK-311")
-    void aRequestThatMayCreateBringsTheResourceIntoBeing() {
+    void requestWithCreateFlagCreatesResource() {
         assertThat(peer().ask("c311", "mode=0 create=1")).isEqualTo(GRANTED);
         assertThat(peer().ask("c311", "mode=5 create=0")).isEqualTo(GRANTED);
     }
 
     @Test
     @Rule("LK-312")
-    void aRequestThatMayNeitherCreateNorWaitIsRefused() {
+    void requestForMissingResourceIsRefusedIfItMayNeitherCreateNorWait() {
         assertThat(peer().ask("c312", "mode=5 create=0 wait=0")).isEqualTo(CANNOT_WAIT);
     }
 
     @Test
     @Rule("LK-313")
-    void waitsForCreationAreDecidedInOrderOfArrivalAfterTheCreator() {
+    void requestsWaitingForCreationAreServedInOrderAfterCreator() {
         List<Peer> waiters = List.of(peer(), peer(), peer(), peer());
         for (Peer waiter : waiters) {
             assertThat(waiter.ask("_s_c313[9]", "wait=1")).isEqualTo(WAITING_FOR_CREATION);
@@ -61,7 +63,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-315")
-    void aLifespanOfZeroOrLessIsOneSecond() {
+    void lifespanOfZeroOrLessCountsAsOneSecond() {
         for (int lifespan : new int[] {0, -5}) {
             String name = "l315x" + (lifespan + 5);
             Peer peer = peer();
@@ -78,7 +80,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-316")
-    void theLifespanIsThatOfTheCreator() {
+    void onlyCreatingRequestSetsLifespan() {
         Peer creator = peer();
         creator.ask("l316", "mode=1 create=1 lifespan=0");
         Peer later = peer();
@@ -91,7 +93,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-317")
-    void aConnectionIsAttachedToWhatItHoldsOrAwaitsAndToWhatItAskedForLast() {
+    void connectionKeepsHeldAndLastRequestedResourcesFromExpiring() {
         Peer peer = peer();
         Peer other = peer();
         peer.lock("held317");
@@ -103,7 +105,7 @@ class ResourceRulesTest extends ServerUnderTest {
         assertThat(witness.ask("held317", "mode=5 create=0")).isEqualTo(BUSY);
         assertThat(witness.ask("asked317", "mode=5 create=0")).isEqualTo(GRANTED);
         witness.leave();
-        // This asks for something else, too.
+        // release() also sends a request for another resource, so asked317 is no longer the last one requested.
         peer.release("held317");
         pass(2 * SECOND);
         assertThat(peer().ask("held317", "mode=5 create=0")).isEqualTo(CANNOT_WAIT);
@@ -112,7 +114,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-318")
-    void aRequestThatFitsIsGrantedThoughOthersWait() {
+    void compatibleRequestIsGrantedWhileOthersWait() {
         peer().ask("q318", "mode=3 create=1");
         assertThat(peer().lock("q318")).isEqualTo(ENQUEUED);
         assertThat(peer().ask("q318", "mode=3 wait=0")).isEqualTo(GRANTED);
@@ -120,7 +122,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-319")
-    void aRequestThatDoesNotFitWaitsOrIsRefused() {
+    void conflictingRequestWaitsOrIsRefused() {
         peer().lock("q319");
         assertThat(peer().lock("q319")).isEqualTo(ENQUEUED);
         assertThat(peer().tryLock("q319")).isEqualTo(BUSY);
@@ -128,7 +130,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-320")
-    void aReleaseServesTheLineInOrderAndSkipsWhoDoesNotFit() {
+    void releaseGrantsWaitersInOrderAndSkipsConflictingOnes() {
         Peer holder = peer();
         Peer reader = peer();
         Peer writer = peer();
@@ -140,19 +142,19 @@ class ResourceRulesTest extends ServerUnderTest {
         holder.release("q320");
         assertThat(reader.next()).isEqualTo(GRANTED_LATER);
         assertThat(last.next()).isEqualTo(GRANTED_LATER);
-        writer.requireNoNews();
+        writer.assertNoPendingMessage();
     }
 
     @Test
     @Rule("LK-321")
-    void aWaiterIsOvertaken16TimesAndNotOnceMore() {
+    void waiterIsOvertakenAtMost16Times() {
         overtakes("q321", server(), (int) LockLimits.INITIAL.get(TableLimit.OVERTAKES));
         assertThat(LockLimits.INITIAL.get(TableLimit.OVERTAKES)).isEqualTo(16);
     }
 
     @Test
     @Rule("LK-322")
-    void theBoundOnOvertakingCanBeZeroOrNone() {
+    void overtakingLimitCanBeZeroOrUnlimited() {
         overtakes("q322", ownServer(limits(10, 10, 10, 0)), 0);
         TestServer unbounded = ownServer(limits(10, 10, 10, -1));
         Peer reader = peer(unbounded);
@@ -167,7 +169,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-323")
-    void aWaiterThatLeavesHoldsNobodyUp() {
+    void disconnectedWaiterNoLongerBlocksLaterRequests() {
         TestServer strict = ownServer(limits(10, 10, 10, 0));
         peer(strict).ask("q323", CR);
         Peer writer = peer(strict);
@@ -180,19 +182,22 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-324")
-    void connectionsThatDoNotTellTheirTasksWaitForEachOther() {
+    void deadlockIsNotDetectedWithoutTaskIds() {
         Peer one = peer();
         Peer two = peer();
         one.lock("d324");
         two.lock("e324");
         assertThat(one.lock("e324")).isEqualTo(ENQUEUED);
         assertThat(two.lock("d324")).isEqualTo(ENQUEUED);
-        one.requireNoNews();
+        one.assertNoPendingMessage();
         two.leave();
         assertThat(one.next()).isEqualTo(GRANTED_LATER);
     }
 
-    /** Lets readers overtake a waiting writer: this many are granted, and the next one waits after it. */
+    /**
+     * Checks that exactly this many readers overtake a waiting writer, and that the next reader queues after the
+     * writer.
+     */
     private void overtakes(String name, TestServer server, int times) {
         Peer first = peer(server);
         assertThat(first.ask(name, CR)).isEqualTo(GRANTED);

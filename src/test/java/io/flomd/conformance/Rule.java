@@ -5,7 +5,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Names the rule of src/docs/protocol.md that a test holds; each rule has exactly one. */
+/** Names the rule in src/docs/protocol.md that a test verifies. Each rule has exactly one test. */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface Rule {

@@ -18,12 +18,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The documents and the tests tell the same: each rule has one test, and each deliberate difference is listed. */
+/**
+ * Checks that the documentation and the tests agree: each rule has one test, and each deliberate difference from FLoM
+ * is listed.
+ */
 class RuleCatalogTest {
     private static final Path DOCS = Path.of("src", "docs");
     private static final Pattern RULE = Pattern.compile("^\\*\\*(LK-\\d{3})\\*\\* (.+)$", Pattern.MULTILINE);
     private static final Pattern ID = Pattern.compile("LK-\\d{3}");
-    /** What a rule says that differs from the original on purpose. */
+    /** The marker in a rule that deliberately differs from FLoM. */
     private static final String DIFFERS = "*Differs:*";
 
     @Test
@@ -34,7 +37,7 @@ class RuleCatalogTest {
     }
 
     @Test
-    void everyDifferenceIsMarkedAtItsRuleAndListed() throws IOException {
+    void rulesMarkedAsDifferingMatchDifferencesPage() throws IOException {
         Set<String> marked = new TreeSet<>();
         rules().forEach((id, text) -> {
             if (text.contains(DIFFERS)) {
@@ -50,7 +53,7 @@ class RuleCatalogTest {
     }
 
     @Test
-    void everyRecordingOfABugIsExplained() throws Exception {
+    void everyRecordedFlomBugIsListedOnDifferencesPage() throws Exception {
         String differences = read("differences.md");
         try (Stream<Path> recordings = Files.list(directory("/transcripts"))) {
             List<String> bugs = recordings

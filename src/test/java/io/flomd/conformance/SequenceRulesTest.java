@@ -8,11 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** LK-8xx: sequences. */
+/** Tests the rules LK-8xx: sequences. */
 class SequenceRulesTest extends ServerUnderTest {
     @Test
     @Rule("LK-801")
-    void asManyHoldersAsTheNumberInBrackets() {
+    void numberInBracketsLimitsConcurrentHolders() {
         assertThat(peer().lock("_s_a[2]")).isEqualTo(GRANTED + " 1");
         assertThat(peer().lock("_s_a[2]")).isEqualTo(GRANTED + " 2");
         assertThat(peer().tryLock("_s_a[2]")).isEqualTo(BUSY);
@@ -23,7 +23,7 @@ class SequenceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-802")
-    void aValueIsTakenAtTheGrantNotInTheLine() {
+    void valueIsAssignedAtGrantNotWhenQueued() {
         Peer holder = peer();
         Peer gone = peer();
         Peer waiter = peer();
@@ -37,7 +37,7 @@ class SequenceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-803")
-    void aTransactionalSequenceHandsOutReturnedValuesFirst() {
+    void transactionalSequenceReissuesRolledBackValuesFirst() {
         Peer one = peer();
         Peer two = peer();
         Peer three = peer();
@@ -54,7 +54,7 @@ class SequenceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-804")
-    void aNonTransactionalSequenceNeverHandsOutAValueAgain() {
+    void nonTransactionalSequenceNeverReissuesValue() {
         Peer one = peer();
         assertThat(one.lock("_s_d[1]")).isEqualTo(GRANTED + " 1");
         one.release("_s_d[1]", true);
@@ -65,7 +65,7 @@ class SequenceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-805")
-    void anUnlockByWhoDoesNotHoldTheSequenceEndsTheConnection() {
+    void unlockOfSequenceByNonHolderClosesConnection() {
         Peer holder = peer();
         assertThat(holder.lock("_s_e[1]")).isEqualTo(GRANTED + " 1");
         Peer waiter = peer();

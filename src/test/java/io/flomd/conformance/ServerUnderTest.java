@@ -16,15 +16,15 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * A running server for all tests of a class, whose time stands still but where a test moves it. Each test uses names of
- * its own.
+ * A base class that runs one server for all tests of a class. The server's clock advances only when a test advances it.
+ * Each test must use its own resource names.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ServerUnderTest {
     static final long SECOND = 1_000_000;
     /**
-     * 2026-01-05 02:52:00 UTC, when the clock of the server begins. It is before every time that a test sets, because a
-     * server that has seen a later one keeps to that, and may see it as late as a connection of the test is accepted.
+     * The initial time of the server's clock, 2026-01-05 02:52:00 UTC. It precedes every time that a test sets, because
+     * a server's time never moves backwards.
      */
     static final long START_MICROS = 1_767_581_520_000_000L;
 
@@ -51,37 +51,37 @@ abstract class ServerUnderTest {
         server.seen.clear();
     }
 
-    /** Limits of the server that tests share. */
+    /** Returns the limits of the shared server. */
     LockLimits limits() {
         return LockLimits.INITIAL;
     }
 
-    /** The time of all servers. */
+    /** Returns the clock of all servers. */
     EngineClock clock() {
         return nowMicros::get;
     }
 
-    /** The server that tests use unless they start one of their own. */
+    /** Returns the server that tests use unless they start their own. */
     TestServer server() {
         return server;
     }
 
-    /** A client of the server that all tests of the class share. */
+    /** Connects a client to the shared server. */
     Peer peer() {
         return peer(server());
     }
 
-    /** A client of this server, closed after the test. */
+    /** Connects a client to the given server. The client is closed after the test. */
     Peer peer(TestServer of) {
         return closeAfterTest(new Peer(of.address()));
     }
 
-    /** A server of its own for the test, with these limits. */
+    /** Starts a separate server with these limits for the current test. */
     TestServer ownServer(LockLimits limits) {
         return closeAfterTest(server(limits, "UTC"));
     }
 
-    /** A server of its own for the test, in this time zone. */
+    /** Starts a separate server in this time zone for the current test. */
     TestServer ownServer(String zone) {
         return closeAfterTest(server(LockLimits.INITIAL, zone));
     }
@@ -91,7 +91,7 @@ abstract class ServerUnderTest {
         return resource;
     }
 
-    /** Moves the clock on, and has what is due then happen. */
+    /** Advances the clock, and makes the server process the deadlines that have become due. */
     void pass(TestServer of, long micros) {
         nowMicros.addAndGet(micros);
         of.letTimePass();
@@ -101,7 +101,7 @@ abstract class ServerUnderTest {
         pass(server(), micros);
     }
 
-    /** The defaults, but for the number of waiters and overtakings. */
+    /** Returns the default limits with these four replaced. */
     static LockLimits limits(int maxResources, int maxWaiters, int maxLocks, int maxOvertakes) {
         return TestLimits.of(
                 maxResources,

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** LK-6xx: sets. */
+/** Tests the rules LK-6xx: resource sets. */
 class SetRulesTest extends ServerUnderTest {
     @Test
     @Rule("LK-601")
@@ -22,20 +22,20 @@ class SetRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-602")
-    void theSearchBeginsOneFurtherAfterEachGrant() {
+    void searchForFreeElementStartsOnePositionLaterAfterEachGrant() {
         Peer kept = peer();
         Peer peer = peer();
         assertThat(kept.lock("a.b.c")).isEqualTo(GRANTED + " a");
         assertThat(lockAndRelease(peer)).isEqualTo(GRANTED + " b");
         assertThat(lockAndRelease(peer)).isEqualTo(GRANTED + " c");
-        // The search begins at a, which is held, and takes b; the next one begins at b all the same.
+        // This search starts at "a", which is held, and grants "b". The next search still starts at "b".
         assertThat(lockAndRelease(peer)).isEqualTo(GRANTED + " b");
         assertThat(lockAndRelease(peer)).isEqualTo(GRANTED + " b");
     }
 
     @Test
     @Rule("LK-603")
-    void anElementThatIsNamedTwiceIsTwoElements() {
+    void elementListedTwiceCanBeGrantedTwice() {
         assertThat(peer().lock("same.same")).isEqualTo(GRANTED + " same");
         assertThat(peer().lock("same.same")).isEqualTo(GRANTED + " same");
         assertThat(peer().tryLock("same.same")).isEqualTo(BUSY);
@@ -54,12 +54,12 @@ class SetRulesTest extends ServerUnderTest {
         assertThat(second.lock("red.green")).isEqualTo(ENQUEUED);
         green.release("red.green");
         assertThat(first.next()).isEqualTo(GRANTED_LATER + " green");
-        second.requireNoNews();
+        second.assertNoPendingMessage();
     }
 
     @Test
     @Rule("LK-605")
-    void aSetWithAnElementThatMightNotFitInAnAnswerIsRefused() {
+    void refusesSetWithElementTooLongForAnswer() {
         String longest = "e".repeat(400);
         assertThat(peer().lock("a." + longest)).isEqualTo(GRANTED + " a");
         assertThat(peer().lock("a." + longest)).isEqualTo(GRANTED + " " + longest);

@@ -26,7 +26,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** LK-9xx: timestamps. Each test has a server of its own, because the time of a server never runs backwards. */
+/**
+ * Tests the rules LK-9xx: timestamp resources. Each test has its own server, because a server's time never moves
+ * backwards.
+ */
 class TimestampRulesTest extends ServerUnderTest {
     private static final long HOUR = 3600 * SECOND;
 
@@ -45,7 +48,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-901")
-    void theElementIsTheLocalTimeOfTheGrantByStrftime() {
+    void elementIsLocalGrantTimeFormattedLikeStrftime() {
         TestServer rome = ownServer("Europe/Rome");
         nowMicros.set(micros("2026-07-05T06:07:08.000009Z"));
         assertThat(peer(rome).lock("_t_%Y%m%dT%H:%M:%S.%b.%Z[1]")).isEqualTo(GRANTED + " 20260705T08:07:08.Jul.CEST");
@@ -54,7 +57,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-902")
-    void aFractionIsADotAndTheFirstDigitsOfTheMicroseconds() {
+    void fractionCodeYieldsDotAndLeadingDigitsOfMicroseconds() {
         nowMicros.set(micros("2026-07-05T06:07:08.129999Z"));
         assertThat(peer().lock("_t_#f[1]")).isEqualTo(GRANTED + " .1");
         assertThat(peer().lock("_t_%S#fff[1]")).isEqualTo(GRANTED + " 08.129");
@@ -64,20 +67,20 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-903")
-    void thereIsOneGrantInEachBucketOfTheFinestCode() {
+    void grantsOncePerSmallestTimeUnitInFormat() {
         buckets("%s#ffffff", 1);
         buckets("%s#fff", 1000);
         buckets("%s#f", 100_000);
         buckets("%c", SECOND);
         buckets("%F%R", 60 * SECOND);
         buckets("%F%I%p", HOUR);
-        // A code is looked for as text: a percent sign and an S are seconds here, too.
+        // Format codes are found by a plain text search, so the "%S" in "%%S" also counts as seconds.
         buckets("%s%%S", SECOND);
     }
 
     @Test
     @Rule("LK-904")
-    void thereAreAsManyHoldersAsTheNumberInBrackets() {
+    void numberInBracketsLimitsConcurrentHolders() {
         Peer one = peer();
         assertThat(one.lock("_t_%s[1]")).startsWith(GRANTED + " ");
         pass(10 * SECOND);
@@ -89,7 +92,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-905")
-    void theLineIsServedAtEachBoundaryInOrder() {
+    void grantsOneWaiterPerIntervalInOrder() {
         TestServer real = closeAfterTest(new TestServer(
                 TestServer.settings("127.0.0.1"),
                 EngineClock.WALL,
@@ -113,7 +116,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-906")
-    void aSlotThatIsFreedInAnOldBucketIsHandedOnAtTheNextBoundary() {
+    void waiterIsGrantedAtNextIntervalAfterRelease() {
         Peer holder = peer();
         Peer waiter = peer();
         nowMicros.set(micros("2026-07-05T06:07:08.100000Z"));
@@ -121,7 +124,7 @@ class TimestampRulesTest extends ServerUnderTest {
         assertThat(waiter.lock("_t_%S.x[1]")).isEqualTo(ENQUEUED);
         holder.release("_t_%S.x[1]");
         pass(900_000 - 1);
-        waiter.requireNoNews();
+        waiter.assertNoPendingMessage();
         pass(1);
         assertThat(waiter.next()).isEqualTo(GRANTED_LATER + " 09.x");
     }
@@ -138,7 +141,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-913")
-    void aFormatWhoseElementMightNotFitInAnAnswerIsRefused() {
+    void refusesFormatWhoseElementCouldBeTooLongForAnswer() {
         assertThat(peer().lock("_t_%S" + "x".repeat(390) + "[1]")).startsWith(GRANTED + " ");
         for (String format : new String[] {"%S" + "x".repeat(400), "%S".repeat(65)}) {
             Peer peer = peer();
@@ -149,7 +152,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-908")
-    void noElementIsHandedOutTwiceInTheLifeOfAResource() {
+    void neverIssuesSameElementTwiceWhileResourceExists() {
         Peer peer = peer();
         List<String> elements = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
@@ -167,7 +170,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-909")
-    void whoWaitsForAnExhaustedResourceIsRefusedAtStep32() {
+    void waiterIsRefusedAtStep32WhenElementsAreExhausted() {
         TestServer server = closeAfterTest(new TestServer(
                 TestServer.settings("127.0.0.1"),
                 nowMicros::get,
@@ -187,7 +190,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-910")
-    void theHourThatRepeatsWhenSummerTimeEndsGivesNoElementTwice() {
+    void issuesNoDuplicateWhenDaylightSavingTimeEnds() {
         TestServer rome = ownServer("Europe/Rome");
         nowMicros.set(micros("2026-10-25T00:30:00Z"));
         Peer peer = peer(rome);
@@ -196,7 +199,8 @@ class TimestampRulesTest extends ServerUnderTest {
         assertThat(peer.tryLock("_t_%F%H:%M[9]")).isEqualTo(BUSY);
         pass(rome, 60 * SECOND);
         assertThat(peer.tryLock("_t_%F%H:%M[9]")).isEqualTo(GRANTED + " 2026-10-2502:31");
-        // Where the format tells the two hours apart, both are used; the name of the zone does not.
+        // If the format includes the UTC offset, both occurrences of the hour are used. The zone's name is not enough
+        // for that.
         nowMicros.set(micros("2026-10-25T00:40:00Z"));
         TestServer again = ownServer("Europe/Rome");
         assertThat(peer(again).lock("_t_%F%H:%M%z[9]")).isEqualTo(GRANTED + " 2026-10-2502:40+0200");
@@ -206,7 +210,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-911")
-    void hoursThatDoNotBeginWithThoseOfUtcGiveNoElementTwice() {
+    void issuesNoDuplicateInZoneWithHalfHourOffset() {
         TestServer kolkata = ownServer("Asia/Kolkata");
         nowMicros.set(micros("2026-07-05T05:40:00Z"));
         Peer peer = peer(kolkata);
@@ -219,7 +223,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-912")
-    void aClockThatIsSetGivesNoElementTwiceAndHoldsNobodyUp() {
+    void clockJumpsCauseNeitherDuplicatesNorDelays() {
         AtomicLong monotonicMicros = new AtomicLong();
         SlewingClock steady =
                 new SlewingClock(nowMicros::get, () -> TimeUnit.MICROSECONDS.toNanos(monotonicMicros.get()));
@@ -227,7 +231,7 @@ class TimestampRulesTest extends ServerUnderTest {
         Set<String> elements = new HashSet<>();
         for (long jump : new long[] {0, HOUR / 2, -HOUR, HOUR, -HOUR / 2}) {
             nowMicros.addAndGet(jump);
-            // At nine tenths of its pace time needs two seconds at most to reach another second.
+            // While it is slewing, the clock runs at 90% speed, so two seconds are enough to reach the next second.
             for (int i = 0; i < 5; i++) {
                 monotonicMicros.addAndGet(2 * SECOND);
                 nowMicros.addAndGet(2 * SECOND);
@@ -239,7 +243,7 @@ class TimestampRulesTest extends ServerUnderTest {
     }
 
     @Test
-    void aTimeThatTheTableIsGivenTooEarlyGivesNoElementTwice() {
+    void issuesNoDuplicateWhenTableTimeIsSetBack() {
         Peer peer = peer();
         nowMicros.addAndGet(HOUR);
         String first = peer.lock("_t_%F%T[9]");
@@ -250,7 +254,10 @@ class TimestampRulesTest extends ServerUnderTest {
         assertThat(peer.tryLock("_t_%F%T[9]")).startsWith(GRANTED + " ").isNotEqualTo(first);
     }
 
-    /** Locks at the end of a bucket, not again in it, and again at the next bucket's beginning. */
+    /**
+     * Checks that a lock is granted at the start of an interval, refused at its end, and granted again in the next
+     * interval.
+     */
     private void buckets(String format, long bucketMicros) {
         String name = "_t_" + format + "[9]";
         long bucket = Math.floorDiv(nowMicros.get(), bucketMicros) + 2;

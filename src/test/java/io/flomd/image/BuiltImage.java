@@ -12,14 +12,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The image that the Dockerfile describes, built on this machine without a registry, and its programs. */
+/** Builds the Dockerfile's image locally, without a registry, and runs programs in it. */
 final class BuiltImage implements AutoCloseable {
     private static final Path SCRIPTS = Path.of("src", "test", "scripts").toAbsolutePath();
     private static final Path WORK = Path.of("target", "image").toAbsolutePath();
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(20);
     private static final Duration COMMAND_LIMIT = Duration.ofMinutes(2);
 
-    /** How a program in the image ended. */
+    /** The exit status and the output of a program in the image. */
     record Run(int status, String output) {}
 
     private final String root;
@@ -28,7 +28,7 @@ final class BuiltImage implements AutoCloseable {
         this.root = root;
     }
 
-    /** Builds it, as of a commit. What an earlier build that was broken off has left is removed. */
+    /** Builds the image with this revision label, after removing the remains of any aborted build. */
     static BuiltImage build(String revision) {
         clean();
         String repository = System.getProperty("localRepository", System.getProperty("user.home") + "/.m2/repository");
@@ -47,7 +47,7 @@ final class BuiltImage implements AutoCloseable {
                 build.text().lines().reduce((before, last) -> last).orElseThrow());
     }
 
-    /** What {@code buildah inspect} says of it, in JSON. */
+    /** Returns the JSON output of {@code buildah inspect} for the image. */
     String description() throws IOException {
         return Files.readString(WORK.resolve("image.json"));
     }
@@ -55,7 +55,7 @@ final class BuiltImage implements AutoCloseable {
     /**
      * Starts a program as process 1 of a container on a host.
      *
-     * @param settings variables of {@code image-run.sh}, as {@code IMAGE_CONFIG=folder}
+     * @param settings environment variables for {@code image-run.sh}, such as {@code IMAGE_CONFIG=folder}
      */
     RunningProcess start(Host host, List<String> settings, String... command) {
         List<String> whole = new ArrayList<>(List.of("env", "IMAGE_NETNS=" + host.namespace()));
@@ -65,9 +65,9 @@ final class BuiltImage implements AutoCloseable {
         return RunningProcess.start(String.join(" ", command), whole);
     }
 
-    /** Runs a program to its end in a container of its own on a host. */
+    /** Runs a program in a new container on a host, and waits for it to exit. */
     Run run(Host host, String... command) {
-        // The status is a line of its own, so that all output has been read when it is there.
+        // Print the exit status as the last line. When that line arrives, all other output has been read.
         String[] shell = {"sh", "-c", "\"$@\"; echo \"status $?\"", "sh"};
         List<String> words = new ArrayList<>(Arrays.asList(shell));
         words.addAll(Arrays.asList(command));
@@ -81,7 +81,7 @@ final class BuiltImage implements AutoCloseable {
         }
     }
 
-    /** The process on this machine that a container's process 1 is. */
+    /** Returns the host's handle for a container's process 1. */
     static ProcessHandle processOne(RunningProcess container) {
         return ProcessHandle.of(container.pid())
                 .orElseThrow()
@@ -91,8 +91,7 @@ final class BuiltImage implements AutoCloseable {
     }
 
     /**
-     * Kills a container. Its process 1 does not go by itself with the one that started it, because it has changed its
-     * user.
+     * Kills all processes of a container. Process 1 has changed its user, so it does not die together with its parent.
      */
     static void kill(RunningProcess container) {
         List<ProcessHandle> inside = ProcessHandle.of(container.pid()).stream()

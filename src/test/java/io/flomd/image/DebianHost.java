@@ -6,14 +6,14 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A Debian host with systemd and Java, as {@code debian-host.sh} makes it. What is changed there is gone when it is
- * closed.
+ * A Debian container with systemd and Java, created by {@code debian-host.sh}. All changes in it are discarded when it
+ * is closed.
  */
 final class DebianHost implements AutoCloseable {
     private static final Path SCRIPT =
             Path.of("src", "test", "scripts", "debian-host.sh").toAbsolutePath();
     private static final Path SYSTEM = Path.of("target", "debian-host").toAbsolutePath();
-    /** To make it takes minutes, once. */
+    /** The first start creates the root file system, which takes minutes. */
     private static final Duration START_LIMIT = Duration.ofMinutes(20);
 
     private static final Duration COMMAND_LIMIT = Duration.ofMinutes(10);
@@ -22,7 +22,7 @@ final class DebianHost implements AutoCloseable {
     private final RunningProcess container;
     private final String systemd;
 
-    /** How commands ended, and what they wrote. */
+    /** The exit status and the output of a shell command. */
     record Run(int status, String output) {}
 
     /** @param shared a folder that the host sees as {@code /srv} */
@@ -34,7 +34,7 @@ final class DebianHost implements AutoCloseable {
                 .text();
     }
 
-    /** Runs commands for a shell there, as root. */
+    /** Runs shell commands in the container as root. */
     Run run(String commands) {
         List<String> words = List.of(
                 "nsenter",
@@ -61,7 +61,7 @@ final class DebianHost implements AutoCloseable {
         }
     }
 
-    /** Ends it in order: its mounts and control groups go with it. */
+    /** Shuts the container down gracefully, so that its mounts and control groups are removed. */
     @Override
     public void close() {
         ProcessHandle.of(container.pid()).ifPresent(ProcessHandle::destroy);

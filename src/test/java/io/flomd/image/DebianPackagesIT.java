@@ -15,14 +15,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The life of the Debian packages on a host of their own, from the installation to the last file. */
+/** Tests the life cycle of the Debian packages in a container, from installation to purge. */
 @Tag("system")
 @Tag("release")
 class DebianPackagesIT {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final String INSTALL = "apt-get install -q -y --no-install-recommends ";
 
-    /** A node alone: its locks outlive its process. */
+    /** Configures a single-node cluster, so that locks survive a restart. */
     private static final String NODE = """
             cat >/etc/flomd/application.yml <<END
             flom.cluster:
@@ -52,7 +52,7 @@ class DebianPackagesIT {
     }
 
     @Test
-    void theyAreInstalledUpgradedRemovedAndPurged() throws IOException {
+    void packagesCanBeInstalledUpgradedRemovedAndPurged() throws IOException {
         SystemRequirements.requireNamespaces("apt-get", "debootstrap", "dpkg-deb", "nsenter", "systemd-nspawn");
         host = new DebianHost(shared);
         run(INSTALL + "/srv/flomd.deb /srv/flom.deb");
@@ -63,7 +63,7 @@ class DebianPackagesIT {
                 .as("class archives")
                 .containsPattern("flom\\.(jsa|aot)")
                 .containsPattern("flomd\\.(jsa|aot)");
-        endALock();
+        revokeLock();
         upgradeALibrary();
 
         run(NODE + "systemctl restart flomd");
@@ -82,7 +82,10 @@ class DebianPackagesIT {
         assertThat(run("find / -xdev -name '*flom*' -not -path '/srv/*'")).isEmpty();
     }
 
-    /** Ubuntu 24.04 runs needrestart in its automatic mode after each upgrade of packages. */
+    /**
+     * Checks that needrestart does not restart the service. Ubuntu 24.04 runs it automatically after each package
+     * upgrade.
+     */
     private void upgradeALibrary() {
         String process = "systemctl show --property=MainPID flomd";
         String override = "/etc/needrestart/conf.d/flomd.conf";
@@ -96,8 +99,8 @@ class DebianPackagesIT {
         assertThat(run(process)).as("without the override").isNotEqualTo(before);
     }
 
-    /** An operator does what the manual says about a lock that is held for too long. */
-    private void endALock() throws IOException {
+    /** Revokes a lock with the commands from the manual. */
+    private void revokeLock() throws IOException {
         run(
                 "flom -r /backup -- sleep 600 >/tmp/job 2>&1 & until flom --show /backup | grep -q sleep; do sleep 0.1; done");
         String manual = Files.readString(Path.of("src", "docs", "operating.md"));
@@ -110,9 +113,9 @@ class DebianPackagesIT {
     }
 
     @Test
-    void lintianHasNothingToSay() {
+    void lintianReportsNoProblems() {
         SystemRequirements.requirePrograms("lintian");
-        // On stderr it says that root should not run it.
+        // Discard stderr, where lintian warns about being run as root.
         String command = "cd " + shared + " && lintian flom.deb flomd.deb 2>/dev/null";
         try (RunningProcess lintian = RunningProcess.start("lintian", List.of("sh", "-c", command))) {
             assertThat(lintian.awaitEnd(LIMIT)).as(lintian.text()).isZero();
@@ -126,7 +129,7 @@ class DebianPackagesIT {
         return run.output();
     }
 
-    /** The same package with a higher version. */
+    /** Builds a copy of the package with a higher version. */
     private void makeNextVersion() {
         String commands = """
                 dpkg-deb -R flomd.deb next && sed -i 's/^Version: .*/Version: 9.0/' next/DEBIAN/control &&

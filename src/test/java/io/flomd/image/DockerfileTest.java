@@ -11,22 +11,22 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the Dockerfile repeats of other files. */
+/** Tests that the Dockerfile agrees with the rest of the project and works with common builders. */
 class DockerfileTest {
     @Test
-    void theDefaultVersionIsTheProjects() throws IOException {
+    void defaultVersionMatchesPom() throws IOException {
         String project = first("<artifactId>flomd</artifactId>\\s*<version>([^<]+)</version>", "pom.xml");
         assertThat(first("(?m)^ARG VERSION=(\\S+)$", "Dockerfile")).isEqualTo(project);
     }
 
     @Test
-    void theUserIsANumber() throws IOException {
+    void runsAsNumericUser() throws IOException {
         assertThat(first("(?m)^USER (\\S+)$", "Dockerfile")).isEqualTo("10001:10001");
     }
 
     /** Docker's legacy builder sets no platform arguments, and refuses an empty platform and the syntax of BuildKit. */
     @Test
-    void theLegacyBuilderUnderstandsIt() throws IOException {
+    void usesNoBuildKitOnlySyntax() throws IOException {
         assertThat(Files.readString(Path.of("Dockerfile")))
                 .doesNotContainPattern("\\$\\{?(BUILD|TARGET)(PLATFORM|OS|ARCH|VARIANT)")
                 .doesNotContainPattern("--(mount|chmod|link|parents|exclude|network)\\b|<<");

@@ -21,14 +21,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The scripts of the service, as they are installed: the jar taken apart, the scripts in the folder bin beside it. */
+/**
+ * Tests the service's scripts in their installed layout: the extracted jar, with the scripts in the folder {@code bin}
+ * next to it.
+ */
 @Tag("slow")
 class FlomdScriptsIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final Path SCRIPTS = Path.of("src", "main", "scripts");
-    /**
-     * For services that live for seconds: the second compiler would take most of the processor and be done too late.
-     */
+    /** These services run for only seconds. The C2 compiler would use most of the CPU and finish too late to help. */
     private static final String ONE_COMPILER = "-XX:TieredStopAtLevel=1";
 
     private static final Path INSTALLED = PackagedService.jar().getParent();
@@ -51,11 +52,11 @@ class FlomdScriptsIT {
     }
 
     @Test
-    void theServiceIsStartedFromTheArchiveAndSaysHowItIs() throws IOException {
+    void startsWithClassArchiveAndReportsReadinessAndHealth() throws IOException {
         int port = FreePorts.one();
         Path socket = working.resolve("notify");
         List<String> where = List.of("SERVER_PORT=" + port, "JAVA_OPTS=" + ONE_COMPILER, "NOTIFY_SOCKET=" + socket);
-        try (HeardBySystemd systemd = new HeardBySystemd(socket.toString());
+        try (SystemdNotifySocket systemd = new SystemdNotifySocket(socket.toString());
                 RunningProcess service = start(where)) {
             assertThat(status(where, "flomd-ready", "180")).isZero();
             await().untilAsserted(() -> assertThat(systemd.lines()).contains("READY=1"));
@@ -72,8 +73,8 @@ class FlomdScriptsIT {
     }
 
     @Test
-    void anArchiveOfOtherFilesIsLeftAloneWithoutAWord() throws IOException {
-        // The JVM itself would not see this change, and use the archive.
+    void silentlyIgnoresClassArchiveWhenLibrariesHaveChanged() throws IOException {
+        // The JVM would not notice an added library and would use the archive, so the script must notice it.
         Path added = Files.createFile(INSTALLED.resolve("lib").resolve("another-1.0.jar"));
         try (RunningProcess service = start(List.of("SERVER_PORT=0", "JAVA_OPTS=" + ONE_COMPILER))) {
             service.await("that it is up", LIMIT, line -> line.contains("is up after"));
@@ -86,8 +87,8 @@ class FlomdScriptsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"})
-    void anotherCollectorMayBeNamed(String variable) {
-        // The JVM logs its collector first. With two of them it refuses to start.
+    void userCanSelectAnotherGarbageCollector(String variable) {
+        // The JVM logs its collector at startup, and refuses to start if two collectors are selected.
         List<String> settings = List.of(variable + "=-Xlog:gc\n-XX:+UseParallelGC\n", "SERVER_PORT=0");
         try (RunningProcess service = start(settings)) {
             service.await("its collector", LIMIT, line -> line.endsWith("Using Parallel"));
@@ -96,7 +97,7 @@ class FlomdScriptsIT {
     }
 
     @Test
-    void waitingEndsWhenTheProcessHasEnded() {
+    void readinessScriptFailsWhenServiceHasExited() {
         List<String> where = List.of("SERVER_PORT=" + FreePorts.one(), "MAINPID=2147483646");
         try (RunningProcess ready = script(working, where, "flomd-ready", "600")) {
             assertThat(ready.awaitEnd(LIMIT)).isEqualTo(1);
@@ -105,7 +106,7 @@ class FlomdScriptsIT {
     }
 
     @Test
-    void theArchiveOfAJarThatIsNotTakenApartIsRefused() throws IOException {
+    void archiveScriptRefusesJarThatIsNotExtracted() throws IOException {
         Path jar = Files.copy(Path.of("target", "flomd.jar"), working.resolve("flomd.jar"));
         try (RunningProcess archive = script(working, List.of(), "flomd-archive", jar.toString())) {
             assertThat(archive.awaitEnd(LIMIT)).isEqualTo(1);

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The image, built and run as strictly as engines can: read-only, a user without rights, 256 MB. */
+/**
+ * Builds the image and runs it under strict container settings: a read-only file system, an unprivileged user and 256
+ * MB of memory.
+ */
 @Tag("system")
 @Tag("release")
 @Tag("together")
@@ -76,7 +79,7 @@ class ImageIT {
     }
 
     @Test
-    void itsConfigurationSaysHowToRunIt() throws IOException {
+    void declaresUserEntrypointHealthCheckPortsAndLabels() throws IOException {
         JsonNode config = JsonMapper.shared().readTree(image.description()).at("/Docker/config");
         assertThat(config.at("/User").asString()).isEqualTo("10001:10001");
         assertThat(config.at("/Entrypoint/0").asString()).isEqualTo("/opt/flomd/bin/flomd");
@@ -90,8 +93,8 @@ class ImageIT {
     }
 
     @Test
-    void servesLocksUntilItIsToldToStop() throws IOException {
-        // The folder /config goes before the image's own settings, which open every address.
+    void servesLocksAndStopsOnSigterm() throws IOException {
+        // Settings in /config override those of the image, which listens on all addresses.
         Files.writeString(
                 folder.resolve("application.yml"), "flom:\n  daemon:\n    multicast-address: " + GROUP + "\n");
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -103,7 +106,7 @@ class ImageIT {
 
         assertThat(image.run(client, "flom", "-a", "10.77.9.1", "-r", "a", "--", "echo", "by", "TCP"))
                 .isEqualTo(new BuiltImage.Run(0, "by TCP\nstatus 0"));
-        // One question may be lost while a host's neighbours are not known yet, so several are asked.
+        // Allow several attempts, because a query can be lost while the neighbour cache is still empty.
         assertThat(image.run(
                         client, "flom", "-A", GROUP, "-d", "0", "-D", "20", "-r", "b", "--", "echo", "by", "multicast"))
                 .isEqualTo(new BuiltImage.Run(0, "by multicast\nstatus 0"));
@@ -123,7 +126,7 @@ class ImageIT {
     }
 
     @Test
-    void endsInOrderWhenItIsStoppedWhileItStarts() {
+    void exitsCleanlyWhenStoppedDuringStartup() {
         RunningProcess service = start(List.of());
         service.await("its first port", LIMIT, line -> line.contains("listening for locks"));
         BuiltImage.processOne(service).destroy();
@@ -131,7 +134,7 @@ class ImageIT {
     }
 
     @Test
-    void nothingButTmpCanBeWritten() {
+    void onlyTmpIsWritable() {
         String attempts =
                 "for file in /x /opt/flomd/x /opt/flomd/lib/x /config/x /var/x /tmp/x; do (: >$file) 2>/dev/null && echo $file; done; id -u; id -g";
         BuiltImage.Run run = image.run(server, "sh", "-c", attempts);
@@ -139,7 +142,7 @@ class ImageIT {
     }
 
     @Test
-    void holdsItsLicence() {
+    void containsLicenceFile() {
         assertThat(image.run(server, "cat", "/usr/share/doc/flomd/LICENSE").output())
                 .contains("Apache License");
     }

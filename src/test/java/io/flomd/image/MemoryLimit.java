@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A control group that kills what uses more than so many megabytes. Where this process may not make one, the JVM is
- * told that the machine has no more, which limits what it takes by the same rules.
+ * A control group with a memory limit. If this process may not create one, the JVM gets {@code -XX:MaxRAM} instead,
+ * which makes it size its heap in the same way.
  */
 final class MemoryLimit implements AutoCloseable {
     private static final Path CGROUPS = Path.of("/sys/fs/cgroup");
@@ -41,7 +41,7 @@ final class MemoryLimit implements AutoCloseable {
         }
     }
 
-    /** What {@code image-run.sh} is told. */
+    /** Returns the environment variables for {@code image-run.sh}. */
     List<String> settings() {
         return settings;
     }

@@ -18,14 +18,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What systemd itself says of the unit, without running it. */
+/** Checks the systemd unit with {@code systemd-analyze}, without running it. */
 @Tag("system")
 @Tag("together")
 class SystemdUnitIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final String INSTALLED = "/opt/flomd/bin";
 
-    /** Of 10. A service that may use sockets of the host and compile to memory cannot come much lower. */
+    /**
+     * The highest acceptable exposure score, on a scale of 0 to 10. A service that needs the host's network and a JIT
+     * compiler cannot score much lower.
+     */
     private static final double EXPOSURE_MAX = 1.5;
 
     private static final Pattern EXPOSURE = Pattern.compile("Overall exposure level for \\S+: (\\d+\\.\\d+)");
@@ -50,18 +53,18 @@ class SystemdUnitIT {
     }
 
     @Test
-    void isFreeOfErrors() {
+    void unitPassesVerification() {
         assertThat(analyze("verify", unit.toString())).doesNotContain("flomd.service");
     }
 
     @Test
-    void aKeyThatSystemdDoesNotKnowWouldBeFound() throws IOException {
+    void verificationDetectsMisspelledKey() throws IOException {
         Files.writeString(unit, Files.readString(unit).replace("NoNewPrivileges=", "NoNewPrivilege="));
         assertThat(analyze("verify", unit.toString())).contains("flomd.service").contains("NoNewPrivilege");
     }
 
     @Test
-    void isExposedAsLittleAsAServiceOfTheNetworkCanBe() {
+    void unitHasLowSecurityExposureScore() {
         String report = analyze("security", "--offline=yes", unit.toString());
         Matcher exposure = EXPOSURE.matcher(report);
         assertThat(exposure.find()).as(report).isTrue();

@@ -20,12 +20,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
 /**
- * Clusters with real Ratis go through random {@link ClusterIncidents}. Throughout, {@link CheckingClients} find no lock
- * with two holders and no token or sequence that goes back, and the documented commands always lead to a working
- * cluster.
+ * Puts clusters with real Ratis through random {@link ClusterIncidents}. Throughout, {@link CheckingClients} verify
+ * that no lock has two holders and that tokens and sequences never decrease. At the end, the documented operator
+ * commands must lead to a working cluster.
  *
- * <p>{@code -Dseeds=300} runs more seeds, and {@code -Dseed=7} runs seed 7 only. A seed fixes the choices but not the
- * timing, so a failure prints everything that happened.
+ * <p>{@code -Dseeds=300} runs more seeds, and {@code -Dseed=7} runs only seed 7. A seed determines the choices but not
+ * the timing, so a failure prints the whole history.
  */
 @Tag("system")
 @Tag("together")
@@ -38,7 +38,10 @@ class ChangedMembersIT {
     /** Lowest value of {@code flom.cluster.max-level}. */
     private static final int LOWEST_LEVEL = 2;
 
-    /** gRPC reports every broken connection here. The reference keeps the level from being collected. */
+    /**
+     * The logger to which gRPC reports every broken connection. The reference keeps the logger, and so its level, from
+     * being garbage collected.
+     */
     private static final java.util.logging.Logger GRPC =
             java.util.logging.Logger.getLogger("org.apache.ratis.thirdparty");
 

@@ -29,12 +29,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that visit every ready node in turn, including nodes that should no longer be members, and check the promises
- * of a cluster: a lock has one holder, tokens and sequences only grow, and a lease from before a recovery is not
+ * Clients that use every ready node in turn, including nodes that should no longer be members. They check the cluster's
+ * guarantees: a lock has one holder, tokens and sequences only increase, and a lease from before a recovery cannot be
  * renewed.
  *
- * <p>One request is made at a time, and a holder asks its own node whether it still holds. So no check depends on how
- * fast the machine is.
+ * <p>Only one request runs at a time, and a holder asks its own node whether it still holds its lock. No check
+ * therefore depends on the speed of the machine.
  */
 final class CheckingClients implements AutoCloseable {
 
@@ -52,7 +52,7 @@ final class CheckingClients implements AutoCloseable {
     private final Consumer<String> onFault;
     private final Thread thread = new Thread(this::run, "checking-clients");
 
-    /** Guards the fields below. Fair, so that the operator gets a turn. */
+    /** Guards the fields below. The lock is fair so that the {@link ClusterOperator}'s thread is not starved. */
     private final ReentrantLock turn = new ReentrantLock(true);
 
     private final Deque<Holder> holders = new ArrayDeque<>();
@@ -96,7 +96,9 @@ final class CheckingClients implements AutoCloseable {
         }
     }
 
-    /** Checks everything at one node. Returns whether it granted a lock, which proves that it has a majority. */
+    /**
+     * Runs all checks against one node. Returns whether the node granted a lock, which proves that it has a majority.
+     */
     boolean visit(ClusterHost host) {
         turn.lock();
         try {
@@ -210,7 +212,7 @@ final class CheckingClients implements AutoCloseable {
         return effect instanceof LockEffect.Granted grant ? grant : null;
     }
 
-    /** Returns the answer to a command of a lease, or null if there is none. */
+    /** Sends a lease command and returns the resulting status, or null if there is no answer. */
     private static @Nullable LeaseStatus ask(EngineNode node, LeaseKey lease, Consumer<LeaseHandle> command) {
         CompletableFuture<LeaseStatus> answer = new CompletableFuture<>();
         EffectSink sink = effect -> {

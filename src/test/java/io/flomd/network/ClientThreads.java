@@ -3,7 +3,7 @@ package io.flomd.network;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Threads that do something for a client, each again and again, until all are to end. */
+/** A group of client threads that run in a loop until the group is closed. */
 final class ClientThreads implements AutoCloseable {
     private static final int PATIENCE_MILLIS = 10_000;
 
@@ -17,7 +17,7 @@ final class ClientThreads implements AutoCloseable {
         thread.start();
     }
 
-    /** Whether they are to end; they are interrupted then as well. */
+    /** Whether the group has been closed. Closing also interrupts the threads. */
     boolean isEnded() {
         return ended;
     }

@@ -18,23 +18,26 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three real nodes under load, one of which has a full disk. That node leaves, logs why, and can come back; the others
- * continue.
+ * Tests three real nodes under load when the disk of one node is full or fails. That node must exit, log the reason and
+ * be able to rejoin, while the others keep serving clients.
  */
 @Tag("system")
 @Tag("release")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS) // it takes a while until three nodes run
+@TestInstance(TestInstance.Lifecycle.PER_CLASS) // the tests share the nodes, which are slow to start
 class ClusterDisksIT {
-    /** Whether each fault meets the leader and another node; {@code -Dcluster.rounds=2} for a long run. */
+    /** Whether each fault is injected into both the leader and a follower. {@code -Dcluster.rounds=2} turns this on. */
     private static final boolean BOTH = Integer.getInteger("cluster.rounds", 1) > 1;
 
     private static final int CLIENTS_PER_NODE = 4;
-    /** With a shorter one they would leave no processor for the node that starts. */
+    /**
+     * How long a client holds the lock. With a shorter time, the clients would leave no CPU for a node that is
+     * starting.
+     */
     private static final Duration HOLD = Duration.ofMillis(5);
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
-    /** Of a process that is broken. */
-    private static final int BROKEN = 70;
+    /** The exit status of flomd after a fatal error. */
+    private static final int FATAL_ERROR_STATUS = 70;
 
     private Path root;
 
@@ -50,7 +53,7 @@ class ClusterDisksIT {
             Path disk = Files.createDirectory(root.resolve("n" + i));
             Commands.run(List.of("mount", "-t", "tmpfs", "-o", "size=40m", "flomd-test", disk.toString()));
         }
-        // The log takes room for a whole file at once: with short files a full disk is noticed soon.
+        // Ratis preallocates each log file, so small files make it notice a full disk sooner.
         nodes = new ClusterNodes(root, "--flom.cluster.snapshot-bytes=262144");
         workers = new LockWorkers(nodes, CLIENTS_PER_NODE, HOLD, history);
     }
@@ -69,7 +72,7 @@ class ClusterDisksIT {
     }
 
     @Test
-    void aNodeWhoseDiskIsFullLeavesAndComesBackWithRoom() throws IOException {
+    void nodeExitsWhenDiskIsFullAndRejoinsWhenSpaceIsFreed() throws IOException {
         for (String full : BOTH ? List.of(nodes.follower(), nodes.leader()) : List.of(nodes.leader())) {
             Path filler = root.resolve(full).resolve("filler");
             fill(filler);
@@ -93,7 +96,7 @@ class ClusterDisksIT {
     }
 
     @Test
-    void aNodeWhoseDiskFailsToKeepWhatItTookLeaves() {
+    void nodeExitsWhenFsyncFails() {
         for (String failing : BOTH ? List.of(nodes.follower(), nodes.leader()) : List.of(nodes.follower())) {
             try (RunningProcess faults = RunningProcess.start(
                     "strace",
@@ -116,9 +119,9 @@ class ClusterDisksIT {
         assertThat(history.faults((earlier, later) -> false)).isEmpty();
     }
 
-    /** Waits until a node is broken, while clients of the others get locks before and after. */
+    /** Waits until the node exits with a fatal error, and checks that the other nodes still grant locks. */
     private void awaitItsEnd(String broken) {
-        assertThat(nodes.awaitEnd(broken)).as(() -> nodes.log(broken)).isEqualTo(BROKEN);
+        assertThat(nodes.awaitEnd(broken)).as(() -> nodes.log(broken)).isEqualTo(FATAL_ERROR_STATUS);
         assertThat(nodes.log(broken)).contains("flomd is broken and ends with exit code 70");
         nodes.others(broken).forEach(this::awaitGrant);
     }

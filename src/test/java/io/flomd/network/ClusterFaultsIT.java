@@ -21,12 +21,12 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three real nodes with clients of each, while nodes are killed, frozen and cut off. The history of the one lock that
- * all of them want must have no fault, and the lock must go on.
+ * Tests three real nodes, each with clients, while nodes are killed, frozen and partitioned. All clients compete for
+ * one lock. Its history must show no violation, and grants must resume after each fault.
  */
 @Tag("system")
 @Tag("release")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS) // it takes a while until three nodes run
+@TestInstance(TestInstance.Lifecycle.PER_CLASS) // the tests share the nodes, which are slow to start
 class ClusterFaultsIT {
     /** How often each fault happens; {@code -Dcluster.rounds=100} for a long run. */
     private static final int ROUNDS = Integer.getInteger("cluster.rounds", 1);
@@ -37,10 +37,10 @@ class ClusterFaultsIT {
     private ClusterNodes nodes;
     private LockWorkers workers;
     private final LockHistory history = new LockHistory();
-    /** From when to when a node was frozen; its clients could not hear of anything. */
+    /** The periods in which a node was frozen, so that its clients could not learn of a lost lock. */
     private final List<LockHistory.Hold> frozen = new ArrayList<>();
 
-    /** How long no client got the lock, by fault. */
+    /** For each kind of fault, the times until the next grant. */
     private final Map<String, List<Long>> gapsMillis = new LinkedHashMap<>();
 
     @BeforeAll
@@ -61,7 +61,7 @@ class ClusterFaultsIT {
         assertThat(NetworkNamespaces.leftOver()).isEmpty();
     }
 
-    /** Does something, and waits until clients of these nodes get the lock again. */
+    /** Injects a fault, and waits until a client of the given nodes gets the lock again. */
     private void survive(String what, List<String> served, Runnable fault) {
         awaitGrant(served, System.nanoTime());
         long begun = System.nanoTime();
@@ -108,7 +108,7 @@ class ClusterFaultsIT {
     }
 
     @Test
-    void aKilledNodeCostsNobodyElseTheLock() {
+    void otherNodesKeepGrantingLocksWhenOneIsKilled() {
         for (int i = 0; i < ROUNDS; i++) {
             kill("leader killed", nodes.leader());
             kill("follower killed", nodes.follower());
@@ -123,7 +123,7 @@ class ClusterFaultsIT {
     }
 
     @Test
-    void aFrozenNodeIsCutOffBeforeItAnswersAgain() {
+    void frozenNodeGrantsNoStaleLockWhenItResumes() {
         for (int i = 0; i < ROUNDS; i++) {
             boolean leads = i % 2 == 0;
             String still = leads ? nodes.leader() : nodes.follower();
@@ -140,12 +140,12 @@ class ClusterFaultsIT {
     }
 
     @Test
-    void cutsOfEveryKindLeaveOneHolder() {
+    void lockHasOneHolderDuringEveryKindOfPartition() {
         for (int i = 0; i < ROUNDS; i++) {
             String leader = nodes.leader();
             List<String> rest = nodes.others(leader);
-            // A minority, then a bridge: two that hear the third, and not each other. Then one whose messages reach no
-            // other.
+            // Three partitions: the leader is isolated; the followers reach the leader but not each other; and the
+            // leader's outgoing messages are dropped.
             survive(
                     "leader cut off",
                     rest,
@@ -176,7 +176,7 @@ class ClusterFaultsIT {
     }
 
     @Test
-    void tokensGrowOverARestartOfAllNodes() {
+    void tokensKeepIncreasingWhenAllNodesRestart() {
         for (int i = 0; i < ROUNDS; i++) {
             survive("all restarted", nodes.names(), () -> {
                 nodes.names().forEach(nodes::kill);

@@ -11,10 +11,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.FileSystemUtils;
 
-/** A machine with a disk, a clock and the settings of one node, whose process may be running. */
+/** A simulated host with a disk, a clock and the settings of one node. The node may be running or stopped. */
 final class ClusterHost {
 
-    /** Name of the machine. Several machines can have the same node name. */
+    /** The name of the host. Several hosts can have the same node name. */
     final String hostName;
 
     final String name;
@@ -30,10 +30,10 @@ final class ClusterHost {
     boolean bootstrap = true;
     volatile long clockErrorMicros;
 
-    /** Whether the cluster has confirmed that this disk was given a vote. */
+    /** Whether the cluster has confirmed that this host's data directory belongs to a voter. */
     volatile boolean wasAdded;
 
-    /** Last value of the sequence that a client got from this disk. */
+    /** The last sequence value that a client received from this host. */
     volatile long lastSequence;
 
     private volatile @Nullable EngineNode node;
@@ -62,7 +62,7 @@ final class ClusterHost {
                 .toList();
     }
 
-    /** Starts the process unless it runs. Returns why it refuses to start, or null. */
+    /** Starts the node unless it is running. Returns why it refuses to start, or null on success. */
     @Nullable
     String start() {
         try {

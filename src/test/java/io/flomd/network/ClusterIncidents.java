@@ -13,14 +13,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Random incidents and changes, which pile up unless the operator happens to repair the cluster. They are limited only
- * by the duties that cluster.md gives to operators:
+ * Random failures and membership changes, which accumulate until the operator repairs the cluster. They are limited
+ * only by the rules that cluster.md sets for operators:
  *
  * <ul>
- *   <li>A majority of the voters keeps its disks, unless the cluster is recovered.
- *   <li>Nodes that were given up in a recovery do not run where they cannot reach the survivor.
- *   <li>A node that lists only itself can be reached by its cluster, or must not bootstrap.
- *   <li>A cluster of one node has the right time.
+ * <li>A majority of the voters keeps its disks, unless the cluster is recovered.
+ * <li>Nodes that were declared lost in a recovery do not run where they cannot reach the survivor.
+ * <li>A node that lists only itself can be reached by its cluster, or must not bootstrap.
+ * <li>A cluster of one node has the right time.
  * </ul>
  */
 final class ClusterIncidents {
@@ -38,7 +38,7 @@ final class ClusterIncidents {
     /** The list with which the cluster was bootstrapped. Outdated settings still have it. */
     private List<NodeAddress> firstList = List.of();
 
-    /** The host of the last incident. Trouble tends to stay with one host. */
+    /** The host of the last incident. It is more likely than the others to be chosen again. */
     private @Nullable ClusterHost troubled;
 
     private @Nullable Backup backup;
@@ -69,7 +69,7 @@ final class ClusterIncidents {
         operator.repair();
     }
 
-    /** Lets one thing happen. */
+    /** Runs one random incident. */
     void next() {
         bringBackOldHosts();
         List<Runnable> incidents = List.of(
@@ -96,15 +96,15 @@ final class ClusterIncidents {
                 this::recover,
                 this::restore);
         List<Runnable> stresses = List.of(this::partition, () -> withLeader(this::remove));
-        // A cluster is most fragile while an empty or a replaced disk is around, so the next incident then tends to
-        // test its majority.
+        // A cluster is most fragile while an empty or replaced node exists. In that state, prefer incidents that test
+        // its majority.
         boolean isFragile =
                 !oldHosts().isEmpty() || operator.members.values().stream().anyMatch(host -> !host.wasAdded);
         any(isFragile && random.nextBoolean() ? stresses : incidents).run();
         operator.pause(random.nextInt(1_000));
     }
 
-    /** Repairs the cluster, and checks that every disk that has lost its vote is told so. */
+    /** Repairs the cluster, and checks that every former member learns that it was removed. */
     void finish() {
         operator.repair();
         oldHosts().stream().filter(host -> host.wasAdded).forEach(operator::awaitRemoved);
@@ -180,7 +180,7 @@ final class ClusterIncidents {
         });
     }
 
-    /** The node comes back empty and waits, often with the list of the first day. */
+    /** Wipes a node's disk and restarts it, often with the member list from the bootstrap. */
     private void loseDisk(ClusterHost leader) {
         ClusterHost host = victim();
         if (!canSpare(host, leader)) {
@@ -195,7 +195,7 @@ final class ClusterIncidents {
         host.bootstrap = host.list.size() > 1 || isKnown;
         if (host.list.size() == 1 && host.bootstrap) {
             operator.network.heal();
-            // A host takes a while to boot, so its cluster is already looking for it.
+            // A real host takes a while to boot, so the other members are already calling it when it starts.
             operator.pause(3_000);
             operator.start(host);
             operator.await(
@@ -235,7 +235,7 @@ final class ClusterIncidents {
         }
     }
 
-    /** The operator does not check whether the cluster can spare the node. The cluster has to. */
+    /** Removes a random member without checking that a majority will remain. The cluster must check that itself. */
     private void remove(ClusterHost leader) {
         ClusterHost host = victim();
         if (operator.members.size() < 3 || ClusterOperator.voters(leader).size() < 3) {
@@ -270,7 +270,9 @@ final class ClusterIncidents {
         return null;
     }
 
-    /** The cluster still works, so the request must be refused, and must have no later effect. */
+    /**
+     * Requests a recovery although the cluster is healthy. The request must be refused and must have no later effect.
+     */
     private void requestRecoveryByMistake(ClusterHost leader) {
         ClusterHost host = victim();
         if (host != leader && operator.members.containsValue(leader)) {
@@ -294,7 +296,7 @@ final class ClusterIncidents {
         }
     }
 
-    /** All members but one are lost. The survivor may be behind, and lost hosts may turn up again. */
+    /** Loses all members but one, and recovers from it. The survivor's log may be behind, and lost hosts may return. */
     private void recover() {
         ClusterHost survivor = victim();
         if (!survivor.wasAdded || !survivor.isReady()) {
@@ -361,7 +363,7 @@ final class ClusterIncidents {
         operator.repair();
     }
 
-    /** Runs an incident that needs a working cluster, after a repair if there is none. */
+    /** Runs an incident that needs a working cluster, and repairs the cluster first if necessary. */
     private void withLeader(Consumer<ClusterHost> incident) {
         ClusterHost leader = operator.isChanging() ? null : operator.leader();
         if (leader == null || ClusterOperator.voters(leader).size() < 3) {
@@ -373,7 +375,7 @@ final class ClusterIncidents {
         }
     }
 
-    /** Whether a majority of the voters is known to have its disks without this host. */
+    /** Whether a majority of the voters is known to have intact disks, not counting this host. */
     private boolean canSpare(ClusterHost host, ClusterHost leader) {
         List<String> voters = ClusterOperator.voters(leader);
         long others = operator.members.values().stream()

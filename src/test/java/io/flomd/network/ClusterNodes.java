@@ -19,15 +19,14 @@ import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * Three processes of one cluster, each on a host of its own, which the others know by its name. Clients of the test
- * reach them by Unix domain sockets, which no cut of the network touches, and programs on further hosts by TCP.
+ * A cluster of three flomd processes, each in its own network namespace with its own host name. Test clients connect
+ * through Unix domain sockets, which network partitions do not affect. Programs on other hosts connect over TCP.
  */
 final class ClusterNodes implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofMinutes(10);
     private static final int LOG_PORT = 28_016;
     private static final Pattern LEADER = Pattern.compile("\"leader\":\"(n\\d)\"");
     private static final Pattern READY = Pattern.compile("\"ready\":true");
-    /** Client port; the ports between the members follow it. */
     private static final Pattern LEVEL = Pattern.compile("\"level\":(\\d+)");
 
     private final NetworkNamespaces networks = new NetworkNamespaces();
@@ -40,17 +39,17 @@ final class ClusterNodes implements AutoCloseable {
     private final Map<String, RunningProcess> processes = new TreeMap<>();
 
     /**
-     * What a node runs.
+     * The build and the settings with which a node is started.
      *
-     * @param build the arguments of java up to the first of the service
-     * @param settings further arguments
+     * @param build the arguments of {@code java} that precede the service's own arguments
+     * @param settings additional arguments for the service
      */
     private record Installation(List<String> build, List<String> settings) {}
 
     /**
-     * Starts all of them, and waits until they take clients.
+     * Starts all nodes and waits until they accept clients.
      *
-     * @param settings further arguments of each
+     * @param settings additional arguments for every node
      */
     ClusterNodes(Path root, String... settings) {
         this(root, PackagedService.arguments(), settings);
@@ -87,7 +86,7 @@ final class ClusterNodes implements AutoCloseable {
         }
     }
 
-    /** Where the nodes look up each other's names. */
+    /** Returns the hosts file with which the nodes resolve each other's names. */
     private Path namesFile() {
         return root.resolve("hosts");
     }
@@ -96,7 +95,7 @@ final class ClusterNodes implements AutoCloseable {
         return addresses.get(name);
     }
 
-    /** Removes a host without notice, and gives its name and disk to a host with another address. */
+    /** Kills a node without closing its connections, and gives its host a new IP address. */
     void moveHost(String name) {
         hosts.get(name).unplug("eth0");
         kill(name);
@@ -107,31 +106,31 @@ final class ClusterNodes implements AutoCloseable {
         return names;
     }
 
-    /** The names of all nodes but these. */
+    /** Returns the names of all nodes except the given ones. */
     List<String> others(String... than) {
         return names.stream().filter(name -> !List.of(than).contains(name)).toList();
     }
 
-    /** A further host, from which every node can be reached. */
+    /** Creates an additional host from which every node can be reached. */
     Host clientHost() {
         Host host = networks.host("clients");
         host.plug(lan, "eth0", "10.77.0.9/24");
         return host;
     }
 
-    /** All nodes, as clients on further hosts are given them, with this one first. */
+    /** Returns the addresses of all nodes as a comma-separated list for clients, with the given node first. */
     String addresses(String first) {
         return Stream.concat(Stream.of(first), others(first).stream())
                 .map(this::address)
                 .collect(Collectors.joining(","));
     }
 
-    /** Where a node has its log. */
+    /** Returns a node's data directory. */
     Path directory(String name) {
         return root.resolve(name);
     }
 
-    /** Where clients of the test connect to a node. */
+    /** Returns the Unix domain socket on which a node accepts clients. */
     Path socket(String name) {
         return root.resolve(name + ".sock");
     }
@@ -175,7 +174,7 @@ final class ClusterNodes implements AutoCloseable {
         }
     }
 
-    /** What a node says of the cluster; empty if it says nothing. */
+    /** Returns a node's cluster status as JSON, or an empty string if it does not respond. */
     String report(String name) {
         RunningProcess process = processes.get(name);
         assertThat(ProcessHandle.of(process.pid()))
@@ -184,7 +183,7 @@ final class ClusterNodes implements AutoCloseable {
         return ask(name, "/api/v1/cluster");
     }
 
-    /** What a node answers over HTTP, whatever it is. */
+    /** Sends an HTTP request to a node without a timeout, and returns the response body. */
     String curl(String name, String path, String... options) {
         List<String> command = new ArrayList<>(List.of(
                 "ip", "netns", "exec", hosts.get(name).namespace(), "curl", "-s", "http://127.0.0.1:8080" + path));
@@ -192,12 +191,12 @@ final class ClusterNodes implements AutoCloseable {
         return Commands.attempt(command).output();
     }
 
-    /** Where other nodes reach the log of this one. */
+    /** Returns the address on which a node listens for other nodes. */
     static String logAddress(String name) {
         return name + ".test:" + LOG_PORT;
     }
 
-    /** The level of the lock table, as this node has it. */
+    /** Returns the table level that a node reports. */
     int level(String name) {
         int[] found = new int[1];
         await("the level at " + name).atMost(START_LIMIT).until(() -> {
@@ -210,7 +209,10 @@ final class ClusterNodes implements AutoCloseable {
         return found[0];
     }
 
-    /** Who holds and who waits at this node, as a line for each below a head; empty if it says nothing. */
+    /**
+     * Returns a node's text listing of holders and waiters, including the header line. The list is empty if the node
+     * does not respond.
+     */
     List<String> locks(String name) {
         return ask(name, "/locks", "-HAccept: text/plain")
                 .lines()
@@ -218,7 +220,7 @@ final class ClusterNodes implements AutoCloseable {
                 .toList();
     }
 
-    /** What a node answers to HTTP; empty if nothing. */
+    /** Sends an HTTP request to a node and returns the response body, or an empty string after two seconds. */
     String ask(String name, String path, String... options) {
         List<String> command =
                 new ArrayList<>(List.of("ip", "netns", "exec", hosts.get(name).namespace(), "curl", "-sm2"));
@@ -227,7 +229,7 @@ final class ClusterNodes implements AutoCloseable {
         return Commands.attempt(command).output();
     }
 
-    /** The node that leads, by what the others say. */
+    /** Waits until a node reports a leader, and returns the leader's name. */
     String leader() {
         String[] found = new String[1];
         await("a leader")
@@ -249,13 +251,13 @@ final class ClusterNodes implements AutoCloseable {
         return others(leader()).get(0);
     }
 
-    /** As {@code kill -9}. */
+    /** Kills a node with SIGKILL. */
     void kill(String name) {
         signal(name, "KILL");
         processes.get(name).awaitEnd(Duration.ofSeconds(10));
     }
 
-    /** Keeps it from running until {@link #thaw}. */
+    /** Suspends a node with SIGSTOP until {@link #thaw} is called. */
     void freeze(String name) {
         signal(name, "STOP");
     }
@@ -264,13 +266,13 @@ final class ClusterNodes implements AutoCloseable {
         signal(name, "CONT");
     }
 
-    /** Asks it to end, and waits until it has. @return its exit code */
+    /** Stops a node with SIGTERM, and returns its exit status. */
     int stop(String name) {
         signal(name, "TERM");
         return awaitEnd(name);
     }
 
-    /** Waits for a node to end by itself. @return its exit code */
+    /** Waits for a node to exit, and returns its exit status. */
     int awaitEnd(String name) {
         return processes.get(name).awaitEnd(START_LIMIT);
     }
@@ -284,12 +286,12 @@ final class ClusterNodes implements AutoCloseable {
                 List.of("kill", "-" + signal, Long.toString(processes.get(name).pid())));
     }
 
-    /** Nothing of one node reaches the other any more; the other way is open. */
+    /** Drops all packets from one node to another. The opposite direction is not affected. */
     void cut(String from, String to) {
         hosts.get(from).run("ip", "route", "add", "blackhole", address(to) + "/32");
     }
 
-    /** Ends every cut. */
+    /** Removes all partitions. */
     void heal() {
         for (Host from : hosts.values()) {
             addresses
@@ -309,7 +311,7 @@ final class ClusterNodes implements AutoCloseable {
                 .collect(Collectors.joining("\n"));
     }
 
-    /** What it has logged since its last start. */
+    /** Returns what a node has logged since its last start. */
     String log(String name) {
         return processes.get(name).text();
     }

@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a cluster of {@link ClusterHost}s with the commands of cluster.md, while {@link CheckingClients} use it. One
- * thread operates it.
+ * Operates a cluster of {@link ClusterHost}s with the commands that cluster.md documents, while {@link CheckingClients}
+ * use it. Must be used by one thread.
  */
 final class ClusterOperator implements AutoCloseable {
 
@@ -33,7 +33,7 @@ final class ClusterOperator implements AutoCloseable {
     final SplitNetwork network = new SplitNetwork();
     final CheckingClients clients;
 
-    /** Every host that has not been scrapped, including those that were replaced or removed. */
+    /** All hosts that still exist, including those whose node was replaced or removed. */
     final List<ClusterHost> hosts = new CopyOnWriteArrayList<>();
 
     /** The hosts that should be the members, by node name. */
@@ -80,7 +80,9 @@ final class ClusterOperator implements AutoCloseable {
         return String.join("\n", history);
     }
 
-    /** Provides a host with an empty disk for this member. An earlier host of that name stays as it is. */
+    /**
+     * Creates a host with an empty disk for the member of this name. An earlier host of that member is left as it is.
+     */
     ClusterHost provide(String name) {
         ClusterHost host = new ClusterHost("h" + ++lastHost, name, root, network, maxLevel);
         hosts.add(host);
@@ -204,7 +206,7 @@ final class ClusterOperator implements AutoCloseable {
         }
     }
 
-    /** Does what the state of the cluster calls for next. Returns whether nothing is left to do. */
+    /** Performs the next repair step. Returns true if the cluster needs no more repairs. */
     private boolean repairOneThing() {
         hosts.forEach(this::start);
         ClusterHost at = hosts.stream().filter(clients::visit).findFirst().orElse(null);
@@ -227,7 +229,7 @@ final class ClusterOperator implements AutoCloseable {
         return isWhole && members.values().stream().allMatch(clients::visit);
     }
 
-    /** Acts on the answer to a change, as its text tells an operator to. */
+    /** Follows the advice in the response to a change, as an operator would. */
     void follow(String answer, ClusterHost at, @Nullable ClusterHost added) {
         if (answer.endsWith("have another node lead first")) {
             voters(at).stream()
@@ -245,12 +247,12 @@ final class ClusterOperator implements AutoCloseable {
         }
     }
 
-    /** Waits until a host that has lost its vote knows it. */
+    /** Waits until a former member reports that it was removed. */
     void awaitRemoved(ClusterHost host) {
         await(host + " to learn of its removal", () -> host.problem().startsWith("removed from the cluster by "));
     }
 
-    /** Lets time pass, in which the clients check the cluster. */
+    /** Waits for the given time, while the clients keep checking the cluster. */
     void pause(long millis) {
         long endNanos = System.nanoTime() + Duration.ofMillis(millis).toNanos();
         await("the end of a pause", () -> System.nanoTime() - endNanos >= 0);

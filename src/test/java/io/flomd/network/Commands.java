@@ -5,16 +5,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Runs programs that end by themselves. */
+/** Runs short-lived programs and waits for them to exit. */
 final class Commands {
     private static final int LIMIT_SECONDS = 20;
 
     private Commands() {}
 
-    /** What the program wrote. */
+    /** The exit status and the combined output of a program. */
     record Result(int status, String output) {}
 
-    /** The output of a program that must succeed. */
+    /** Runs a program and returns its output. Fails the test if the exit status is not 0. */
     static String run(List<String> command) {
         Result result = attempt(command);
         if (result.status() != 0) {

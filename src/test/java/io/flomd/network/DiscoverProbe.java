@@ -9,15 +9,16 @@ import java.net.SocketException;
 import java.time.Duration;
 
 /**
- * Looks for a server as a client does and writes {@code found HOST PORT MILLIS} or {@code none MILLIS}.
+ * A program that runs multicast discovery like a client, and prints {@code found HOST PORT MILLIS} or {@code none
+ * MILLIS}.
  *
- * <p>Arguments: group, port, attempts, timeout in ms, TTL, and the interface if it matters.
+ * <p>Arguments: group, port, attempts, timeout in milliseconds, TTL, and optionally the network interface.
  */
 final class DiscoverProbe {
     private DiscoverProbe() {}
 
     public static void main(String[] arguments) throws SocketException {
-        // Sends the first query to no server, so that the time to load classes is not measured.
+        // Warm up with a query that no server answers, so that class loading is not measured.
         new Discovery(
                         new ServerAddress.Multicast("127.0.0.1", 9),
                         null,

@@ -16,31 +16,31 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A flood of queries and garbage changes nothing for those who hold locks, and is not passed on.
- * {@code -Dflood.period=2 -Dflood.rounds=3} looks longer.
+ * Tests that a flood of discovery queries and garbage does not slow down locks, and that the server does not amplify
+ * it. {@code -Dflood.period=2 -Dflood.rounds=3} measures for longer.
  */
 @Tag("system")
 @Tag("release")
 class DiscoveryFloodIT {
     private static final int PORT = 28_015;
-    /** Cost of the same flood for a socket that no program reads, and so for the host alone. */
+    /** A port that no program reads. Flooding it shows what the flood costs the host without the server. */
     private static final int UNREAD_PORT = 28_016;
 
     private static final int SENT_PER_SECOND = 50_000;
     private static final int PERIOD_SECONDS = Integer.getInteger("flood.period", 1);
 
     /**
-     * A round is this many quiet periods, as many while the flood goes to a socket that no program reads, and as many
-     * while it goes to the server. Periods of one kind differ by a factor of five: the median counts.
+     * The number of measurement periods in each phase of a round: no flood, a flood to the unread port, and a flood to
+     * the server. Periods of one phase can differ by a factor of five, so the median is used.
      */
     private static final int PERIODS = 4;
 
-    /** Longer than these periods, also where a busy machine makes them late. */
+    /** The duration of a flood. It outlasts the measurement periods even if a busy machine delays them. */
     private static final int FLOOD_SECONDS = PERIODS * PERIOD_SECONDS + 3;
 
     private static final int ROUNDS = Integer.getInteger("flood.rounds", 1);
 
-    /** Rounds are added up to this many while other load on the machine hides what is to be seen. */
+    /** If other load on the machine distorts the measurement, rounds are added up to this number. */
     private static final int MAX_ROUNDS = 8;
 
     private static final int READ_PER_SECOND = 5000;
@@ -48,7 +48,10 @@ class DiscoveryFloodIT {
     private static final int REPLIES_PER_SECOND_PER_SOURCE = 100;
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    /** Of the round that grows least: a leak shows in each of them, what the compiler needs for a while does not. */
+    /**
+     * The limit for memory growth in the round that grows least. A leak shows in every round, whereas the JIT
+     * compiler's temporary memory does not.
+     */
     private static final long GROWTH_LIMIT_KILOBYTES = 2 * 1024;
 
     private final NetworkNamespaces networks = new NetworkNamespaces();
@@ -64,20 +67,20 @@ class DiscoveryFloodIT {
         assertThat(NetworkNamespaces.leftOver()).isEmpty();
     }
 
-    /** Of many sources, and in a longer look also of one. */
+    /** Returns the numbers of source addresses to test. A longer run also tests a single source. */
     static IntStream sources() {
         return ROUNDS > 1 ? IntStream.of(1, 250) : IntStream.of(250);
     }
 
     @ParameterizedTest(name = "{0} source(s)")
     @MethodSource("sources")
-    void locksStayFastMemoryFlatAndRepliesFew(int sources) throws IOException {
+    void floodDoesNotSlowLocksLeakMemoryOrExceedReplyLimit(int sources) throws IOException {
         Switch lan = networks.network("lan");
         Host server = networks.host("server");
         server.plug(lan, "eth0", "10.77.0.1/24");
         Host flooder = networks.host("flooder");
         flooder.plug(lan, "eth0", "10.77.0.2/24");
-        // The flooding host takes a whole network for its own.
+        // Let the flooding host send from every address of a whole subnet.
         flooder.run("ip", "route", "add", "local", "10.78.0.0/24", "dev", "lo");
         server.run("ip", "route", "add", "10.78.0.0/24", "via", "10.77.0.2");
         FlomdServer flomd = FlomdServer.start(
@@ -93,7 +96,7 @@ class DiscoveryFloodIT {
         RunningProcess floodingNobody = floodProbe(flooder, UNREAD_PORT, sources);
         RunningProcess locking = Jvm.start(server, LatencyProbe.class, "127.0.0.1", "" + PORT, "500");
 
-        // Loads and compiles what a flood, and reading the meters, need; only from then on the figures count.
+        // Warm up, so that class loading and JIT compilation are not measured.
         flood("warm-up-1", flomd, flooding, locking);
         flood("warm-up-2", flomd, flooding, locking);
         Latencies latencies = new Latencies(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
@@ -118,8 +121,8 @@ class DiscoveryFloodIT {
     /** The p99 of every period, in µs. */
     private record Latencies(List<Long> quiet, List<Long> unread, List<Long> flooded) {
         /**
-         * The generator of the flood and the kernel share the processor with the server; what they cost is not the
-         * server's.
+         * Whether the flood at most doubles the latency. The baseline includes the flood to the unread port, because
+         * the generator and the kernel compete with the server for the CPU.
          */
         boolean atMostDouble() {
             return median(flooded) <= 2 * Math.max(median(quiet), median(unread));
@@ -144,12 +147,13 @@ class DiscoveryFloodIT {
         }
     }
 
-    /** What one flood did. */
+    /** The measurements of one flood. */
     private record Flood(long sent, long millis, long read, long replies, long growthKilobytes, List<Long> p99Micros) {
         void requireRates(int sources) {
-            // On a busy machine the generator does not reach its rate; half of it is a flood all the same.
+            // On a busy machine the generator does not reach its target rate. Half of that rate is still a valid test.
             assertThat(sent * 1000 / millis).as("the flood's rate").isGreaterThan(SENT_PER_SECOND / 2L);
-            // A second's worth is allowed at once, and what is in the buffer of the socket at the end is read later.
+            // Allow two extra seconds: the rate limiter permits a burst of one second, and the socket's buffer is read
+            // after the flood ends.
             long seconds = Math.round(millis / 1000.0) + 2;
             assertThat(read)
                     .as("datagrams read")
@@ -193,7 +197,7 @@ class DiscoveryFloodIT {
         return Jvm.start(flooder, FloodProbe.class, arguments.toArray(new String[0]));
     }
 
-    /** Of a client on the server's loopback interface, in several periods. */
+    /** Measures the p99 lock latency of a client on the server's own host, once for each period. */
     private static List<Long> p99Micros(String id, RunningProcess locking) {
         List<Long> periods = new ArrayList<>();
         for (int period = 1; period <= PERIODS; period++) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Clients find servers on other hosts through the group. */
+/** Tests multicast discovery between hosts. */
 @Tag("system")
 @Tag("together")
 class DiscoveryNetworkIT {
@@ -62,7 +62,7 @@ class DiscoveryNetworkIT {
     }
 
     @Test
-    void theFirstOfTwoServersWins() {
+    void clientUsesServerThatAnswersFirst() {
         Switch lan = networks.network("lan");
         Host one = host(lan, "one", "10.77.0.1");
         Host two = host(lan, "two", "10.77.0.2");
@@ -95,7 +95,7 @@ class DiscoveryNetworkIT {
         Host client = host(lan, "one", "10.77.0.1");
         double expectedMillis = (double) attempts * timeoutMillis;
         double leastMillis = Double.MAX_VALUE;
-        // A busy machine makes single searches late, a client that asks too often all of them.
+        // Use the fastest of several runs. Load delays only some of them, whereas too many attempts would delay all.
         for (int i = 0; i < 5 && leastMillis > 1.1 * expectedMillis; i++) {
             FoundServer found = FoundServer.search(client, GROUP, PORT, attempts, timeoutMillis, 1);
             assertThat(found.host()).isEmpty();
@@ -117,7 +117,7 @@ class DiscoveryNetworkIT {
     }
 
     @Test
-    void theAdvertisedAddressGoesBeforeTheOther() {
+    void clientUsesAdvertisedAddressInsteadOfSourceAddress() {
         Switch lan = networks.network("lan");
         Host one = host(lan, "one", "10.77.0.1");
         Host two = host(lan, "two", "10.77.0.2");
@@ -129,7 +129,7 @@ class DiscoveryNetworkIT {
     }
 
     @Test
-    void aServerInTwoNetworksIsFoundInBothUnderTheirOwnAddress() {
+    void serverOnTwoNetworksIsFoundAtItsAddressInEach() {
         Switch left = networks.network("left");
         Switch right = networks.network("right");
         Host server = networks.host("server");
@@ -153,7 +153,7 @@ class DiscoveryNetworkIT {
     }
 
     @Test
-    void anInterfaceThatIsMadeAnewIsJoinedAgain() {
+    void serverRejoinsGroupWhenInterfaceIsRecreated() {
         Switch lan = networks.network("lan");
         Host one = host(lan, "one", "10.77.0.1");
         Host two = host(lan, "two", "10.77.0.2");
@@ -168,7 +168,7 @@ class DiscoveryNetworkIT {
     }
 
     @Test
-    void aServerOnAHostWithoutIpv4SaysWhichGroupItCanHave() {
+    void serverWithoutIpv4SuggestsIpv6MulticastGroup() {
         Host host = networks.host("one");
         host.plug(networks.network("lan"), "eth0", "fd77::1/64");
         RunningProcess refused =
@@ -178,9 +178,9 @@ class DiscoveryNetworkIT {
         start(host, "flom.daemon.unicast-address=::", "flom.daemon.multicast-address=ff08::1");
     }
 
-    /** Linux lets a socket join 20 times; a host with containers has more interfaces. */
+    /** Linux allows a socket 20 group memberships, and a host with containers can have more interfaces than that. */
     @Test
-    void aHostWithMoreInterfacesThanCanBeJoinedIsFoundOnItsFirst() {
+    void serverIsFoundOnFirstInterfaceWhenMembershipLimitIsExceeded() {
         Switch lan = networks.network("lan");
         Host one = host(lan, "one", "10.77.0.1");
         Host two = host(lan, "two", "10.77.0.2");
@@ -201,7 +201,9 @@ class DiscoveryNetworkIT {
         return host;
     }
 
-    /** Starts the service without HTTP, which takes a third of a start and has no part in discovery. */
+    /**
+     * Starts the service without HTTP, which accounts for a third of the startup time and is not needed for discovery.
+     */
     private static FlomdServer start(Host host, String... settings) {
         String[] all = Arrays.copyOf(settings, settings.length + 1);
         all[settings.length] = "spring.main.web-application-type=none";

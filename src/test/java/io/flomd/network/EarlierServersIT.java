@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Today's client library works with the servers of all releases as the library of that release did, apart from what
- * those cannot do safely.
+ * Tests that the current client library behaves like each release's own library against that release's server. The
+ * exception is a request that an old server cannot handle safely, which the library must refuse.
  */
 @Tag("system")
 @Tag("release")
@@ -31,7 +31,7 @@ class EarlierServersIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"90356f7", "b0aaaf1", "3db6ca8", "a51e15c"})
-    void aServerServesTodaysLibrary(String release) throws IOException {
+    void currentLibraryWorksWithServerOfEarlierRelease(String release) throws IOException {
         int port = FreePorts.one();
         List<String> command = new ArrayList<>(List.of(Jvm.program()));
         command.addAll(Jvm.SHORT_LIVED);
@@ -43,7 +43,7 @@ class EarlierServersIT {
                     .atMost(START_LIMIT)
                     .until(() -> !server.isAlive() || isListening(port));
             assertThat(server.isAlive()).as(server::text).isTrue();
-            // Each program, with what it printed when it ran with the library of its release.
+            // The file lists each program, followed by its output with the library of that release.
             for (String recorded : Files.readString(RELEASES.resolve(release).resolve("programs.txt"))
                     .split("(?m)^# ")) {
                 if (!recorded.isEmpty()) {
@@ -67,7 +67,10 @@ class EarlierServersIT {
         }
     }
 
-    /** The program runs as recorded up to its request under a lock, which the library refuses with the reason. */
+    /**
+     * Checks that the program runs as recorded until its nested lock request, which the library must refuse with an
+     * explanation.
+     */
     private static void requireRefusal(String release, String recorded, int port) {
         try (RunningProcess program = RunningProcess.start(release, command(release, WORKS_UNDER_A_LOCK, port))) {
             assertThat(program.awaitEnd(START_LIMIT)).isNotZero();

@@ -21,7 +21,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The process of a cluster node, run in this JVM: engine, table, log and disk, without the listeners for clients. */
+/** A cluster node that runs in the test's JVM, with a real engine, log and data directory but no client listeners. */
 final class EngineNode implements AutoCloseable {
 
     private static final Duration LEASE = Duration.ofSeconds(3);
@@ -30,10 +30,10 @@ final class EngineNode implements AutoCloseable {
     private static final Duration CLOCKS = Duration.ofSeconds(10);
     private static final Duration TABLE_CHECKS = Duration.ofSeconds(3);
 
-    /** Time that holders get before a removal, in which the removal can be interrupted. */
+    /** How long a node drains before its removal. Tests interrupt removals during this time. */
     private static final long DRAIN_MILLIS = 500;
 
-    /** Small, so that new members receive snapshots. */
+    /** The snapshot threshold is small so that new members receive snapshots. */
     private static final int SNAPSHOT_BYTES = 64 * 1024;
 
     private static final NodeSettings.Release RELEASE = new NodeSettings.Release("of the test", LockTable.NEWEST_LEVEL);
@@ -97,7 +97,9 @@ final class EngineNode implements AutoCloseable {
         fatalError = where + ": " + cause;
     }
 
-    /** Does what the service does: gives holders some time, disconnects them, and has the others free their locks. */
+    /**
+     * Drains like the real service: gives holders some time, disconnects them, and has the cluster release their locks.
+     */
     private synchronized boolean drainClients(String why) {
         CompletableFuture<Void> current = drain;
         if (current == null) {

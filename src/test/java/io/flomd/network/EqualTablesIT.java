@@ -30,27 +30,30 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Real nodes in which a moment and a fault are planted: a node that starts from a snapshot has the table of the others,
- * and one that has another table stops.
+ * Tests real nodes that were built with injected code. A node that restarts from a snapshot must have the same table as
+ * the others, and a node whose table differs must stop.
  */
 @Tag("system")
 @Tag("release")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS) // it takes a while until three nodes run
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class) // a node that has stopped does not come back
+@TestInstance(TestInstance.Lifecycle.PER_CLASS) // the tests share the nodes, which are slow to start
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class) // the last test stops a node permanently
 class EqualTablesIT {
-    /** Each restarts one node; {@code -Dcluster.rounds=20} for a long run. */
+    /** The number of rounds, each of which restarts one node. Use {@code -Dcluster.rounds=20} for a long run. */
     private static final int ROUNDS = Integer.getInteger("cluster.rounds", 1);
-    /** More than one command takes up. */
+    /** More waiting requests than the table processes in one command. */
     private static final int WAITS = 1_000;
 
     private static final int EXCLUSIVE = 5;
-    private static final int BROKEN = 70;
+    private static final int FATAL_ERROR_STATUS = 70;
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final Pattern ONE_TABLE = Pattern.compile("(?m)^flom_cluster_tables(?:\\{[^}]*})? 1\\.0$");
 
     private static final String HIT = "the last wait for what exists has ended";
     private static final String CHANGED = "one bit of this table is another one";
-    /** The name of a file; the first node that sees it removes it and changes its table. */
+    /**
+     * The system property that names a trigger file. The first node that sees the file deletes it and corrupts its own
+     * table.
+     */
     private static final String FAULT = "planted.fault";
 
     private static final List<Change> PLANTED = List.of(
@@ -103,8 +106,8 @@ class EqualTablesIT {
     }
 
     /**
-     * A client that awaits more of a resource than a command takes up goes just when the resource comes, and all nodes
-     * make a snapshot at that entry.
+     * A client has more requests waiting for a resource's creation than one command can process. It disconnects just as
+     * the resource is created, and all nodes take a snapshot at exactly that entry.
      */
     @Test
     @Order(1)
@@ -115,7 +118,7 @@ class EqualTablesIT {
             String prefix = "/r" + round + "n";
             Path server = nodes.socket(nodes.others(name).get(0));
             AtomicInteger tries = new AtomicInteger();
-            // A busy node may have taken up all waits before it sees that their client is gone.
+            // Retry, because a busy node may process all waiting requests before it notices the disconnect.
             awaits("the moment").until(() -> {
                 boolean isHit = hits(name) > before;
                 if (!isHit) {
@@ -142,7 +145,7 @@ class EqualTablesIT {
         return nodes.log(name).split(HIT, -1).length - 1;
     }
 
-    /** A client awaits many paths below a name, creates it, and is gone at once. */
+    /** Waits for the creation of many paths below a name, then creates that name and disconnects immediately. */
     private static void leaveWhenItComes(Path socket, String name) throws IOException {
         try (SocketChannel client = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
             for (int i = 0; i < WAITS; i++) {
@@ -163,11 +166,11 @@ class EqualTablesIT {
 
     @Test
     @Order(2)
-    void aNodeWithAnotherTableStopsAndStaysAway() throws IOException {
+    void nodeWithDivergentTableStopsAndRefusesToRestart() throws IOException {
         Files.createFile(fault);
         awaits("the fault").until(() -> !changed().isEmpty());
         String other = changed().get(0);
-        assertThat(nodes.awaitEnd(other)).as(() -> nodes.log(other)).isEqualTo(BROKEN);
+        assertThat(nodes.awaitEnd(other)).as(() -> nodes.log(other)).isEqualTo(FATAL_ERROR_STATUS);
         assertThat(nodes.log(other)).contains("this node cannot go on, because its lock table is another one");
         nodes.start(other);
         assertThat(nodes.awaitEnd(other)).as(() -> nodes.log(other)).isNotZero();
@@ -176,7 +179,7 @@ class EqualTablesIT {
         System.out.printf("%s had another table and stopped%n", other);
     }
 
-    /** The nodes in whose table a bit was changed. */
+    /** Returns the nodes whose table has been corrupted. */
     private List<String> changed() {
         return nodes.names().stream()
                 .filter(name -> nodes.log(name).contains(CHANGED))

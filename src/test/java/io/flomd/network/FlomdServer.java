@@ -28,9 +28,9 @@ final class FlomdServer implements AutoCloseable {
     }
 
     /**
-     * Starts it and waits until it listens, and answers discovery if that is on.
+     * Starts the service, and waits until it listens for clients and, if enabled, for discovery queries.
      *
-     * @param settings as {@code flom.daemon.unicast-address=0.0.0.0}
+     * @param settings properties such as {@code flom.daemon.unicast-address=0.0.0.0}
      */
     static FlomdServer start(Host host, int port, String... settings) {
         RunningProcess process = launch(host, port, settings);
@@ -45,7 +45,7 @@ final class FlomdServer implements AutoCloseable {
         return new FlomdServer(host, process);
     }
 
-    /** Starts it, and does not wait. */
+    /** Starts the service without waiting for it. */
     static RunningProcess launch(Host host, int port, String... settings) {
         List<String> command = new ArrayList<>(List.of(Jvm.program(), "-Xms96m", "-Xmx96m", "-XX:+AlwaysPreTouch"));
         command.addAll(Jvm.SHORT_LIVED);
@@ -56,7 +56,7 @@ final class FlomdServer implements AutoCloseable {
         return host.start(command.toArray(new String[0]));
     }
 
-    /** Memory of the process that is in RAM. */
+    /** Returns the resident set size of the process. */
     long residentKilobytes() throws IOException {
         return Files.readAllLines(Path.of("/proc", Long.toString(process.pid()), "status")).stream()
                 .filter(line -> line.startsWith("VmRSS:"))
@@ -76,7 +76,7 @@ final class FlomdServer implements AutoCloseable {
         return Integer.parseInt(port.group(1));
     }
 
-    /** The sum of a counter over all its tags, as Prometheus would see it. */
+    /** Returns the sum of a counter over all its tags, read from the Prometheus endpoint. */
     long counter(String name) {
         RunningProcess http =
                 Jvm.start(host, HttpProbe.class, "http://127.0.0.1:" + httpPort() + "/actuator/prometheus");
@@ -95,12 +95,15 @@ final class FlomdServer implements AutoCloseable {
         return process.text();
     }
 
-    /** Waits for a line of its log. */
+    /** Waits until the service logs a line that contains this text. */
     void awaitLog(String part, Duration limit) {
         process.await(part, limit, line -> line.contains(part));
     }
 
-    /** Keeps the process from running until {@link #resume}: what reaches its sockets meanwhile is answered late. */
+    /**
+     * Suspends the process until {@link #resume} is called. Requests that arrive in the meantime are answered
+     * afterwards.
+     */
     void suspend() {
         host.run("kill", "-STOP", Long.toString(process.pid()));
     }

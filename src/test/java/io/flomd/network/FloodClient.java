@@ -13,9 +13,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One connection that asks for many locks at a time. */
+/** A client connection that sends many lock requests at once. */
 final class FloodClient implements AutoCloseable {
-    /** What a server answers when a limit is reached. */
+    /** The return code with which the server refuses a request when a limit is reached. */
     static final int BUSY = 4;
 
     private static final int EXCLUSIVE = 5;
@@ -37,10 +37,11 @@ final class FloodClient implements AutoCloseable {
     }
 
     /**
-     * Asks for exclusive locks on all the names at once.
+     * Requests exclusive locks on all the names at once.
      *
-     * @param mayCreate whether resources come into being by it
-     * @return the return code of each first answer, in order; later answers, as grants to waiters, are passed over
+     * @param mayCreate whether the requests may create their resources
+     * @return the return code of the first answer to each request, in order; later answers, such as grants to waiters,
+     *     are skipped
      */
     List<Integer> lock(List<String> names, boolean mayCreate) {
         List<FlomMessage> requests = new ArrayList<>();
@@ -58,14 +59,14 @@ final class FloodClient implements AutoCloseable {
         return codes;
     }
 
-    /** Gives the locks back; the server does not answer. */
+    /** Releases the locks. The server does not answer. */
     void unlock(List<String> names) {
         send(names.stream()
                 .<FlomMessage>map(name -> new FlomMessage.Unlock(name, false))
                 .toList());
     }
 
-    /** The next answer, whatever it is to. */
+    /** Returns the next answer to any request. */
     FlomMessage.LockAnswer nextAnswer() {
         try {
             while (true) {
@@ -95,14 +96,14 @@ final class FloodClient implements AutoCloseable {
         }
     }
 
-    /** Sends so many bytes of a message that does not end, once; the server may have gone already. */
+    /** Sends the first {@code length} bytes of a message that is never completed. Only the first call has an effect. */
     void sendUnfinishedMessage(int length) {
         if (!unfinishedSent) {
             unfinishedSent = true;
             try {
                 socket.getOutputStream().write(bytes("x".repeat(length)));
             } catch (IOException e) {
-                // Rejected: the next read shows why.
+                // The server has rejected the connection, which the next read will show.
             }
         }
     }

@@ -11,11 +11,11 @@ import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Sends datagrams to a server's discovery port at a steady rate, every other one a query, the rest garbage, for as long
- * as it is told on its input, {@code flood ID SECONDS}, and counts the replies: {@code flooding ID} when it begins,
- * {@code sent ID COUNT MILLIS REPLIES} at the end.
+ * A program that floods a server's discovery port at a steady rate, with queries and garbage in alternation. The input
+ * line {@code flood ID SECONDS} starts a flood. The program prints {@code flooding ID} at the start, and {@code sent ID
+ * COUNT MILLIS REPLIES} at the end.
  *
- * <p>Arguments: server, port, datagrams per second, and the addresses to send from.
+ * <p>Arguments: server, port, datagrams per second, and the source addresses.
  */
 final class FloodProbe {
     private static final int BATCHES_PER_SECOND = 1000;
@@ -87,7 +87,7 @@ final class FloodProbe {
         return count;
     }
 
-    /** Noise, cut-off queries, other messages, empty datagrams. */
+    /** Returns invalid datagrams: random bytes and truncated queries, some of them empty. */
     private static ByteBuffer[] garbage() {
         Random random = new Random(28_015);
         ByteBuffer[] garbage = new ByteBuffer[64];

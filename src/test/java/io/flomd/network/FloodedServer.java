@@ -19,7 +19,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The packaged service in a process of its own on this host, with ports of its choice, as its log and its HTTP show it.
+ * The packaged service in a separate process on this host. It chooses free ports, and is observed through its log
+ * output and over HTTP.
  */
 final class FloodedServer implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(120);
@@ -43,7 +44,7 @@ final class FloodedServer implements AutoCloseable {
                 .forEach(System.out::println);
     }
 
-    /** Starts it with these options of the JVM, and ended by the first OutOfMemoryError, as it is shipped. */
+    /** Starts the service with these JVM options. As in production, it exits on the first OutOfMemoryError. */
     static FloodedServer start(List<String> options, String... settings) {
         List<String> command = new ArrayList<>(List.of(Jvm.program()));
         command.addAll(options);
@@ -70,7 +71,7 @@ final class FloodedServer implements AutoCloseable {
         return get("health").statusCode();
     }
 
-    /** The sum of a meter over its tags. */
+    /** Returns the sum of a meter over all its tags. */
     double meter(String name) {
         return get("prometheus")
                 .body()
@@ -80,7 +81,7 @@ final class FloodedServer implements AutoCloseable {
                 .sum();
     }
 
-    /** How often each limit has refused something. */
+    /** Returns, for each limit, how many requests it has caused to be refused. */
     Map<String, Long> limits() {
         Map<String, Long> limits = new TreeMap<>();
         LIMITS.matcher(get("prometheus").body())

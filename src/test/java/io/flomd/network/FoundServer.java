@@ -5,15 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 
 /**
- * What a client's search ended with.
+ * The result of a client's multicast discovery.
  *
- * @param host where the client would connect; empty if it found nothing
- * @param millis how long the search took
+ * @param host the address to which the client would connect; empty if it found no server
+ * @param millis how long the discovery took
  */
 record FoundServer(String host, int port, long millis) {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    /** Searches from a host within its network, with more than the default two attempts: the machine may be busy. */
+    /**
+     * Runs discovery on a host, within its own subnet. It uses more than the default two attempts because the machine
+     * may be busy.
+     */
     static FoundServer search(Host from, String group, int port, String... networkInterface) {
         return search(from, group, port, 6, 500, 1, networkInterface);
     }
@@ -38,7 +41,7 @@ record FoundServer(String host, int port, long millis) {
         }
     }
 
-    /** Connects from the host to what was found and takes a lock. */
+    /** Connects from the given host to the discovered server and acquires a lock. */
     void lockFrom(Host from) {
         assertThat(host).as("a server was found from " + from.name()).isNotEmpty();
         try (RunningProcess client = Jvm.start(from, LockProbe.class)) {

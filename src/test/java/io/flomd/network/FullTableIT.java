@@ -17,21 +17,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Servers of several sizes whose table is filled with one kind of thing until they refuse: they say which limit it was,
- * live, serve others, are empty when the clients have left, and take as much again. {@code -Dfull=true} tries every
- * kind with every size.
+ * Fills the lock table with one kind of request until the server refuses, for several heap sizes. The server must
+ * report which limit was reached, keep serving existing clients, free everything when the clients disconnect, and then
+ * accept the same amount again. {@code -Dfull=true} tests every kind with every heap size.
  */
 @Tag("system")
 @Tag("release")
 class FullTableIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    /** Fewer than a session may have, so that the table is full before. */
+    /** This is below the limit per session, so that the table's own limits are reached first. */
     private static final int LOCKS_PER_CONNECTION = 1_500;
 
     private static final int BATCH_BYTES = 30_000;
     private static final int MAX_CONNECTIONS = 400;
 
-    /** A server's heap, and the kinds that are tried with it unless all are. */
+    /** A heap size, and the kinds of requests that are tested with it by default. */
     private enum Size {
         SMALL(List.of("-Xmx128m", "-XX:+UseSerialGC"), Kind.values()),
         MIDDLE(List.of("-Xmx256m", "-XX:+UseG1GC"), Kind.MIXED),
@@ -46,7 +46,7 @@ class FullTableIT {
         }
     }
 
-    /** What the table is filled with: the name that the request with this number asks for. */
+    /** A kind of request with which to fill the table. {@link #name} returns the resource name for each request. */
     private enum Kind {
         SHORT_NAMES {
             @Override
@@ -78,7 +78,7 @@ class FullTableIT {
                 return "/a/b" + i;
             }
         },
-        /** One holder of each resource, and many who wait for it. */
+        /** Each resource has one holder and many waiters. */
         WAITERS {
             @Override
             String name(int i) {
@@ -112,7 +112,7 @@ class FullTableIT {
     }
 
     @TestFactory
-    Stream<DynamicTest> aFullTableRefusesLivesAndRecovers() {
+    Stream<DynamicTest> serverRefusesRequestsWhenTableIsFullAndRecoversAfterwards() {
         return Arrays.stream(Size.values())
                 .map(size -> DynamicTest.dynamicTest(size + " " + size.options, () -> {
                     try (FloodedServer server = FloodedServer.start(size.options)) {
@@ -124,7 +124,7 @@ class FullTableIT {
     }
 
     @Test
-    void asManyConnectionsAsAllowedFitBesideAFullTable() {
+    void maximumNumberOfConnectionsFitsInHeapWithFullTable() {
         try (FloodedServer server = FloodedServer.start(Size.SMALL.options, "flom.server.first-message-timeout=1h")) {
             Fill fill = fill(server, Kind.SHORT_NAMES, () -> {
                 List<FloodClient> clients = new ArrayList<>();
@@ -136,7 +136,8 @@ class FullTableIT {
                         for (int i = 0; i < 50; i++) {
                             clients.add(new FloodClient(server.locks()));
                         }
-                        // The last of them hears nothing: it waits to be served, or is turned away.
+                        // Make each connection occupy a read buffer. The server has nothing to answer, but may reject
+                        // the connection.
                         clients.forEach(client -> client.sendUnfinishedMessage(4_000));
                     }
                     assertThat(clients.get(clients.size() - 1).isTurnedAway()).isTrue();
@@ -161,7 +162,7 @@ class FullTableIT {
                 String full = latency(server);
                 System.out.printf(
                         "%s: latency of another client in microseconds: empty %s, full %s%n", what, empty, full);
-                // What was there before goes on as ever.
+                // Existing holders and waiters must keep working while the table is full.
                 holder.unlock(List.of("watched"));
                 assertThat(next.nextAnswer().rc()).isZero();
             });
@@ -175,7 +176,7 @@ class FullTableIT {
             next.close();
             awaitEmpty(server);
             Fill second = fill(server, kind, () -> {});
-            // The two who held and waited for something are not there this time.
+            // The count may differ slightly, because the holder and the waiter from the first fill are gone.
             assertThat((double) second.locks)
                     .as("%s, %s", first, second)
                     .isCloseTo(first.locks, within(10 + first.locks * 0.01));
@@ -190,16 +191,16 @@ class FullTableIT {
     }
 
     /**
-     * How full a table became.
+     * The state of a full table.
      *
-     * @param locks requests that were not refused
-     * @param reached how often each limit refused
-     * @param bytes what the table takes, as it reckons
-     * @param maxBytes what it may take
+     * @param locks the number of requests that were not refused
+     * @param reached the number of refusals for each limit
+     * @param bytes the table's estimate of its memory use
+     * @param maxBytes the limit for that estimate
      */
     private record Fill(int locks, Map<String, Long> reached, long bytes, long maxBytes) {}
 
-    /** Asks for locks until one is refused, checks that the server lives, and leaves. */
+    /** Requests locks until one is refused, checks that the server is still healthy, and disconnects. */
     private static Fill fill(FloodedServer server, Kind kind, Runnable whileFull) {
         Map<String, Long> before = server.limits();
         List<FloodClient> clients = new ArrayList<>();
@@ -240,10 +241,7 @@ class FullTableIT {
         }
     }
 
-    /**
-     * Median and 99th percentile of the time from a request to its answer, be it a grant or a refusal; not a measure of
-     * this test.
-     */
+    /** Returns the median and the 99th percentile of the response time. The values are printed but not asserted. */
     private static String latency(FloodedServer server) {
         List<Long> nanos = new ArrayList<>();
         try (FloodClient client = new FloodClient(server.locks())) {

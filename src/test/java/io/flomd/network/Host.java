@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A host made of a network namespace. */
+/** A simulated host, implemented as a network namespace. */
 public final class Host {
     private final String name;
     private final String namespace;
@@ -28,14 +28,11 @@ public final class Host {
     void create() {
         Commands.run(List.of("ip", "netns", "add", namespace));
         run("ip", "link", "set", "lo", "up");
-        // Without the wait for a duplicate address an IPv6 address can be used at once.
+        // Turn off duplicate address detection, so that IPv6 addresses can be used immediately.
         run("sysctl", "-qw", "net.ipv6.conf.default.accept_dad=0", "net.ipv6.conf.all.accept_dad=0");
     }
 
-    /**
-     * Plugs the host into a network; multicast and everything else without a better route leaves through its first
-     * interface.
-     */
+    /** Connects the host to a switch through a new interface with these addresses. */
     public void plug(Switch network, String interfaceName, String... addresses) {
         String port = network.port(this, interfaceName);
         cable(interfaceName, network.home(), port);
@@ -43,7 +40,7 @@ public final class Host {
         configure(interfaceName, addresses);
     }
 
-    /** Connects two hosts with a cable. */
+    /** Connects two hosts directly with a veth pair. */
     public void connect(String interfaceName, String address, Host other, String otherInterface, String otherAddress) {
         cable(interfaceName, other, otherInterface);
         configure(interfaceName, address);
@@ -71,19 +68,19 @@ public final class Host {
         run("ip", "link", "del", interfaceName);
     }
 
-    /** Sends what has no better route, multicast too, to the interface. */
+    /** Adds a default route, which also applies to multicast. */
     public void defaultRoute(String... route) {
         List<String> command = new ArrayList<>(List.of("ip", "route", "add", "default"));
         command.addAll(Arrays.asList(route));
         run(command.toArray(new String[0]));
     }
 
-    /** Runs a program on this host to its end; it must succeed. */
+    /** Runs a program on this host and returns its output. Fails the test if the exit status is not 0. */
     public String run(String... command) {
         return Commands.run(inside(command));
     }
 
-    /** Starts a program on this host; it ends with the network at the latest. */
+    /** Starts a program on this host. It is killed when the {@link NetworkNamespaces} are closed. */
     public RunningProcess start(String... command) {
         RunningProcess process = RunningProcess.start(name, inside(command));
         synchronized (processes) {

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 
-/** Writes what a URL, its only argument, has to say, and {@code end} behind it. */
+/** A program that prints the content of the URL in its only argument, followed by {@code end}. */
 final class HttpProbe {
     private HttpProbe() {}
 

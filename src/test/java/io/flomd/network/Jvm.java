@@ -12,10 +12,7 @@ import java.util.List;
 public final class Jvm {
     private Jvm() {}
 
-    /**
-     * Options for a JVM that lives for a short time: the second compiler would take most of the processor and be done
-     * too late.
-     */
+    /** Options for a short-lived JVM. The C2 compiler would use most of the CPU and finish too late to help. */
     public static final List<String> SHORT_LIVED = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
     static String program() {

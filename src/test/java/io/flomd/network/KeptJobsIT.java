@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A short job that all hosts start each minute, by clocks that differ, runs once a minute; {@code -Dminutes=10} for a
- * longer run.
+ * Tests that {@code flom --keep} runs a short job only once per minute when several hosts with skewed clocks all start
+ * it. Use {@code -Dminutes=10} for a longer run.
  */
 @Tag("system")
 @Tag("release")
@@ -58,7 +58,7 @@ class KeptJobsIT {
     }
 
     @Test
-    void itRunsOnceInEachPeriod() throws Exception {
+    void jobRunsOncePerMinuteAcrossHostsWithSkewedClocks() throws Exception {
         Switch lan = networks.network("lan");
         FlomdServer flomd = FlomdServer.start(
                 host(lan, "server", 1), PORT, "flom.daemon.unicast-address=::", "flom.discovery.enabled=false");
@@ -84,7 +84,10 @@ class KeptJobsIT {
         flomd.close();
     }
 
-    /** What cron does, on a host whose clock is so late; the statuses of the commands, one for each minute. */
+    /**
+     * Starts the job every minute like cron, on a host whose clock is behind by {@code lateMillis}. Returns the exit
+     * status of each run.
+     */
     private List<Future<Integer>> startEachMinute(Host host, long lateMillis, Path runs) {
         List<Future<Integer>> statuses = new ArrayList<>();
         for (int minute = 0; minute < MINUTES; minute++) {

@@ -15,31 +15,32 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes resources at one node after the other and gives them back: what it is given must follow from what any of them
- * gave before. Fencing tokens grow with each.
+ * Acquires and releases resources on one node after another, and checks that the fencing token increases with every
+ * grant.
  */
 final class KnownResources {
     private static final Duration LIFESPAN = Duration.ofDays(1);
 
     private long lastToken;
 
-    /** @param lastToken that was ever given out */
+    /** @param lastToken the highest token that has been issued so far */
     KnownResources(long lastToken) {
         this.lastToken = lastToken;
     }
 
     /**
-     * Creates a resource that exists while it is unused.
+     * Creates a resource that continues to exist while it is unused.
      *
-     * @param node where it listens for clients
+     * @param node the Unix domain socket of a node
      */
     void create(Path node, String name) throws InterruptedException {
         take(node, LockRequest.of(name).keepingUnusedFor(LIFESPAN));
     }
 
     /**
-     * Takes a resource, if there is one of that name. @return its element, empty if it has none; null if there is no
-     * such resource
+     * Acquires and releases an existing resource.
+     *
+     * @return the granted element, an empty string if the resource has no elements, or null if it does not exist
      */
     @Nullable
     String take(Path node, String name) throws InterruptedException {
@@ -48,7 +49,7 @@ final class KnownResources {
             return take(node, existing.notWaiting());
         } catch (LockNotAcquiredException e) {
             if (e.reason() == Reason.BUSY) {
-                // This node has not heard yet that it was given back.
+                // This node has not applied the previous release yet.
                 return take(node, existing.waitingForever());
             }
             assertThat(e.reason()).as(e.getMessage()).isEqualTo(Reason.CANNOT_WAIT);

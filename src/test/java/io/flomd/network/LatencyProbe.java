@@ -13,10 +13,10 @@ import java.util.Arrays;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Locks and unlocks at a steady rate for as long as it is told on its input, {@code measure ID SECONDS}, and writes how
- * long grants took: {@code latency ID P50 P99} in microseconds.
+ * A program that locks and unlocks at a steady rate. The input line {@code measure ID SECONDS} starts a measurement,
+ * after which it prints {@code latency ID P50 P99} with the grant latencies in microseconds.
  *
- * <p>Arguments: host, port, locks per second.
+ * <p>Arguments: host, port, and locks per second.
  */
 final class LatencyProbe {
     private final Socket socket;

@@ -8,17 +8,17 @@ import java.util.Map;
 import java.util.function.BiPredicate;
 
 /**
- * What clients saw of one lock, and whether a lock server may have done it. A client holds from the moment at which it
- * has the grant until the one before it gives the lock back, or hears that it is lost; so two that hold at one time are
- * a fault, whatever the network did.
+ * Records the holds of one lock as its clients saw them, and checks them for violations. A hold lasts from when the
+ * client receives the grant until it starts to release the lock or learns that it is lost. Two overlapping holds are
+ * therefore a violation, regardless of network delays.
  */
 final class LockHistory {
     /**
-     * A lock that a client had.
+     * One period in which a client held the lock.
      *
-     * @param node which the client was connected to
-     * @param fromNanos when it had the grant
-     * @param toNanos when it began to give it back, or heard of its loss
+     * @param node the node to which the client was connected
+     * @param fromNanos when the client received the grant
+     * @param toNanos when the client started to release the lock, or learned that it was lost
      */
     record Hold(String node, long token, long fromNanos, long toNanos) {}
 
@@ -33,10 +33,10 @@ final class LockHistory {
     }
 
     /**
-     * Every fault in it.
+     * Returns a description of every violation.
      *
-     * @param stoodStill whether the node of a hold was frozen while that lasted, so that its client could not hear of
-     *     the loss: then others may hold it, too, with greater tokens
+     * @param stoodStill whether the node of the earlier hold was frozen when the later hold began. Its client could not
+     *     learn of the loss then, so the overlap is allowed
      */
     synchronized List<String> faults(BiPredicate<Hold, Hold> stoodStill) {
         List<String> faults = new ArrayList<>();

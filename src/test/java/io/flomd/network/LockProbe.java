@@ -17,15 +17,15 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Opens connections to servers and locks on them, as it is told on its input, one command on a line: {@code connect ID
- * HOST PORT}, {@code lock ID NAME}, {@code unlock ID NAME}, and {@code later MILLIS COMMAND} for one of them after a
- * while. It writes {@code connected ID}, {@code answer ID STEP RC} and {@code closed ID}.
+ * A lock client that is controlled through its standard input, one command per line: {@code connect ID HOST PORT},
+ * {@code lock ID NAME}, {@code unlock ID NAME}, or {@code later MILLIS COMMAND} to delay one of these. It prints {@code
+ * connected ID}, {@code answer ID STEP RC} and {@code closed ID}.
  */
 final class LockProbe {
     private static final int EXCLUSIVE = 5;
 
     private final Map<String, Socket> sockets = new HashMap<>();
-    /** Carries out every command, one after the other. */
+    /** Runs the commands one at a time. */
     private final ScheduledExecutorService worker = Executors.newSingleThreadScheduledExecutor();
 
     private LockProbe() {}
@@ -44,7 +44,7 @@ final class LockProbe {
         probe.worker.shutdownNow();
     }
 
-    /** A command that fails ends the program, and with it the test that waits for an answer. */
+    /** Runs a command, and exits if it fails, so that the test does not wait for an answer until it times out. */
     private void obeyOrEnd(List<String> words) {
         try {
             obey(words);

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/** Clients of all nodes that want one lock again and again, and write down what they see. */
+/** Clients on every node that compete for one lock in a loop, and record their holds in a {@link LockHistory}. */
 final class LockWorkers implements AutoCloseable {
     private static final Duration BUSY = Duration.ofNanos(500_000);
 
@@ -23,12 +23,12 @@ final class LockWorkers implements AutoCloseable {
 
     private final long holdNanos;
 
-    /** Clients that take what processors there are. */
+    /** Starts clients that hold the lock so briefly that they use all available CPU. */
     LockWorkers(ClusterNodes nodes, int perNode, LockHistory history) {
         this(nodes, perNode, BUSY, history);
     }
 
-    /** @param hold how long each has the lock */
+    /** @param hold how long a client holds the lock each time */
     LockWorkers(ClusterNodes nodes, int perNode, Duration hold, LockHistory history) {
         this.history = history;
         holdNanos = hold.toNanos();
@@ -40,7 +40,7 @@ final class LockWorkers implements AutoCloseable {
         }
     }
 
-    /** When a client of one of these nodes last got the lock, by {@link System#nanoTime()}. */
+    /** Returns the {@link System#nanoTime()} at which a client of one of these nodes last got the lock. */
     long lastGrantNanos(List<String> nodes) {
         return nodes.stream()
                 .mapToLong(node -> lastGrants.get(node).get())
@@ -59,7 +59,7 @@ final class LockWorkers implements AutoCloseable {
                     hold(node, client);
                 }
             } catch (FlomException e) {
-                // The node is away, or has cut its clients off.
+                // The node is down or has disconnected its clients. Retry after a pause.
                 LockSupport.parkNanos(50_000_000);
             } catch (InterruptedException e) {
                 return;

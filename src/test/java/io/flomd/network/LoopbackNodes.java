@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * Three packaged nodes of one cluster on loopback, numbered from 0, which have the same ports at each start.
- * {@link #close} ends them; a shutdown hook does so when the tests are broken off.
+ * A cluster of three packaged nodes on the loopback interface, numbered from 0. Each keeps its ports across restarts.
+ * {@link #close} kills them, and so does a shutdown hook if the test run is aborted.
  */
 public final class LoopbackNodes implements AutoCloseable {
     public static final int COUNT = 3;
@@ -37,9 +37,9 @@ public final class LoopbackNodes implements AutoCloseable {
     private final Thread killer = new Thread(this::killAll);
 
     /**
-     * Starts all, and waits until they take clients.
+     * Starts all nodes and waits until they accept clients.
      *
-     * @param root where each has its data
+     * @param root the parent of the nodes' data directories
      */
     public LoopbackNodes(Path root) throws IOException {
         this.root = root;
@@ -61,12 +61,12 @@ public final class LoopbackNodes implements AutoCloseable {
         return IntStream.range(0, COUNT);
     }
 
-    /** Where clients find a node. */
+    /** Returns the port on which a node accepts clients. */
     public int port(int node) {
         return lockPorts.get(node);
     }
 
-    /** All nodes as clients are given them, with this one first. */
+    /** Returns the addresses of all nodes as a comma-separated list for clients, with the given node first. */
     public String addresses(int first) {
         return numbers()
                 .map(i -> (first + i) % COUNT)
@@ -75,8 +75,8 @@ public final class LoopbackNodes implements AutoCloseable {
     }
 
     public void start(int node) {
-        // In a session of its own, as a service has it: Linux gives each session the same share of the processors,
-        // however many clients run in another.
+        // Start the node in its own session, like a system service. Linux gives each session an equal share of the CPU,
+        // so many clients in another session cannot starve it.
         List<String> command = new ArrayList<>(List.of("setsid", Jvm.program(), "-Xmx128m"));
         command.addAll(Jvm.SHORT_LIVED);
         command.addAll(PackagedService.arguments());
@@ -87,13 +87,13 @@ public final class LoopbackNodes implements AutoCloseable {
                 "--flom.cluster.members=" + members,
                 "--flom.cluster.node=n" + node,
                 "--flom.cluster.secret=correct horse battery",
-                // They share the processors with their clients, so one may stand still for a while.
+                // The nodes share the CPU with their clients and may stall for a while, so use a long lease.
                 "--flom.cluster.node-lease=1m",
                 "--flom.cluster.data-directory=" + root.resolve("n" + node)));
         processes.put(node, RunningProcess.start("n" + node, command));
     }
 
-    /** Waits until the node takes clients. */
+    /** Waits until the node accepts clients. */
     public void awaitReady(int node) {
         try {
             await().atMost(START_LIMIT).until(() -> get(node, "/api/v1/cluster").contains("\"ready\":true"));
@@ -102,7 +102,7 @@ public final class LoopbackNodes implements AutoCloseable {
         }
     }
 
-    /** What a node answers to HTTP; empty if it does not. */
+    /** Sends a GET request to a node and returns the response body, or an empty string if it does not respond. */
     public String get(int node, String path) {
         URI address = URI.create("http://127.0.0.1:" + httpPorts.get(node) + path);
         HttpRequest request =
@@ -121,7 +121,7 @@ public final class LoopbackNodes implements AutoCloseable {
         return processes.get(node).text();
     }
 
-    /** What the nodes have warned of since their last start. */
+    /** Returns the warnings and errors that the nodes have logged since their last start. */
     public String warnings() {
         return numbers()
                 .mapToObj(node -> log(node)
@@ -131,18 +131,20 @@ public final class LoopbackNodes implements AutoCloseable {
                 .collect(Collectors.joining());
     }
 
-    /** Asks the node to end, and waits until it has. @return its exit code */
+    /** Stops a node with SIGTERM, and returns its exit status. */
     public int stop(int node) {
         signal(node, "TERM");
         return processes.get(node).awaitEnd(END_LIMIT);
     }
 
-    /** As {@code kill -9}. */
+    /** Kills a node with SIGKILL. */
     public void kill(int node) {
         processes.get(node).close();
     }
 
-    /** Keeps the node from running until {@link #thaw}; connections to it stand, and can be made. */
+    /**
+     * Suspends a node until {@link #thaw} is called. Its connections stay open, and the kernel still accepts new ones.
+     */
     public void freeze(int node) {
         signal(node, "STOP");
     }
@@ -156,7 +158,7 @@ public final class LoopbackNodes implements AutoCloseable {
                 List.of("kill", "-" + name, Long.toString(processes.get(node).pid())));
     }
 
-    /** Connections to the nodes that their clients have not closed, a line for each. */
+    /** Returns one line for each connection to the nodes that its client has not closed. */
     public List<String> connections() {
         String ports = lockPorts.stream().map(port -> "dport = :" + port).collect(Collectors.joining(" or "));
         return Commands.run(List.of("ss", "-Htnp", "state", "established", "state", "close-wait", ports))

@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that the others have to find again: on another host, and after a cut. */
+/** Tests that the cluster reconnects to a node after the node has moved to another host or been partitioned. */
 @Tag("system")
 @Tag("release")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS) // it takes a while until three nodes run
+@TestInstance(TestInstance.Lifecycle.PER_CLASS) // the tests share the nodes, which are slow to start
 class MovedNodeIT {
     private ClusterNodes nodes;
 
@@ -33,9 +33,11 @@ class MovedNodeIT {
         }
     }
 
-    /** Connections to the lost host would hold the others up for a quarter of an hour. */
+    /**
+     * Without intervention, the other nodes would wait 15 minutes for their connections to the old host to time out.
+     */
     @Test
-    void aNodeOnAnotherHostIsFoundByItsName() {
+    void nodeRejoinsWhenItsHostNameResolvesToNewAddress() {
         for (String lost : new String[] {nodes.follower(), nodes.leader()}) {
             nodes.moveHost(lost);
             long begun = System.nanoTime();
@@ -48,7 +50,7 @@ class MovedNodeIT {
     }
 
     @Test
-    void aNodeThatWasCutOffForLongTakesClientsSoon() {
+    void nodeAcceptsClientsAgainAfterLongPartition() {
         String away = nodes.follower();
         for (String other : nodes.others(away)) {
             nodes.cut(away, other);

@@ -11,10 +11,10 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps a lock of a cluster, and requests it again when it is lost: {@code held 1 after 12 ms}, {@code lost 1: …},
- * {@code held 2 after …}.
+ * A program that holds a lock in a cluster and requests it again whenever it is lost. It prints lines such as {@code
+ * held 1 after 12 ms} and {@code lost 1: REASON}.
  *
- * <p>Arguments: the nodes with commas between them, the resource, and the time of its lease if it has one.
+ * <p>Arguments: the comma-separated node addresses, the resource, and optionally the time to live of a lease.
  */
 final class MovingClient {
     private MovingClient() {}

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The TTL of a query decides how many multicast routers it crosses. */
+/** Tests that the TTL of a discovery query determines how many multicast routers it crosses. */
 @Tag("system")
 @Tag("together")
 class MulticastRouterIT {
@@ -56,7 +56,7 @@ class MulticastRouterIT {
         FoundServer found = FoundServer.search(client, GROUP, PORT, 6, 500, ttl);
 
         assertThat(found.host()).isEqualTo(expectedHost);
-        // Two lines for a packet: the header with the TTL, then addresses and ports.
+        // tcpdump prints two lines for each packet: the header with the TTL, and then the addresses and ports.
         wire.await("a query with TTL " + ttl, LIMIT, line -> line.contains("ttl " + ttl + ","));
         wire.await("its addresses", LIMIT, line -> line.contains("10.77.1.2.") && line.contains(GROUP + "." + PORT));
         if (!expectedHost.isEmpty()) {

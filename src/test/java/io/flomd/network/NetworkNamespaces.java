@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Hosts and switches made of Linux network namespaces. Nothing outside them is changed, and {@link #close} removes all
- * of them with what runs in them; a shutdown hook does so when the tests are broken off.
+ * Creates simulated hosts and switches from Linux network namespaces, without changing anything outside them. {@link
+ * #close} removes them and kills their processes, and so does a shutdown hook if the test run is aborted.
  */
 public final class NetworkNamespaces implements AutoCloseable {
     private static final AtomicInteger SEQUENCE = new AtomicInteger();
@@ -20,7 +20,7 @@ public final class NetworkNamespaces implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(remover);
     }
 
-    /** A host without any interface but its loopback one. */
+    /** Creates a host that has only a loopback interface. */
     public Host host(String name) {
         Host host = new Host(name, prefix + name);
         synchronized (hosts) {
@@ -30,7 +30,7 @@ public final class NetworkNamespaces implements AutoCloseable {
         return host;
     }
 
-    /** A switch to plug hosts into. */
+    /** Creates a switch to which hosts can be connected. */
     public Switch network(String name) {
         Host home = host(name);
         home.run("ip", "link", "add", "name", "bridge", "type", "bridge", "mcast_snooping", "0");
@@ -52,7 +52,7 @@ public final class NetworkNamespaces implements AutoCloseable {
         Runtime.getRuntime().removeShutdownHook(remover);
     }
 
-    /** The namespaces of this process that exist, also of other instances. */
+    /** Returns the existing namespaces that any instance in this process has created. */
     public static List<String> leftOver() {
         String own = "flomd-" + ProcessHandle.current().pid() + "-";
         String[] names = new File("/run/netns").list((folder, name) -> name.startsWith(own));

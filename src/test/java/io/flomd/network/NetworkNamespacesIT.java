@@ -8,7 +8,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The fixture itself: what it builds works, and nothing is left of it. */
+/** Tests that {@link NetworkNamespaces} builds a working network and cleans it up completely. */
 @Tag("system")
 @Tag("together")
 class NetworkNamespacesIT {
@@ -35,7 +35,7 @@ class NetworkNamespacesIT {
     }
 
     @Test
-    void nothingIsLeftAfterAFailure() {
+    void removesNamespacesAndProcessesAfterTestFailure() {
         assertThatThrownBy(() -> {
                     try (NetworkNamespaces networks = new NetworkNamespaces()) {
                         RunningProcess sleeper = networks.host("only").start("sleep", "1000");
@@ -50,7 +50,10 @@ class NetworkNamespacesIT {
         assertThat(NetworkNamespaces.leftOver()).isEmpty();
     }
 
-    /** What a host without a listener says, if anything comes back from it within a second. */
+    /**
+     * Connects to a closed port and returns the error message, or an empty string if there is no response within a
+     * second.
+     */
     private static String connect(Host from, String address) {
         return from.run("bash", "-c", "timeout 1 bash -c 'echo > /dev/tcp/" + address + "/9' 2>&1 || true");
     }

@@ -5,23 +5,23 @@ import io.flomd.testing.ChangedSource.Change;
 import java.util.List;
 
 /**
- * What the next release may look like: it knows one level more, and from then on gives commands of a kind that this one
- * cannot read.
+ * Source changes that simulate a future release. It supports one more table level, and at that level writes a kind of
+ * command that the current release cannot read.
  */
 final class NextRelease {
     static final String VERSION = "99.1";
     static final int LEVEL = LockTable.NEWEST_LEVEL + 1;
-    /** What a process has logged that has given a new command. */
+    /** The text that a node prints when it writes the new kind of command. */
     static final String NEW_COMMAND = "a command of the new kind";
 
     private static final String CODEC = "src/main/java/io/flomd/table/CommandCodec.java";
 
-    /** A property that is there when the table has had this level. */
+    /** The prefix of a system property that is set when the table reaches a level. */
     private static final String REACHED = "reached.";
 
     static final List<Change> CHANGES = List.of(
             Change.value("src/main/java/io/flomd/table/LockTable.java", "NEWEST_LEVEL", LEVEL),
-            // Classes that have copies of the constant.
+            // Recompile the classes into which the compiler has inlined the constant.
             Change.none("src/main/java/io/flomd/table/SnapshotReader.java"),
             Change.none("src/main/java/io/flomd/cluster/ClusterState.java"),
             Change.none("src/main/java/io/flomd/config/ClusterNode.java"),

@@ -22,26 +22,31 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Three nodes under load get another release one by one. Only clients of the node that is restarted notice, and they
- * move to another one. The lock table has the next level when every node knows it and may have it, and not before.
+ * Tests rolling upgrades of three nodes under load. Only the clients of the restarted node may notice, and they must
+ * fail over to another node. The table level must rise only when every node supports and allows the new level.
  */
 @Tag("system")
 @Tag("release")
 class NodeByNodeUpgradeIT {
-    /** With more than one, all nodes are upgraded and go back before; {@code -Dcluster.rounds=10} for a long run. */
+    /**
+     * With more than one round, all nodes are first upgraded and rolled back repeatedly. Use {@code
+     * -Dcluster.rounds=10} for a long run.
+     */
     private static final int ROUNDS = Integer.getInteger("cluster.rounds", 1);
 
     private static final int CLIENTS_PER_NODE = 5;
-    /** With a shorter one they would leave no processor for the nodes that start. */
+    /**
+     * How long a client holds a lock. With a shorter time, the clients would leave no CPU for a node that is starting.
+     */
     private static final Duration HOLD = Duration.ofMillis(100);
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
-    /** Of a process that is broken. */
-    private static final int BROKEN = 70;
+    /** The exit status of flomd after a fatal error. */
+    private static final int FATAL_ERROR_STATUS = 70;
 
     private static final String TOKEN = "operator-token-of-tests";
 
-    /** Others run beside this test, so a node may stand still for a while. */
+    /** Long timeouts, because other tests run in parallel and may stall a node for a while. */
     private static final String[] PATIENT = {
         "--flom.cluster.node-lease=20s", "--flom.cluster.election-timeout=5s", "--flom.admin.operator-token=" + TOKEN
     };
@@ -91,7 +96,7 @@ class NodeByNodeUpgradeIT {
     }
 
     @Test
-    void theLevelRisesWhenEveryNodeMayHaveItAndTheWayBackIsOpenUntilThen() throws InterruptedException {
+    void rollbackIsPossibleUntilAllNodesAllowNewTableLevel() throws InterruptedException {
         startNodes(present);
         next = OtherBuilds.changed("next-release", NextRelease.VERSION, NextRelease.CHANGES);
         for (int i = 1; i < ROUNDS; i++) {
@@ -111,7 +116,7 @@ class NodeByNodeUpgradeIT {
         for (String name : nodes.names()) {
             assertThat(nodes.log(name)).contains(NextRelease.NEW_COMMAND);
         }
-        requireThatTheWayBackIsClosed("n1");
+        requireThatRollbackFails("n1");
         assertThat(history.faults((earlier, later) -> false)).isEmpty();
     }
 
@@ -194,7 +199,7 @@ class NodeByNodeUpgradeIT {
         assertThat(resources.take(nodes.socket("n3"), SEQUENCE)).isEqualTo(Integer.toString(orders + 1));
     }
 
-    /** Members of the last release take the id of the new member for its name. */
+    /** Members that run the previous release mistake the new member's id for its name. */
     @Test
     void aNodeIsReplacedWhileAnotherStillRunsTheLastRelease() throws Exception {
         startNodes(OtherBuilds.earlier(LAST_RELEASE));
@@ -222,7 +227,7 @@ class NodeByNodeUpgradeIT {
         assertThat(history.faults((earlier, later) -> false)).isEmpty();
     }
 
-    /** Empties the directory of a node, and adds it at n1. */
+    /** Empties a node's data directory, and asks n1 to add the node again. */
     private void replace(String name) throws IOException {
         nodes.stop(name);
         FileSystemUtils.deleteRecursively(nodes.directory(name));
@@ -254,13 +259,13 @@ class NodeByNodeUpgradeIT {
                 .until(() -> nodes.names().stream().allMatch(name -> nodes.level(name) == wanted));
     }
 
-    private void requireThatTheWayBackIsClosed(String name) {
+    private void requireThatRollbackFails(String name) {
         List<String> others = nodes.others(name);
         steady.forget(others);
         nodes.stop(name);
         install(name, present);
         nodes.start(name);
-        assertThat(nodes.awaitEnd(name)).as(() -> nodes.log(name)).isEqualTo(BROKEN);
+        assertThat(nodes.awaitEnd(name)).as(() -> nodes.log(name)).isEqualTo(FATAL_ERROR_STATUS);
         assertThat(nodes.log(name)).contains("start this node with flomd " + NextRelease.VERSION);
         requireUndisturbed(others);
     }
@@ -293,7 +298,10 @@ class NodeByNodeUpgradeIT {
                 name, how, readyMillis, steady.grants(others), steady.longestWaitMillis(others), moved);
     }
 
-    /** What a client says that has its lock from another node then. A command gets one from there, too. */
+    /**
+     * Stops a node, and checks that a library client and the {@code flom} command fail over to another node. Returns
+     * the line that the client prints when it has its lock again.
+     */
     private String stopUnderAClientThatMoves(String name) {
         try (RunningProcess moving = Jvm.start(elsewhere, MovingClient.class, nodes.addresses(name), "moving")) {
             moving.await("a lock", LIMIT, line -> line.startsWith("held 1"));
@@ -327,10 +335,7 @@ class NodeByNodeUpgradeIT {
         return done.text();
     }
 
-    /**
-     * Every node tells the same of the locks that are kept, and hands out the number that follows that of the node
-     * before.
-     */
+    /** Checks that all nodes list the same long-held locks, and that they issue consecutive values of one sequence. */
     private void requireEqualTables() throws InterruptedException {
         await("the same locks at all nodes").atMost(LIMIT).until(() -> {
             List<List<String>> kept =

@@ -23,15 +23,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Nodes of the last release without levels never share a log with those of this one, and leave them what they had when
- * all have stopped.
+ * Tests the upgrade from release 0.2, which has no table levels. Its nodes must never share a log with current nodes,
+ * and its data must survive when all nodes are stopped and upgraded together.
  */
 @Tag("system")
 @Tag("release")
 class OneStepUpgradeIT {
     private static final String WITHOUT_LEVELS = "b0aaaf1";
     private static final Duration LIMIT = Duration.ofMinutes(2);
-    /** Others run beside this test, so a node may stand still for a while. */
+    /** A long lease, because other tests run in parallel and may stall a node for a while. */
     private static final String LEASE = "--flom.cluster.node-lease=20s";
 
     private static final String ADVICE =
@@ -70,7 +70,7 @@ class OneStepUpgradeIT {
     }
 
     @Test
-    void oneNodeAloneStaysAwayAndAllTogetherGoOn() throws Exception {
+    void singleUpgradedNodeStaysOutUntilAllNodesAreUpgraded() throws Exception {
         takeOrdersAt(nodes.names());
         oneAloneStaysAway("n3", List.of("n1", "n2"));
 
@@ -97,7 +97,7 @@ class OneStepUpgradeIT {
         });
     }
 
-    /** Each gives the number that follows that of the node before. */
+    /** Checks that the nodes issue consecutive values of one sequence. */
     private void takeOrdersAt(List<String> names) throws InterruptedException {
         for (String name : names) {
             orders++;
@@ -127,7 +127,7 @@ class OneStepUpgradeIT {
                         Pattern.compile(pattern).matcher(nodes.ask(node, path)).find());
     }
 
-    /** Each file with a checksum of what is in it, and each folder. */
+    /** Returns a checksum for each file below a folder, and 0 for each subfolder. */
     private static Map<String, Integer> files(Path folder) {
         Map<String, Integer> files = new TreeMap<>();
         try (Stream<Path> found = Files.walk(folder)) {

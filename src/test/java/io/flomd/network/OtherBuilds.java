@@ -16,18 +16,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Builds of the service beside the present one, each as the arguments of java up to the first of the service. */
+/**
+ * Provides builds of the service other than the current one. A build is represented by the arguments of {@code java}
+ * that precede the service's own arguments.
+ */
 final class OtherBuilds {
     private static final String MANIFEST = "META-INF/MANIFEST.MF";
     private static final String BUILD_LIMIT = "15m";
-    /** What the script ends with when the repository is not whole. */
+    /** The script's exit status if the commit is missing, as in a shallow clone. */
     private static final int NO_SUCH_COMMIT = 2;
 
     private OtherBuilds() {}
 
     /**
-     * Returns the build of an earlier commit. It is built from the repository's history once, until {@code target} is
-     * deleted.
+     * Returns the build of an earlier commit. It is built from the Git history on first use and cached in {@code
+     * target}.
      */
     static List<String> earlier(String commit) {
         SystemRequirements.requirePrograms("git", "flock", "timeout");
@@ -44,7 +47,7 @@ final class OtherBuilds {
         return run(Path.of(made.output().strip()));
     }
 
-    /** What the Maven that runs this test tells of itself. */
+    /** Passes a system property that Maven has set to the script as an environment variable. */
     private static void pass(String property, String variable, List<String> command) {
         String value = System.getProperty(property);
         if (value != null) {
@@ -53,10 +56,11 @@ final class OtherBuilds {
     }
 
     /**
-     * The present one with some changes.
+     * Returns the current build with changes to its source code.
      *
-     * @param name of the jar, which stands beside the present one and takes the place of the last one of that name
-     * @param version that it says it is of
+     * @param name the name of the new jar, which is written next to the current one and replaces an existing jar of
+     *     that name
+     * @param version the version that the build reports
      */
     static List<String> changed(String name, String version, List<Change> changes) {
         Path present = PackagedService.jar();
@@ -79,7 +83,7 @@ final class OtherBuilds {
     }
 
     private static List<String> run(Path jar) {
-        // Not the settings of the folder in which the tests run: those are of the present build.
+        // Ignore the application.yml in the working directory, which belongs to the current build.
         return List.of("-Dspring.config.location=classpath:/application.yml", "-jar", jar.toString());
     }
 }

@@ -15,9 +15,9 @@ import java.util.zip.CRC32;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * The packaged service as its script starts it: taken apart, and with a class archive, so that a start takes little
- * more than half of the processor's time. Both are made once for each build, by whichever process of the tests comes
- * first.
+ * Installs the packaged service as it runs in production: extracted, and with a class data sharing archive, which
+ * almost halves the CPU time of a start. The first test process that needs the installation creates it, once for each
+ * build.
  */
 public final class PackagedService {
     private static final Path JAR = Path.of("target", "flomd.jar").toAbsolutePath();
@@ -28,13 +28,13 @@ public final class PackagedService {
 
     private PackagedService() {}
 
-    /** The arguments of java up to the first of the service. */
+    /** Returns the arguments of {@code java} that precede the service's own arguments. */
     public static List<String> arguments() {
         return Stream.concat(options().stream(), Stream.of("-jar", jar().toString()))
                 .toList();
     }
 
-    /** The options with which java uses the class archive, if the jar is the first of the class path. */
+    /** Returns the JVM options that enable the class archive. The jar must be first on the class path. */
     public static synchronized List<String> options() {
         if (options.isEmpty()) {
             options = install();
@@ -42,7 +42,7 @@ public final class PackagedService {
         return options;
     }
 
-    /** The service itself, with its libraries in the folder lib beside it. */
+    /** Returns the extracted jar of the service. Its libraries are in the folder {@code lib} next to it. */
     public static Path jar() {
         options();
         return FOLDER.resolve("flomd.jar");
@@ -65,7 +65,10 @@ public final class PackagedService {
         }
     }
 
-    /** The time of the file says nothing: it is that of the commit. */
+    /**
+     * Returns a checksum of the jar. Its modification time is fixed for reproducible builds, so it does not show
+     * changes.
+     */
     private static long checksum() throws IOException {
         CRC32 checksum = new CRC32();
         checksum.update(Files.readAllBytes(JAR));

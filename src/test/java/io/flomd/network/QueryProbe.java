@@ -7,8 +7,8 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Sends its third argument to the group and port that are the first two, and writes a line for each reply: who sent it,
- * and what it says.
+ * A program that sends one datagram and prints the sender and the content of each reply. Arguments: group, port, and
+ * the text to send.
  */
 public final class QueryProbe {
     private static final int MAX_REPLY = 2_048;

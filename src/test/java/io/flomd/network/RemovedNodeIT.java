@@ -23,10 +23,10 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 
-/** An operator takes nodes out of a cluster, and puts one back. */
+/** Tests removing nodes from a real cluster over the HTTP API, and adding them again. */
 @Tag("system")
 @Tag("release")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS) // it takes a while until three nodes run
+@TestInstance(TestInstance.Lifecycle.PER_CLASS) // the tests share the nodes, which are slow to start
 class RemovedNodeIT {
     private static final String TOKEN = "operator-token-of-tests";
     private static final String REMOVED = "removed from the cluster by operator: old disk";
@@ -39,7 +39,7 @@ class RemovedNodeIT {
     void startNodes(@TempDir Path folder) {
         root = folder;
         SystemRequirements.requireNamespaces("ip", "sysctl", "curl");
-        // Others run beside this test, so a node may stand still for a while.
+        // Use a long lease, because other tests run in parallel and may stall a node for a while.
         nodes = new ClusterNodes(
                 root,
                 "--flom.admin.operator-token=" + TOKEN,
@@ -79,7 +79,7 @@ class RemovedNodeIT {
     }
 
     @Test
-    void aNodeThatLivesLetsItsClientsFinishAndCanBeAddedAgain() throws Exception {
+    void runningNodeDrainsBeforeRemovalAndCanBeAddedAgain() throws Exception {
         String leader = nodes.leader();
         String removed = nodes.follower();
         String third = nodes.others(leader, removed).get(0);
@@ -117,7 +117,7 @@ class RemovedNodeIT {
     }
 
     @Test
-    void theLocksOfALostNodeAreFreeWhenItIsRemoved() throws Exception {
+    void removingKilledNodeReleasesItsLocks() throws Exception {
         String leader = nodes.leader();
         String removed = nodes.follower();
         FlomClient client = clientOf(removed);

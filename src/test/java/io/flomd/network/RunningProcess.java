@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** A program that runs beside the test and is talked to in lines. */
+/** A child process with which a test exchanges lines of text. */
 public final class RunningProcess implements AutoCloseable {
     /** A line of output and when it was read, in nanoseconds of {@link System#nanoTime}. */
     public record Line(String text, long atNanos) {}
@@ -28,7 +28,7 @@ public final class RunningProcess implements AutoCloseable {
         this.input = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
     }
 
-    /** Starts a program of which what it writes, on stderr too, is read. */
+    /** Starts a program and captures its standard output and standard error. */
     public static RunningProcess start(String name, List<String> command) {
         try {
             RunningProcess running = new RunningProcess(
@@ -52,7 +52,7 @@ public final class RunningProcess implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            // The program was killed while it wrote; what it had written is there.
+            // The program was killed while it was writing. Its earlier output has been recorded.
         } finally {
             synchronized (lines) {
                 ended = true;
@@ -65,7 +65,7 @@ public final class RunningProcess implements AutoCloseable {
         return process.pid();
     }
 
-    /** Whether it has not ended. */
+    /** Whether the process is still running. */
     public boolean isAlive() {
         return process.isAlive();
     }
@@ -75,7 +75,7 @@ public final class RunningProcess implements AutoCloseable {
         input.println(line);
     }
 
-    /** The first line, from the beginning of the output, that fits. */
+    /** Waits for a matching line and returns the first one. Lines that were printed before this call count too. */
     public Line await(String what, Duration limit, Predicate<String> fits) {
         long deadlineNanos = System.nanoTime() + limit.toNanos();
         synchronized (lines) {
@@ -100,14 +100,14 @@ public final class RunningProcess implements AutoCloseable {
         }
     }
 
-    /** Everything written so far. */
+    /** Returns all output so far. */
     public String text() {
         synchronized (lines) {
             return String.join("\n", lines.stream().map(Line::text).toList());
         }
     }
 
-    /** The exit status of a program that ends by itself. */
+    /** Waits for the process to exit, and returns its exit status. */
     public int awaitEnd(Duration limit) {
         try {
             if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {

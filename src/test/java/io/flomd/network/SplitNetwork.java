@@ -21,10 +21,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
  */
 final class SplitNetwork {
 
-    /** Keys by host name, shared by all networks because each takes a tenth of a second. */
+    /** Keys by host name. All networks share them, because creating one takes a tenth of a second. */
     private static final Map<String, X509ExtendedKeyManager> KEYS = new ConcurrentHashMap<>();
 
-    /** Number of the side that a host is on; 0 if it is not listed. */
+    /** The number of the partition that each host is in. Hosts that are not listed are in partition 0. */
     private final Map<String, Integer> sides = new HashMap<>();
 
     private final Map<SSLEngine, Connection> connections = new WeakHashMap<>();
@@ -51,7 +51,7 @@ final class SplitNetwork {
         crossing.keySet().forEach(SSLEngine::closeOutbound);
     }
 
-    /** Puts a host on the side of those that were never separated. */
+    /** Moves a host back to the main partition. */
     synchronized void reconnect(String host) {
         sides.remove(host);
     }
@@ -87,7 +87,7 @@ final class SplitNetwork {
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String keyType, SSLEngine engine)
                 throws CertificateException {
-            // A resumed session would not be checked.
+            // Prevent session resumption, which would bypass this check.
             engine.getHandshakeSession().invalidate();
             String peer = chain[0].getSubjectX500Principal().getName().substring("CN=".length());
             admit(engine, new Connection(host, peer));

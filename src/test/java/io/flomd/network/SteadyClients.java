@@ -18,18 +18,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Clients that stay with their node. One of each keeps a lock; the others take locks without competition, again and
- * again, so that every wait is caused by the cluster.
+ * Clients that each stay connected to one node. One client per node holds a lock permanently. The others acquire and
+ * release uncontended locks in a loop, so any wait is caused by the cluster.
  */
 final class SteadyClients implements AutoCloseable {
-    /** What the names of the locks end with that are kept; the name of the node stands before it. */
+    /** The suffix of the permanently held locks. Their names start with the node's name. */
     static final String KEPT = "own0";
 
     private final Map<String, List<Client>> clients = new TreeMap<>();
     private final ClientThreads threads = new ClientThreads();
     private final long holdNanos;
 
-    /** @param hold how long they have a lock before they ask for it again */
+    /** @param hold how long a client holds its lock before it releases and requests it again */
     SteadyClients(ClusterNodes nodes, int perNode, Duration hold) {
         holdNanos = hold.toNanos();
         for (String node : nodes.names()) {
@@ -43,17 +43,17 @@ final class SteadyClients implements AutoCloseable {
         }
     }
 
-    /** Forgets what was seen of these nodes up to now. */
+    /** Resets the statistics and failures of the clients of these nodes. */
     void forget(List<String> nodes) {
         of(nodes).forEach(Client::forget);
     }
 
-    /** What went wrong for clients of these nodes: requests that failed, and locks that were lost. */
+    /** Returns the failed requests and lost locks of the clients of these nodes. */
     List<String> failures(List<String> nodes) {
         return of(nodes).stream().flatMap(client -> client.failures.stream()).toList();
     }
 
-    /** How many locks the client got that got fewest, of those that do not keep one. */
+    /** Returns the lowest number of grants among the looping clients of these nodes. */
     long fewestGrants(List<String> nodes) {
         return of(nodes).stream()
                 .filter(client -> !client.keeps)
@@ -62,12 +62,12 @@ final class SteadyClients implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** How many locks they got together. */
+    /** Returns the total number of grants to the clients of these nodes. */
     long grants(List<String> nodes) {
         return of(nodes).stream().mapToLong(Client::grants).sum();
     }
 
-    /** The longest that one of them waited for a lock, or waits. */
+    /** Returns the longest time that a client of these nodes has waited for a lock, including current waits. */
     long longestWaitMillis(List<String> nodes) {
         return of(nodes).stream().mapToLong(Client::longestWaitMillis).max().orElseThrow();
     }

@@ -24,19 +24,23 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What released commits have stored opens: sequences go on, fencing tokens grow, leases have their locks, and resources
- * are there as long as they are to be. The clocks of the nodes say how old the data is, whenever this runs.
+ * Tests that the current release opens data directories of earlier releases. Sequences must continue, fencing tokens
+ * must increase, leases must keep their locks, and resources must exist until their lifespan ends. The nodes' clocks
+ * are shifted, so the data has a fixed age whenever the test runs.
  */
 @Tag("system")
 @Tag("release")
 @Tag("together")
 class StoredDataIT {
     private static final Path FORMATS = Path.of("src/test/resources/formats");
-    /** Opens all data after each time; without it that of one node and of three, once for each release. */
+    /**
+     * Whether to test every data set at every age. By default, one single-node and one three-node set per release is
+     * tested.
+     */
     private static final boolean ALL = Boolean.getBoolean("formats.all");
 
     private static final Duration SOON = Duration.ofDays(1);
-    /** The resources were to live for 24 days. */
+    /** An age that exceeds the resources' lifespan of 24 days. */
     private static final Duration LATE = Duration.ofDays(730);
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -82,7 +86,7 @@ class StoredDataIT {
 
     @ParameterizedTest(name = "{0} after {1}")
     @MethodSource("data")
-    void everythingIsThereThatIsToBe(String name, Duration age) throws Exception {
+    void opensDataOfEarlierReleaseWithItsResourcesAndLeases(String name, Duration age) throws Exception {
         Commands.run(List.of("tar", "xzf", FORMATS.resolve(name + ".tar.gz").toString(), "-C", root.toString()));
         try (Reader in = Files.newBufferedReader(FORMATS.resolve(name + ".expected"))) {
             was.load(in);
@@ -98,16 +102,16 @@ class StoredDataIT {
             }
             resources = new KnownResources(Long.parseLong(was("token")));
             requireElement("nosuch", null);
-            // The lifespan of an unused resource counts from its last use. That of a lock held when all nodes were
-            // killed counts from their start.
+            // An unused resource's lifespan counts from its last use. If it was locked when the nodes crashed, it
+            // counts from their restart.
             requireUnused(age.equals(SOON));
             requireHeld(age.equals(SOON) || name.endsWith("crashed"));
         }
     }
 
     /**
-     * The time of leases stands still while no node runs, so the lease of a day, and the lock that is kept for a week,
-     * are there at any date.
+     * Checks the stored lease and its locks. Lease time does not advance while no node runs, so they exist at any age
+     * of the data.
      */
     private void requireLease(StoredNodes started) {
         for (String content : started.get("/api/v1/lease", "Flom-Lease: sample-of-a-lease-0123456789abcdef")) {
@@ -149,12 +153,12 @@ class StoredDataIT {
         return Objects.requireNonNull(was.getProperty(what), what);
     }
 
-    /** @param element which the first node must give; null if there must be no such resource */
+    /** @param element the element that the first node must grant, or null if the resource must not exist */
     private void requireElement(String resource, @Nullable String element) throws InterruptedException {
         assertThat(resources.take(nodes.get(0), resource)).as(resource).isEqualTo(element);
     }
 
-    /** Every node gives the number that follows the last one, whichever gave that. */
+    /** Checks that the nodes continue the stored sequence with consecutive values. */
     private void requireNextNumbers(String sequence, boolean isThere) throws InterruptedException {
         int last = Integer.parseInt(was(sequence));
         for (Path node : nodes) {

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * All nodes of a cluster on a host that has nothing else, so that each finds the ports free that its stored data names.
+ * Runs all nodes of a stored cluster in one new network namespace, so that the ports recorded in their data are free.
  */
 final class StoredNodes implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -26,9 +26,9 @@ final class StoredNodes implements AutoCloseable {
     private final List<Path> sockets = new ArrayList<>();
 
     /**
-     * Starts a node for each data directory in a folder, and waits until they take clients.
+     * Starts a node for each data directory in a folder, and waits until they accept clients.
      *
-     * @param jvm arguments of java up to the first of the service
+     * @param jvm the arguments of {@code java} that precede the service's own arguments
      */
     StoredNodes(Path folder, List<String> jvm) throws IOException {
         try (Stream<Path> found = Files.walk(folder)) {
@@ -61,7 +61,7 @@ final class StoredNodes implements AutoCloseable {
                 "--flom.daemon.unicast-port=0",
                 "--flom.daemon.socket-name=" + socket,
                 "--flom.discovery.enabled=false",
-                // Others run beside this test, so a node may stand still for a while.
+                // Use a long lease, because other tests run in parallel and may stall a node for a while.
                 "--flom.cluster.node-lease=20s",
                 "--flom.cluster.members=" + stored.getProperty("members"),
                 "--flom.cluster.node=" + stored.getProperty("node"),
@@ -93,7 +93,7 @@ final class StoredNodes implements AutoCloseable {
                 .toList();
     }
 
-    /** Where clients of the test connect to the nodes. */
+    /** Returns the Unix domain sockets on which the nodes accept clients. */
     List<Path> sockets() {
         return sockets;
     }

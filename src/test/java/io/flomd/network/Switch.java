@@ -2,12 +2,12 @@ package io.flomd.network;
 
 /** A layer 2 network: a bridge in a namespace of its own. */
 public record Switch(Host home) {
-    /** The switch's end of a host's cable. */
+    /** Returns the name of the switch port to which a host's interface is connected. */
     String port(Host host, String interfaceName) {
         return host.name() + "." + interfaceName;
     }
 
-    /** Both ends stay as they are, but nothing passes any more: neither end of a connection hears of the other. */
+    /** Takes a host's switch port down. Its TCP connections stay open, but no packet passes in either direction. */
     void cut(Host host, String interfaceName) {
         home.run("ip", "link", "set", port(host, interfaceName), "down");
     }

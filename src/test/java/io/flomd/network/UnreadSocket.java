@@ -12,7 +12,7 @@ final class UnreadSocket {
         try (DatagramChannel channel = DatagramChannel.open()) {
             channel.bind(new InetSocketAddress(arguments[0], Integer.parseInt(arguments[1])));
             System.out.println("ready");
-            // To the end of the input, which is the end of the test.
+            // Keep the port open until the test closes standard input.
             while (System.in.read() >= 0) {
                 continue;
             }

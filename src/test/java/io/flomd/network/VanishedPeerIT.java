@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A holder whose network is cut, so that no FIN and no RST ever comes, loses its locks to the next waiter. */
+/**
+ * Tests that a holder loses its locks when its network fails silently, so that the server never receives a FIN or RST.
+ */
 @Tag("system")
 @Tag("release")
 class VanishedPeerIT {
@@ -37,11 +39,12 @@ class VanishedPeerIT {
     }
 
     /**
-     * Three holders for each family: one idle, and two to which a grant is sent that they can no longer acknowledge.
+     * There are three holders for each IP version: one is idle, and two are sent a grant that they can no longer
+     * acknowledge.
      */
     @ParameterizedTest(name = "time {0} s, intvl {1} s, probes {2}, {3}")
     @CsvSource({"5, 1, 3, epoll", "2, 1, 2, epoll", "3, 2, 4, epoll", "5, 1, 3, io_uring"})
-    void itsLocksGoToTheNextWaiterInTime(int time, int interval, int probes, String transport) {
+    void locksOfUnreachableHolderPassToWaitersWithinKeepaliveTime(int time, int interval, int probes, String transport) {
         if (transport.equals("io_uring")) {
             SystemRequirements.requireIoUring();
         }
@@ -66,8 +69,8 @@ class VanishedPeerIT {
 
         lan.cut(doomed, "eth0");
         long cutNanos = System.nanoTime();
-        // Granted to a holder that is no longer there: data that is never acknowledged, sent at once or when the first
-        // keepalive probe is due.
+        // Make the server send grants that are never acknowledged, either immediately or when the first keepalive probe
+        // is due.
         Case.ALL.forEach(each -> each.sendUnacknowledged(waiter, Duration.ofSeconds(time)));
 
         Duration formula = Duration.ofSeconds(time + (long) interval * probes);
@@ -142,9 +145,9 @@ class VanishedPeerIT {
         }
     }
 
-    /** The system accepts events for a client that has vanished, but its lease must end. */
+    /** The kernel keeps accepting events for a client that has vanished, but the client's lease must still expire. */
     @Test
-    void aReaderOfEventsLosesItsLease() {
+    void leaseExpiresWhenItsEventStreamClientVanishes() {
         Switch lan = networks.network("lan");
         Host server = host(lan, "server", 1);
         Host doomed = host(lan, "doomed", 2);
@@ -202,7 +205,7 @@ class VanishedPeerIT {
 
         void prepare(RunningProcess holder, RunningProcess waiter) {
             if (sent != Sent.NOTHING) {
-                // The other lock is held by the healthy host; the one that will vanish waits for it.
+                // The healthy host holds a second lock, for which the vanishing host waits.
                 open(waiter, "other" + id);
                 waiter.tell("lock other" + id + " other" + id);
                 answered(waiter, "other" + id, "16 0");

@@ -59,7 +59,7 @@ class CertificatesTest {
         certificates.replaceBy(managers.keys, managers.trust);
     }
 
-    private static String ask(AnsweringNode node, SslContext tls) {
+    private static String ask(StubNode node, SslContext tls) {
         try (NodeLink link = new NodeLink(node.address(), tls)) {
             return ask(link);
         }
@@ -70,16 +70,16 @@ class CertificatesTest {
     }
 
     @Test
-    void newOnesAreForNewConnectionsAndOpenOnesStay() throws Exception {
+    void replacedCertificatesAffectOnlyNewConnections() throws Exception {
         Certificates called = certificates(earlier.files("n1"));
         Certificates caller = certificates(earlier.files("n2"));
         SslContext tls = caller.identity().forLinks();
-        try (AnsweringNode node = new AnsweringNode("127.0.0.1", 0, called.identity(), "yes");
+        try (StubNode node = new StubNode("127.0.0.1", 0, called.identity(), "yes");
                 NodeLink open = new NodeLink(node.address(), tls)) {
             assertThat(ask(open)).isEqualTo("yes");
             replace(called, later.files("n1"));
             assertThat(ask(open)).isEqualTo("yes");
-            // Both sides forget the last TLS session after a second.
+            // Wait, because a TLS session can still be resumed for one second.
             await().atMost(TIMEOUT)
                     .untilAsserted(
                             () -> assertThatThrownBy(() -> ask(node, tls)).isInstanceOf(StatusRuntimeException.class));
@@ -89,20 +89,20 @@ class CertificatesTest {
     }
 
     @Test
-    void anotherMachineIsRefused() throws Exception {
+    void refusesCertificateThatNamesNoMember() throws Exception {
         SslContext stranger = certificates(earlier.files("n3")).identity().forLinks();
-        try (AnsweringNode node = new AnsweringNode(
+        try (StubNode node = new StubNode(
                 "127.0.0.1", 0, certificates(earlier.files("n1")).identity(), "yes")) {
             assertThatThrownBy(() -> ask(node, stranger)).isInstanceOf(StatusRuntimeException.class);
         }
     }
 
     @Test
-    void whatCannotBeUsedChangesNothing() throws Exception {
+    void keepsOldCertificatesWhenReplacementIsIncomplete() throws Exception {
         Certificates called = certificates(earlier.files("n1"));
         SslContext tls = certificates(earlier.files("n2")).identity().forLinks();
         Managers next = Managers.of(later.files("n1"));
-        try (AnsweringNode node = new AnsweringNode("127.0.0.1", 0, called.identity(), "yes")) {
+        try (StubNode node = new StubNode("127.0.0.1", 0, called.identity(), "yes")) {
             assertThatThrownBy(() -> called.replaceBy(new KeyManager[0], next.trust))
                     .hasMessageContaining("there is no X509ExtendedKeyManager");
             assertThatThrownBy(() -> called.replaceBy(next.keys, new TrustManager[0]))

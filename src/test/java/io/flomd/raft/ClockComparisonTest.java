@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Which members may lead, depending on their clocks. */
+/** Tests which members may be the leader, depending on their clocks. */
 class ClockComparisonTest {
     private static final long SECOND = 1_000_000;
     private static final long DAY = 86_400 * SECOND;
@@ -17,7 +17,7 @@ class ClockComparisonTest {
     }
 
     @Test
-    void aNodeLeadsUpToTenSecondsFromTheMedianAndNoFurther() {
+    void nodeMayLeadOnlyWithinToleranceOfMedianClock() {
         for (int sign : new int[] {1, -1}) {
             long limit = sign * 10 * SECOND;
             ClockComparison close = new ClockComparison(3, Map.of("n2", limit, "n3", limit));
@@ -30,7 +30,7 @@ class ClockComparisonTest {
     }
 
     @Test
-    void oneWrongClockKeepsOnlyItsOwnNodeFromLeading() {
+    void wrongClockDisqualifiesOnlyItsOwnNode() {
         ClockComparison ofOneThatIsRight = new ClockComparison(3, Map.of("n2", 3L, "n3", DAY));
         assertThat(ofOneThatIsRight.agreesWithMajority(TOLERANCE)).isTrue();
         assertThat(ofOneThatIsRight.aheadMicros()).isEqualTo(-3);
@@ -39,9 +39,9 @@ class ClockComparisonTest {
         assertThat(ofOneThatIsRight.problem("n2", 3, TOLERANCE)).isNull();
     }
 
-    /** No majority can say who is right, and only a clock that is ahead does lasting harm. */
+    /** No majority can decide which clock is right, and only a clock that is ahead does lasting harm. */
     @Test
-    void theEarlierOfTwoClocksLeadsWhileTheThirdNodeIsDown() {
+    void nodeWithEarlierClockLeadsWhenTwoDisagreeAndThirdIsDown() {
         ClockComparison earlier = new ClockComparison(3, Map.of("n2", DAY));
         assertThat(earlier.decide(TOLERANCE, true)).isEqualTo(ClockComparison.Decision.LEAD);
         assertThat(problem(earlier)).isNull();
@@ -51,15 +51,15 @@ class ClockComparisonTest {
         assertThat(later.successors(TOLERANCE)).containsExactly("n1");
     }
 
-    /** That member would hand leadership back. */
+    /** The member with the wrong clock would only transfer leadership back. */
     @Test
-    void anEarlierClockThatAMajorityProvesWrongDoesNotLead() {
+    void doesNotTransferLeadershipToMemberWhoseClockIsFarBehindMajority() {
         ClockComparison comparison = new ClockComparison(5, Map.of("n2", -DAY, "n3", 0L, "n4", DAY));
         assertThat(comparison.decide(TOLERANCE, true)).isEqualTo(ClockComparison.Decision.LEAD);
     }
 
     @Test
-    void ofTimesThatAllDifferTheMedianLeads() {
+    void nodeWithMedianClockLeadsWhenAllClocksDiffer() {
         ClockComparison first = new ClockComparison(3, Map.of("n2", 60 * SECOND, "n3", 20 * SECOND));
         assertThat(problem(first)).isNotNull();
         assertThat(first.closestToMedian()).containsExactly("n3", "n2");
@@ -68,7 +68,7 @@ class ClockComparisonTest {
     }
 
     @Test
-    void aClusterOfOneNodeFollowsThat() {
+    void singleNodeClusterTrustsItsOwnClock() {
         assertThat(new ClockComparison(1, Map.of()).agreesWithMajority(TOLERANCE))
                 .isTrue();
         assertThat(ClockComparison.NONE.agreesWithMajority(TOLERANCE)).isFalse();

@@ -15,7 +15,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Nodes exchange handshakes in any order, and lose their disks at any time. */
+/**
+ * Tests the bootstrap rules with nodes that exchange handshakes in random order and lose their disks at random times.
+ */
 class ClusterBootstrapTest {
     private static final int SEEDS = 1_200;
     private static final UUID CLUSTER = new UUID(1, 2);
@@ -35,14 +37,14 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void oneNodeBootstrapsAlone() {
+    void singleNodeBootstrapsAlone() {
         Nodes cluster = new Nodes(1, new Random(1), 0);
         cluster.steps(2);
         assertThat(cluster.nodes.get(0).state()).isEqualTo(State.MEMBER);
     }
 
     @Test
-    void nodesThatMeetBecomeOneClusterWithTheirIdsAsFounders() {
+    void nodesFormOneClusterAndAgreeOnItsInitialMembers() {
         Seeds.checkEach(SEEDS, random -> {
             Nodes cluster = new Nodes(3, random, 0);
             cluster.steps(300);
@@ -56,7 +58,7 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void aNodeThatLosesItsLogIsNeverAMemberAgainAndThereIsOnlyOneCluster() {
+    void nodeThatLosesItsDiskNeitherRejoinsNorFormsSecondCluster() {
         AtomicInteger lost = new AtomicInteger();
         Seeds.checkEach(SEEDS, random -> {
             Nodes cluster = new Nodes(random.nextBoolean() ? 3 : 5, random, 0.02);
@@ -79,7 +81,7 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void noNodeBootstrapsWhileTheListsDiffer() {
+    void noNodeBootstrapsWhileMemberListsDiffer() {
         NodeHandshake founder = handshake(NodeRecord.empty("n1@01"), 3);
         List<NodeHandshake> others =
                 List.of(handshake(NodeRecord.empty("n2@02"), 5), handshake(NodeRecord.empty("n3@03"), 3));
@@ -102,13 +104,13 @@ class ClusterBootstrapTest {
 
     @Test
     void aNodeOfAnEarlierReleaseDoesNotTakePartInABootstrap() {
-        NodeHandshake earlier = AnsweringNode.earlierHandshake("n2", "NEW", "");
+        NodeHandshake earlier = StubNode.earlierHandshake("n2", "NEW", "");
         assertThat(ClusterBootstrap.obstacle(handshake(NodeRecord.empty("n1@01"), 3), List.of(earlier)))
                 .isEqualTo("n2 is of flomd a51e15c; start all nodes of a new cluster with flomd of the test");
     }
 
     @Test
-    void aMemberLeavesOnlyForAClusterThatWasRecoveredFromItsOwn() {
+    void memberConsidersItselfRemovedOnlyIfItsOwnClusterWasRecoveredWithoutIt() {
         NodeRecord own = member("n1@01");
         NodeAddress survivor = new NodeAddress("n2@22", "host2:28016");
         NodeRecord twiceRecovered =
@@ -126,7 +128,7 @@ class ClusterBootstrapTest {
                 .isEqualTo(own);
     }
 
-    /** Some nodes, with one event at a time. */
+    /** A group of simulated nodes that process one event at a time. */
     private static final class Nodes {
         final List<NodeRecord> nodes = new ArrayList<>();
         final Set<Integer> lostLogs = new HashSet<>();

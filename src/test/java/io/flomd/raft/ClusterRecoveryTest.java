@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One node continues alone after the majority was lost, or from a backup. */
+/** Tests restarting a cluster from one node, after the loss of the majority or from a backup. */
 @MostlyWaits
 @Tag("slow")
 class ClusterRecoveryTest {
@@ -41,7 +41,7 @@ class ClusterRecoveryTest {
     }
 
     @Test
-    void theSurvivorContinuesAsANewClusterAndGrows() throws Exception {
+    void survivorFormsNewClusterThatAcceptsNewMembers() throws Exception {
         try (TestNodes nodes = stoppedCluster()) {
             ClusterAdmin.Disk before = nodes.start("n1").disk();
             nodes.stop("n1");
@@ -60,7 +60,8 @@ class ClusterRecoveryTest {
                 nodes.emptyDisk(lost);
                 nodes.start(lost);
                 nodes.log("n1").add(lost, nodes.address(lost));
-                // A new member may lead before the survivor has revoked the leases.
+                // New members need the recovered term, because one of them may become the leader before the leases are
+                // revoked.
                 assertThat(nodes.log(lost).recoveredTerm())
                         .isEqualTo(nodes.log("n1").recoveredTerm());
             }
@@ -72,7 +73,7 @@ class ClusterRecoveryTest {
     }
 
     @Test
-    void aRefusedRequestHasNoLaterEffect() throws Exception {
+    void refusedRecoveryRequestDoesNotAffectNextStart() throws Exception {
         try (TestNodes nodes = stoppedCluster()) {
             nodes.start("n2");
             Path request = nodes.requestRecovery("n1");
@@ -89,9 +90,9 @@ class ClusterRecoveryTest {
         }
     }
 
-    /** After an ordinary start, the only voter would lead without revoking the leases of its backup. */
+    /** After an ordinary start, the only voter would become the leader without revoking the leases in its backup. */
     @Test
-    void theRequestOfAnOnlyVoterStaysUntilItSucceeds() throws Exception {
+    void keepsRecoveryRequestOfOnlyVoterUntilRecoverySucceeds() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
             nodes.commit("before");
             UUID before = nodes.log("n1").disk().cluster();
@@ -110,7 +111,7 @@ class ClusterRecoveryTest {
     }
 
     @Test
-    void aSecondSurvivorIsRefused() throws Exception {
+    void refusesRecoveryWhenAnotherNodeHasAlreadyRecovered() throws Exception {
         try (TestNodes nodes = stoppedCluster()) {
             nodes.requestRecovery("n1");
             UUID recovered = nodes.start("n1").disk().cluster();
@@ -120,7 +121,7 @@ class ClusterRecoveryTest {
     }
 
     @Test
-    void ofTwoSurvivorsThatStartTogetherAtMostOneContinues() throws Exception {
+    void atMostOneOfTwoConcurrentRecoveriesSucceeds() throws Exception {
         try (TestNodes nodes = stoppedCluster()) {
             nodes.requestRecovery("n1");
             nodes.requestRecovery("n2");
@@ -140,7 +141,7 @@ class ClusterRecoveryTest {
     private static RatisLog startUnlessRefused(NodeSettings settings) {
         try {
             RatisLog log = new RatisLog(settings, null, why -> true, (where, cause) -> {});
-            log.start(new Journal());
+            log.start(new RecordingStateMachine());
             return log;
         } catch (UncheckedIOException e) {
             assertThat(e).hasMessageContaining("asks this node to continue alone, and ");
@@ -150,9 +151,9 @@ class ClusterRecoveryTest {
         }
     }
 
-    /** Together they have a majority of the old cluster. */
+    /** The two returning nodes would have a majority in the old cluster. */
     @Test
-    void lostNodesThatReturnAreToldAndNeverLead() throws Exception {
+    void nodesThatReturnAfterRecoveryLearnOfRemovalAndNeverLead() throws Exception {
         try (TestNodes nodes = stoppedCluster()) {
             nodes.requestRecovery("n1");
             nodes.start("n1");
@@ -166,7 +167,7 @@ class ClusterRecoveryTest {
     }
 
     @Test
-    void aBackupIsRestoredUnderAnyName() throws Exception {
+    void restoresBackupOnNodeWithAnotherName() throws Exception {
         try (TestNodes nodes = stoppedCluster()) {
             nodes.copyDisk("n3", "n1");
             nodes.requestRecovery("n1");
@@ -181,7 +182,7 @@ class ClusterRecoveryTest {
     }
 
     @Test
-    void aRestartedSurvivorShowsItsLastEntry() throws Exception {
+    void nodeWithoutMajorityReportsItsLastLogEntry() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -202,7 +203,7 @@ class ClusterRecoveryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aCrashDuringARecoveryLeavesTheOldClusterOrTheNewOne(boolean isCommitted) throws Exception {
+    void crashDuringRecoveryLeavesEitherOldOrNewCluster(boolean isCommitted) throws Exception {
         try (TestNodes nodes = stoppedCluster()) {
             NodeSettings settings = nodes.settings("n1");
             try (DataDirectory directory = DataDirectory.open(settings)) {
@@ -224,7 +225,7 @@ class ClusterRecoveryTest {
     }
 
     @Test
-    void aNodeWithoutALogCannotContinueAlone() throws Exception {
+    void refusesRecoveryOnNodeWithoutLog() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             nodes.start("n1");
             nodes.stop("n1");

@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
- * Cluster of one node in its own process: {@code CountingNode DIRECTORY PORT}. Some threads count, each as fast as the
- * log accepts entries. The process prints where they begin, and then repeatedly what is acknowledged. It ends at a
- * number that is not the next one.
+ * A single-node cluster that runs as a separate process: {@code CountingNode DIRECTORY PORT}. Each of several threads
+ * increments a counter as fast as the log accepts entries. The process prints the counters at startup, and then
+ * periodically their acknowledged values. It exits if an entry skips or repeats a value.
  */
 final class CountingNode implements ReplicatedStateMachine {
     static final int THREADS = 8;
@@ -25,7 +25,7 @@ final class CountingNode implements ReplicatedStateMachine {
     private static final int SNAPSHOT_BYTES = 65_536;
 
     private static final int LEVEL = 2;
-    private static final int BROKEN = 70;
+    private static final int FATAL_ERROR_STATUS = 70;
     private static final int REPORT_EVERY = 50;
 
     private final long[] counts = new long[THREADS];
@@ -33,7 +33,7 @@ final class CountingNode implements ReplicatedStateMachine {
     private final CountDownLatch leads = new CountDownLatch(1);
 
     public static void main(String[] arguments) throws Exception {
-        TestNodes.quietenTheLog();
+        TestNodes.silenceRatis();
         NodeAddress own = new NodeAddress("n1", "127.0.0.1:" + arguments[1]);
         NodeSettings settings = new NodeSettings(
                 own.name(),
@@ -70,11 +70,11 @@ final class CountingNode implements ReplicatedStateMachine {
 
     private static void end(String where, Throwable cause) {
         System.out.println(where + ": " + cause);
-        Runtime.getRuntime().halt(BROKEN);
+        Runtime.getRuntime().halt(FATAL_ERROR_STATUS);
     }
 
     private static String text(long[] numbers) {
-        // A killed process may leave half a line.
+        // The final dot marks a complete line, because a killed process may print only part of one.
         return LongStream.of(numbers).mapToObj(Long::toString).collect(Collectors.joining(" ", " ", " ."));
     }
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.util.FileSystemUtils;
 
-/** Nodes start with disks that were changed while they were stopped. */
+/** Tests starting nodes whose data directory was damaged or replaced while they were stopped. */
 @MostlyWaits
 @Tag("slow")
 class DamagedNodeTest {
@@ -61,7 +61,7 @@ class DamagedNodeTest {
     }
 
     @Test
-    void aRecordThatWasNeverCompleteIsCutAndTheNodeGoesOn() throws Exception {
+    void truncatesIncompleteLastRecordAndStarts() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
             nodes.commit("one");
             nodes.commit("two");
@@ -119,7 +119,7 @@ class DamagedNodeTest {
         for (int i = 0; i < 60; i++) {
             nodes.commit("a longer entry ".repeat(100) + i);
         }
-        // Only a later entry begins the next snapshot, or purges the log.
+        // Keep committing, because snapshots and purges are triggered only by new entries.
         nodes.await("two snapshots, and a log without its first entries", () -> {
             nodes.commit("a longer entry ".repeat(100));
             return snapshots().size() == 2
@@ -139,7 +139,7 @@ class DamagedNodeTest {
     }
 
     @Test
-    void aNodeGoesOnFromTheSnapshotBeforeADamagedOne() throws Exception {
+    void fallsBackToOlderSnapshotWhenNewestIsDamaged() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
             List<String> before = makeSnapshots(nodes);
             flip(newest("n1", "snapshot."), 100);
@@ -153,7 +153,7 @@ class DamagedNodeTest {
     }
 
     @Test
-    void aNodeDoesNotStartIfNoSnapshotIsWholeAndStartsWhenTheyAreBack() throws Exception {
+    void refusesToStartWhileAllSnapshotsAreDamaged() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
             List<String> before = makeSnapshots(nodes);
             Path newest = newest("n1", "snapshot.");
@@ -171,9 +171,12 @@ class DamagedNodeTest {
         }
     }
 
-    /** A crash can cause this. Ratis would prefer an old snapshot with a digest to newer ones without. */
+    /**
+     * A crash can lose digest files. On its own, Ratis would prefer an old snapshot with a digest to newer ones
+     * without.
+     */
     @Test
-    void aNodeStartsWithoutTheDigestsOfItsSnapshots() throws Exception {
+    void startsFromNewestSnapshotWhenDigestFilesAreMissing() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
             nodes.commit("x".repeat(20_000));
             nodes.commit("y");
@@ -198,7 +201,7 @@ class DamagedNodeTest {
     }
 
     @Test
-    void aNodeWithTheDiskOfAnotherClusterTakesNoPartAndReportsIt() throws Exception {
+    void nodeWithDiskOfAnotherClusterStaysOutAndReportsIt() throws Exception {
         try (TestNodes other = new TestNodes(root.resolve("other"), 3, null).startAll()) {
             other.commit("theirs");
             List.of("n1", "n2", "n3").forEach(other::stop);
@@ -219,9 +222,9 @@ class DamagedNodeTest {
         }
     }
 
-    /** This happens when a virtual machine is restored. */
+    /** A stale copy of a disk results, for example, from restoring a snapshot of a virtual machine. */
     @Test
-    void aNodeDoesNotTakePartWithAnOldCopyOfItsDisk() throws Exception {
+    void nodeStopsWhenItsDiskIsAStaleCopy() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("kept");
             String restored = nodes.follower();
@@ -238,8 +241,8 @@ class DamagedNodeTest {
             nodes.emptyDisk(restored);
             FileSystemUtils.copyRecursively(copy, root.resolve(restored));
             nodes.start(restored);
-            await().atMost(2, TimeUnit.MINUTES).until(() -> !nodes.broken.isEmpty());
-            assertThat(nodes.broken.get(0)).contains("it is an old copy: the other nodes know that " + restored);
+            await().atMost(2, TimeUnit.MINUTES).until(() -> !nodes.fatalErrors.isEmpty());
+            assertThat(nodes.fatalErrors.get(0)).contains("it is an old copy: the other nodes know that " + restored);
             nodes.stop(restored);
             assertThatThrownBy(() -> nodes.start(restored))
                     .hasMessageContaining("it is an old copy")

@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Nodes whose disks take longer for a vote than an election may take. */
+/** Tests elections among nodes whose disks need longer to store a vote than the election timeout. */
 @Isolated("votes of all nodes in this process are slow")
 class ElectionTimeoutTest {
     private static final String REQUEST_VOTE = "RaftServerImpl.requestVote";
-    /** Longer than an election of {@link TestNodes}. */
+    /** The time to store a vote, which exceeds the election timeout of {@link TestNodes}. */
     private static final Duration DISK = Duration.ofMillis(2_200);
 
     @TempDir
@@ -26,12 +26,12 @@ class ElectionTimeoutTest {
     }
 
     @Test
-    void aNodeIsElectedThoughEachVoteTakesLongerThanTheFirstElection() throws Exception {
+    void electsLeaderWhenVotesTakeLongerThanInitialTimeout() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             CodeInjectionForTesting.put(REQUEST_VOTE, (voter, candidate, arguments) -> {
                 long term = (long) arguments[0];
-                // Votes before an election are not stored.
+                // Delay only real votes, because pre-votes are not written to disk.
                 if (term
                         > nodes.log(MemberIds.nameOf(voter.toString())).status().term()) {
                     LockSupport.parkNanos(DISK.toNanos());

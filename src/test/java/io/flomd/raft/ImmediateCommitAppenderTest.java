@@ -21,8 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ImmediateCommitAppenderTest {
     private static final int ENTRIES = 200;
     /**
-     * Points at which a follower receives a request, and at which it has processed but not answered it. Used by one
-     * thread.
+     * The code injection points in Ratis at which a follower has received a request, and has processed it but not yet
+     * replied. Both are reached on the same thread.
      */
     private static final String REQUEST_COME = "RaftServerImpl.appendEntries";
 
@@ -56,14 +56,14 @@ class ImmediateCommitAppenderTest {
                 nodes.await(
                         "all at " + name, () -> nodes.journal(name).entries().size() == ENTRIES + 1);
             }
-            // Allows for two followers, and for heartbeats on a slow machine.
+            // The bound allows one report per entry for each of the two followers, plus heartbeats on a slow machine.
             assertThat(withoutEntries.get()).isLessThan(3 * ENTRIES);
         }
     }
 
-    /** Ratis numbers each attempt to make a request, also one that finds nothing to send. */
+    /** Ratis assigns a call id to every attempt to build a request, even if there is nothing to send. */
     @Test
-    void aLeaderRestsBetweenItsHeartbeatsToAStoppedFollower() throws Exception {
+    void leaderDoesNotBusyLoopWhileFollowerIsDown() throws Exception {
         List<Long> attempts = new CopyOnWriteArrayList<>();
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("first");
@@ -85,9 +85,9 @@ class ImmediateCommitAppenderTest {
         }
     }
 
-    /** A leader must store its first entry before it accepts others, so no later entry can bring the answers. */
+    /** A leader accepts no further entries until its first one is committed, so no later entry can reveal the loss. */
     @Test
-    void aLeaderWhoseFirstAnswersAreLostGetsThemAgain() throws Exception {
+    void leaderResendsFirstEntryWhenAcknowledgementsAreLost() throws Exception {
         Set<String> lost = ConcurrentHashMap.newKeySet();
         ThreadLocal<Boolean> hasEntries = ThreadLocal.withInitial(() -> false);
         try (TestNodes nodes = TestNodes.throughRelays(root, 3, null)) {

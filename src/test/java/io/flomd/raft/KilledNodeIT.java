@@ -30,7 +30,7 @@ class KilledNodeIT {
     private Path directory;
 
     @Test
-    void everyStartFindsWhatWasAcknowledgedAndEverySnapshotHasItsDigest() throws Exception {
+    void killedNodeKeepsAcknowledgedEntriesAndValidSnapshots() throws Exception {
         Random random = new Random(4711);
         int port = FreePorts.one();
         long[] acknowledged = new long[CountingNode.THREADS];
@@ -73,7 +73,7 @@ class KilledNodeIT {
                         Integer.toString(port)));
     }
 
-    /** Waits for numbers of this kind with at least this sum, and returns them. */
+    /** Waits for a line of counters that has this prefix and at least this sum, and returns the counters. */
     private static long[] await(RunningProcess node, String kind, long sum) {
         return numbers(node.await(
                         kind + " numbers with the sum " + sum,

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How a node handles the files of its log at startup. */
+/** Tests how a node checks and repairs its log files at startup. */
 @MostlyWaits
 class LogRecoveryTest {
     private static final int SECTOR_BYTES = 512;
@@ -29,10 +29,10 @@ class LogRecoveryTest {
     @TempDir
     private Path root;
 
-    /** Records as Ratis writes them, with preallocated space. */
+    /** The content of a log file in the format of Ratis, including the preallocated zeros. */
     private static final class WrittenLog {
         final byte[] bytes = new byte[PREALLOCATED];
-        /** Start of each record, and the end of the last one. */
+        /** The start offset of each record, followed by the end offset of the last one. */
         final int[] offsets;
 
         WrittenLog(long seed, int... lengths) {
@@ -89,7 +89,7 @@ class LogRecoveryTest {
     }
 
     @Test
-    void aWholeLogIsLeftAsItIs() throws IOException {
+    void leavesIntactLogUnchanged() throws IOException {
         WrittenLog log = new WrittenLog(1, 190, 380, 570);
         Path file = write("log_inprogress_0", log.bytes);
         LogRecovery.check(root);
@@ -97,7 +97,7 @@ class LogRecoveryTest {
     }
 
     @Test
-    void aLastRecordWithoutItsEndIsCutWhereverItEnds() throws IOException {
+    void truncatesLastRecordThatIsIncompleteAtAnyOffset() throws IOException {
         WrittenLog log = new WrittenLog(1, 190, 380, 570);
         for (int end = log.last(); end < log.end(); end++) {
             assertCut(log.without(end, log.end()), log, "zeros from " + end);
@@ -107,7 +107,7 @@ class LogRecoveryTest {
 
     @ParameterizedTest
     @ValueSource(ints = {SECTOR_BYTES, PAGE_BYTES})
-    void aLastRecordThatLacksSectorsIsCut(int hole) throws IOException {
+    void truncatesLastRecordWithUnwrittenSectors(int hole) throws IOException {
         for (int before : new int[] {300, 2 * PAGE_BYTES - HEADER_BYTES - 2 - SUM_BYTES - 1, 2 * PAGE_BYTES}) {
             WrittenLog log = new WrittenLog(2, before, 12_000);
             for (int from = log.last() / hole * hole; from < log.end(); from += hole) {
@@ -116,9 +116,9 @@ class LogRecoveryTest {
         }
     }
 
-    /** The next record is only written when all sectors are on disk. */
+    /** A power failure cannot cause this, because a record is written only after all earlier sectors are on disk. */
     @Test
-    void anEarlierRecordThatLacksASectorIsDamaged() throws IOException {
+    void reportsDamageWhenEarlierRecordHasUnwrittenSector() throws IOException {
         WrittenLog log = new WrittenLog(3, 2_000, 3_000, 2_000);
         for (int from = SECTOR_BYTES; from + SECTOR_BYTES <= log.last(); from += SECTOR_BYTES) {
             int at = from < log.offsets[1] ? log.offsets[0] : log.offsets[1];
@@ -127,7 +127,7 @@ class LogRecoveryTest {
     }
 
     @Test
-    void aFlippedBitOfAnyRecordIsDamage() throws IOException {
+    void reportsDamageWhenAnyRecordHasFlippedBit() throws IOException {
         WrittenLog log = new WrittenLog(4, 200, 700, 200);
         for (int record = 0; record < 3; record++) {
             for (int at = log.offsets[record]; at < log.offsets[record + 1]; at += 13) {
@@ -138,9 +138,9 @@ class LogRecoveryTest {
         }
     }
 
-    /** Some checksums end with zeros, like a record without its end. */
+    /** Some checksums end with a zero byte, which makes a complete record resemble an incomplete one. */
     @Test
-    void noFlippedBitOfTheLastRecordLooksAsIfItHadNeverBeenComplete() {
+    void doesNotMistakeFlippedBitInLastRecordForTornWrite() {
         for (int seed = 0; seed < 600; seed++) {
             WrittenLog log = new WrittenLog(seed, 300, 190);
             boolean endsWithZero = log.bytes[log.end() - 1] == 0;
@@ -159,13 +159,13 @@ class LogRecoveryTest {
     }
 
     @Test
-    void aFinishedFileIsNeverCut() throws IOException {
+    void neverTruncatesClosedLogFile() throws IOException {
         WrittenLog log = new WrittenLog(5, 190, 380, 570);
         assertDamaged("log_0-2", log.without(log.last() + 20, log.end()), log.last());
     }
 
     @Test
-    void aNewFileIsNotDamaged() throws IOException {
+    void acceptsNewFileWithIncompleteHeader() throws IOException {
         for (int length = 0; length <= HEADER_BYTES; length++) {
             byte[] begun = Arrays.copyOf(new WrittenLog(6, 190).bytes, length);
             write("log_inprogress_0", Arrays.copyOf(begun, PREALLOCATED));
@@ -177,7 +177,7 @@ class LogRecoveryTest {
 
     /** Ratis would consider such a file empty, and delete it. */
     @Test
-    void recordsWithoutTheBeginningOfTheFileAreDamaged() throws IOException {
+    void reportsDamageWhenFileHasRecordsButNoHeader() throws IOException {
         WrittenLog log = new WrittenLog(7, 190, 380, 570);
         assertDamaged("log_inprogress_0", log.without(0, SECTOR_BYTES), 0);
         assertDamaged("log_inprogress_0", log.without(3, HEADER_BYTES), 0);

@@ -20,7 +20,7 @@ class MemberClocksTest {
     private Path root;
 
     @Test
-    void aNodeWithAWrongClockDoesNotLeadEvenIfItIsAskedTo() throws Exception {
+    void refusesLeadershipTransferToNodeWithWrongClock() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             nodes.clockErrors.put("n3", DAY);
             nodes.startAll();
@@ -41,7 +41,7 @@ class MemberClocksTest {
     }
 
     @Test
-    void aLeaderWhoseClockBecomesWrongHandsOver() throws Exception {
+    void leaderTransfersLeadershipWhenItsClockBecomesWrong() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             String leader = nodes.leader();
             nodes.journal(leader).clockErrorMicros = -DAY;
@@ -52,7 +52,7 @@ class MemberClocksTest {
     }
 
     @Test
-    void onlyATimeThatAMajorityHasIsConfirmed() throws Exception {
+    void confirmsTimeOnlyWhenMajorityAgrees() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             nodes.clockErrors.put("n3", DAY);
             nodes.startAll();
@@ -64,7 +64,7 @@ class MemberClocksTest {
     }
 
     @Test
-    void aClockThatIsAheadDoesNotLeadWhileTheThirdNodeIsDown() throws Exception {
+    void nodeWhoseClockIsAheadDoesNotLeadWhileThirdNodeIsDown() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.lead("n3");
             nodes.stop("n1");

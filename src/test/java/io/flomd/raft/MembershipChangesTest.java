@@ -28,7 +28,7 @@ class MembershipChangesTest {
     private Path root;
 
     @Test
-    void aNameWithABlankIsNotThatOfAnotherMember() throws Exception {
+    void refusesNodeNameThatContainsSpace() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             String leader = nodes.leader();
             String follower = nodes.follower();
@@ -45,10 +45,10 @@ class MembershipChangesTest {
     }
 
     @Test
-    void aNodeThatEndsBreaksOffAChange() throws Exception {
+    void shutdownAbortsRunningMembershipChange() throws Exception {
         CountDownLatch asked = new CountDownLatch(1);
         CountDownLatch never = new CountDownLatch(1);
-        try (AnsweringNode silent = new AnsweringNode(0, other -> {
+        try (StubNode silent = new StubNode(0, other -> {
                     asked.countDown();
                     Uninterruptibles.awaitUninterruptibly(never);
                     return other;
@@ -66,17 +66,17 @@ class MembershipChangesTest {
             nodes.stop("n1");
             assertThatThrownBy(() -> change.get(60, TimeUnit.SECONDS))
                     .hasMessageContaining("n2=" + silent.address() + " does not answer")
-                    // The message if the shutdown had waited for the answer.
+                    // A timeout would mean that the shutdown had waited for the response.
                     .hasMessageNotContaining("timed out");
             never.countDown();
         }
     }
 
     @Test
-    void aNodeWithAnEmptyDiskHasMinutesToJoin() throws Exception {
+    void joinRequestHasTimeoutOfSeveralMinutes() throws Exception {
         AtomicLong minutes = new AtomicLong();
-        NodeHandshake empty = AnsweringNode.handshake(NodeRecord.empty("n4@04"));
-        try (AnsweringNode slow = new AnsweringNode(
+        NodeHandshake empty = StubNode.handshake(NodeRecord.empty("n4@04"));
+        try (StubNode slow = new StubNode(
                         "127.0.0.1",
                         0,
                         null,
@@ -94,16 +94,16 @@ class MembershipChangesTest {
 
     /** Ratis would wait ten minutes for the node, and refuse other changes meanwhile. */
     @Test
-    void anAdditionIsCancelledWhenTheNewDiskIsGone() throws Exception {
-        NodeHandshake empty = AnsweringNode.handshake(NodeRecord.empty("n4@04"));
+    void cancelsAdditionWhenNewNodeLosesItsDisk() throws Exception {
+        NodeHandshake empty = StubNode.handshake(NodeRecord.empty("n4@04"));
         AtomicReference<NodeHandshake> answer = new AtomicReference<>(empty);
         UnaryOperator<byte[]> joinAndLoseDisk = leader -> {
-            answer.set(AnsweringNode.handshake(NodeRecord.empty("n4@05")));
-            return AnsweringNode.handshake(
+            answer.set(StubNode.handshake(NodeRecord.empty("n4@05")));
+            return StubNode.handshake(
                             empty.record().joined(NodeHandshake.of(leader).record()))
                     .bytes();
         };
-        try (AnsweringNode lost = new AnsweringNode(
+        try (StubNode lost = new StubNode(
                         "127.0.0.1",
                         0,
                         null,
@@ -123,21 +123,21 @@ class MembershipChangesTest {
         }
     }
 
-    /** Its id would be its name, which an earlier disk may have had. */
+    /** Such a node would use its name as its member id, which a previous member may also have used. */
     @Test
     void anEmptyNodeOfAnEarlierReleaseIsNotAdded() throws Exception {
-        try (AnsweringNode earlier = new AnsweringNode(0, other -> AnsweringNode.earlierHandshake("n3", "NEW", ""));
+        try (StubNode earlier = new StubNode(0, other -> StubNode.earlierHandshake("n3", "NEW", ""));
                 TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             assertThatThrownBy(() -> nodes.log(nodes.leader()).add("n3", earlier.address()))
                     .hasMessageEndingWith(
                             "has no member id of its own; start it with flomd of the test and an empty data directory");
-            assertThat(nodes.dismissed).isEmpty();
+            assertThat(nodes.drainRequests).isEmpty();
         }
     }
 
     @Test
     void aLeaderOfAnEarlierReleaseCannotAddAnEmptyNode() throws Exception {
-        NodeHandshake leader = AnsweringNode.earlierHandshake("n1", "MEMBER", new UUID(1, 2).toString());
+        NodeHandshake leader = StubNode.earlierHandshake("n1", "MEMBER", new UUID(1, 2).toString());
         try (TestNodes nodes = new TestNodes(root, 3, null);
                 NodeLinks links = new NodeLinks(null)) {
             nodes.start("n2");

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The settings define who forms a cluster. Afterwards the log defines its members. */
+/**
+ * Tests that the settings determine which nodes bootstrap a cluster, and that afterwards the log determines its
+ * members.
+ */
 @MostlyWaits
 @Tag("slow")
 class MembershipManagerTest {
@@ -26,7 +29,7 @@ class MembershipManagerTest {
     @TempDir
     private Path root;
 
-    /** Starts three nodes, of which n1 has formed the cluster alone. */
+    /** Starts three nodes. Only n1 is a member, because it has bootstrapped the cluster alone. */
     private TestNodes foundedByOne() throws Exception {
         TestNodes nodes = new TestNodes(root, 3, null);
         nodes.lists.put("n1", nodes.members.subList(0, 1));
@@ -51,7 +54,7 @@ class MembershipManagerTest {
     }
 
     @Test
-    void aClusterDoesNotGrowWhileANodeCouldFoundASecondOne() throws Exception {
+    void refusesToAddNodeWhileLeaderListsOnlyItself() throws Exception {
         try (TestNodes nodes = foundedByOne()) {
             assertThatThrownBy(() -> nodes.log("n1").add("n2", nodes.address("n2")))
                     .isInstanceOf(RefusedChangeException.class)
@@ -67,7 +70,7 @@ class MembershipManagerTest {
     }
 
     @Test
-    void aNodeThatCouldFormAClusterAloneFindsItsCluster() throws Exception {
+    void emptyNodeThatListsOnlyItselfDoesNotBootstrapWhenItsClusterCalls() throws Exception {
         try (TestNodes nodes = foundedByOne()) {
             grow(nodes);
             nodes.stop("n1");
@@ -78,7 +81,8 @@ class MembershipManagerTest {
             nodes.await(
                     "it to hear so",
                     () -> String.valueOf(nodes.log("n1").problem()).startsWith(EXISTS));
-            // The calls end with the removal, and a restart clears the memory. Only the disk remembers the cluster.
+            // After the removal the other nodes stop calling, so a restarted n1 can know of the cluster only from its
+            // disk.
             nodes.log(nodes.leader()).remove("n1", "a test");
             restart(nodes, "n1");
             assertThat(NodeRecord.of(Files.readAllBytes(nodes.disk("n1").resolve("node")))
@@ -120,7 +124,7 @@ class MembershipManagerTest {
             nodes.awaitAll("before", "after");
             assertThat(addressInTheLog(nodes, "n3")).isEqualTo(address);
             if (!isLost) {
-                assertThat(nodes.dismissed).containsExactly("n3: its successor at " + address);
+                assertThat(nodes.drainRequests).containsExactly("n3: its successor at " + address);
                 nodes.await(
                         "the old node to learn of it",
                         () -> ("removed from the cluster by its successor at " + address).equals(old.problem()));
@@ -131,12 +135,12 @@ class MembershipManagerTest {
             nodes.commit("last");
             nodes.start("n1");
             nodes.awaitAll("before", "after", "last");
-            assertThat(nodes.broken).isEmpty();
+            assertThat(nodes.fatalErrors).isEmpty();
         }
     }
 
     @Test
-    void aNodeWithAnEmptyDiskAndAnOldListFindsItsCluster() throws Exception {
+    void emptyNodeWithOutdatedMemberListFindsItsCluster() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n3");
@@ -153,9 +157,9 @@ class MembershipManagerTest {
         }
     }
 
-    /** n2 has the old address of n3 in its settings, and hears only from the old disk. */
+    /** The settings of n2 have the old address of n3, so n2 reaches only the replaced node. */
     @Test
-    void aReplacedDiskThatReturnsHasNoVoteAndIsToldSo() throws Exception {
+    void replacedNodeThatReturnsCannotVoteAndLearnsOfItsRemoval() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -199,7 +203,7 @@ class MembershipManagerTest {
     }
 
     @Test
-    void anAddressThatCannotBeCalledIsReportedAndNotFatal() throws Exception {
+    void reportsInvalidMemberAddressWithoutStopping() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             nodes.lists.put(
                     "n1", List.of(nodes.members.get(0), nodes.members.get(1), new NodeAddress("n3", "no_host:1")));
@@ -209,7 +213,7 @@ class MembershipManagerTest {
     }
 
     @Test
-    void membersRestartWithAListOfTwo() throws Exception {
+    void membersRestartWithTwoNodesInTheirSettings() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -224,7 +228,7 @@ class MembershipManagerTest {
     }
 
     @Test
-    void aNodeThatMovesWithItsDiskIsFound() throws Exception {
+    void findsMemberThatRestartsAtNewAddress() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -239,7 +243,7 @@ class MembershipManagerTest {
     }
 
     @Test
-    void allNodesMoveAtOnce() throws Exception {
+    void clusterRecoversWhenAllNodesRestartAtNewAddresses() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             List<String> names = List.of("n1", "n2", "n3");
@@ -257,12 +261,12 @@ class MembershipManagerTest {
         }
     }
 
-    /** Waits until the other nodes call this absent one. */
+    /** Listens at the address of a stopped node until another node calls it. */
     private static void awaitCall(NodeAddress away) throws Exception {
         CountDownLatch called = new CountDownLatch(1);
-        try (AnsweringNode node = new AnsweringNode(away.port(), other -> {
+        try (StubNode node = new StubNode(away.port(), other -> {
             called.countDown();
-            return AnsweringNode.handshake(NodeRecord.empty(away.name() + "@01"));
+            return StubNode.handshake(NodeRecord.empty(away.name() + "@01"));
         })) {
             assertThat(called.await(1, TimeUnit.MINUTES)).as(node.address()).isTrue();
         }

@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 
-/** Process in which a node moves to another address. Prints the milliseconds until it was reached there by its name. */
+/**
+ * A program that moves a node to another IP address, and prints how many milliseconds it took to reach the node again
+ * by its host name.
+ */
 final class MovingNode {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -21,13 +24,13 @@ final class MovingNode {
         Path hosts = Path.of(args[0]);
         Files.writeString(hosts, "127.0.0.2 moving\n");
         int port;
-        try (AnsweringNode before = new AnsweringNode("127.0.0.2", 0, null, "before")) {
+        try (StubNode before = new StubNode("127.0.0.2", 0, null, "before")) {
             port = before.port();
             try (NodeLink link = new NodeLink("moving:" + port, null)) {
                 System.out.println(ask(link));
                 before.close();
                 Files.writeString(hosts, "127.0.0.3 moving\n");
-                try (AnsweringNode after = new AnsweringNode("127.0.0.3", port, null, "after")) {
+                try (StubNode after = new StubNode("127.0.0.3", port, null, "after")) {
                     long moved = System.nanoTime();
                     String answer = ask(link);
                     System.out.println(after.port() == port ? answer : "elsewhere");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("together")
 class NodeCertificateIT {
     @Test
-    void itIsOneForOpenssl(@TempDir Path folder) throws Exception {
+    void opensslAcceptsSelfSignedNodeCertificate(@TempDir Path folder) throws Exception {
         SystemRequirements.requirePrograms("openssl");
         X509Certificate certificate = SharedSecretTest.chain(SharedSecret.identity("n1", "correct horse battery"))[0];
         String pem = folder.resolve("node.pem").toString();

@@ -27,7 +27,7 @@ class NodeLinkTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(TIMEOUT_SECONDS);
 
     @Test
-    void aNodeThatIsAwayFailsEachMessageAndBreaksNothing() throws Exception {
+    void everyMessageFailsWhileNodeIsDown() throws Exception {
         int port = FreePorts.one();
         try (NodeLink link = new NodeLink("127.0.0.1:" + port, null)) {
             // The first message waits for the connection; later ones fail while their stream is opened.
@@ -42,7 +42,7 @@ class NodeLinkTest {
 
     /** By default gRPC would make its sixth attempt after a minute. */
     @Test
-    void aNodeThatIsAwayIsTriedAgainAsSoonAsItIsCalled() throws Exception {
+    void reconnectsOnEveryCallWithoutBackoff() throws Exception {
         AtomicInteger tries = new AtomicInteger();
         try (ServerSocket away = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 NodeLink link = new NodeLink("127.0.0.1:" + away.getLocalPort(), null)) {
@@ -67,15 +67,15 @@ class NodeLinkTest {
         }
     }
 
-    /** An error about the previous attempt would mislead administrators. */
+    /** An error left over from the previous attempt would mislead administrators. */
     @Test
-    void aNodeThatIsThereAgainAnswersTheFirstQuestion() throws Exception {
+    void firstCallSucceedsAfterNodeIsBack() throws Exception {
         int port = FreePorts.one();
         try (NodeLink link = new NodeLink("127.0.0.1:" + port, null)) {
             for (int i = 0; i < 10; i++) {
                 assertThatThrownBy(() -> link.call(NodeMessages.CHANGE, new byte[0], TIMEOUT))
                         .isInstanceOf(StatusRuntimeException.class);
-                try (AnsweringNode node = new AnsweringNode("127.0.0.1", port, null, "yes")) {
+                try (StubNode node = new StubNode("127.0.0.1", port, null, "yes")) {
                     assertThat(Utf8.decode(link.call(NodeMessages.CHANGE, new byte[0], TIMEOUT)))
                             .isEqualTo("yes");
                 }
@@ -83,9 +83,9 @@ class NodeLinkTest {
         }
     }
 
-    /** A node that has just restarted may have left a connection that ends during the question. */
+    /** After a node restarts, the connection to its previous process may break in the middle of a call. */
     @Test
-    void aQuestionThatChangesNothingIsRepeatedOnAnotherConnection() throws Exception {
+    void retriesIdempotentCallWhenConnectionBreaks() throws Exception {
         AtomicInteger questions = new AtomicInteger();
         ServerServiceDefinition node = ServerServiceDefinition.builder(NodeMessages.SERVICE)
                 .addMethod(NodeMessages.HANDSHAKE, ServerCalls.asyncUnaryCall((question, answer) -> {
@@ -110,10 +110,10 @@ class NodeLinkTest {
         }
     }
 
-    /** The server permits a keepalive per second; a link sends one every ten. */
+    /** The server permits one keepalive per second, and a real link sends one every ten seconds. */
     @Test
-    void aClientThatAsksEverySecondWhetherTheNodeIsThereIsAnswered() throws Exception {
-        try (AnsweringNode node = new AnsweringNode("127.0.0.1", 0, null, "yes");
+    void serverAcceptsOneKeepalivePerSecond() throws Exception {
+        try (StubNode node = new StubNode("127.0.0.1", 0, null, "yes");
                 PingingClient client = new PingingClient(node.port())) {
             for (int i = 0; i < 6; i++) {
                 client.ping();

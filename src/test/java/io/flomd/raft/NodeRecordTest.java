@@ -14,7 +14,7 @@ class NodeRecordTest {
             EMPTY.prepared(new UUID(1, 2), List.of(OWN)).member();
 
     @Test
-    void aRecordIsReadAsItWasWritten() {
+    void recordAndHandshakeSurviveRoundTrip() {
         List<NodeRecord> records = List.of(
                 EMPTY,
                 EMPTY.withClusterSeen(),
@@ -23,12 +23,15 @@ class NodeRecordTest {
                 MEMBER.removed("ada: \\ C:\\new \nstate=MEMBER\r = #"));
         for (NodeRecord record : records) {
             assertThat(NodeRecord.of(record.bytes())).isEqualTo(record);
-            NodeHandshake handshake = AnsweringNode.handshake(record);
+            NodeHandshake handshake = StubNode.handshake(record);
             assertThat(NodeHandshake.of(handshake.bytes())).isEqualTo(handshake);
         }
     }
 
-    /** An earlier release would start the member under its bare name, but it can talk to it. */
+    /**
+     * An earlier release must not open the file, because it would use the node name as the member id. It can still talk
+     * to the node.
+     */
     @Test
     void earlierReleasesCanReadTheHandshakeButNotTheFileOfAMemberWithAnId() {
         assertThat(Utf8.decode(MEMBER.bytes())).startsWith("format=3\n");
@@ -36,7 +39,7 @@ class NodeRecordTest {
     }
 
     @Test
-    void aRecordThatNamesAMemberWithoutItsAddressIsRefused() {
+    void rejectsRecordWithMemberThatHasNoAddress() {
         byte[] bytes = Utf8.encode("format=1\nnode=n1\nstate=NEW\nmembers=n1,n2\n");
         assertThatThrownBy(() -> NodeRecord.of(bytes))
                 .isInstanceOf(IllegalArgumentException.class)

@@ -9,8 +9,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Opens a stream of messages to a node by hand, with keepalives at any interval. gRPC's clients allow at most one every
- * ten seconds.
+ * A minimal HTTP/2 client that opens a message stream to a node and can send keepalives at any rate. A gRPC client
+ * sends at most one every ten seconds.
  */
 final class PingingClient implements AutoCloseable {
     /** Types of frames (RFC 9113, section 6). */
@@ -70,7 +70,10 @@ final class PingingClient implements AutoCloseable {
         send(PING, 0, 0, new byte[8]);
     }
 
-    /** Reads until the server answers, or gives the reason why it closes the connection. */
+    /**
+     * Waits for the response to a ping. Returns {@link #ANSWER}, or the reason for which the server closes the
+     * connection.
+     */
     String awaitAnswer() throws IOException {
         while (true) {
             byte[] head = in.readNBytes(HEAD_BYTES);

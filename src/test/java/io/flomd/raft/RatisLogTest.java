@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Elections take seconds without using the processor. */
+/** Tests the replicated log with real Ratis nodes in this process. */
 @MostlyWaits
 class RatisLogTest {
     private static final String SECRET = "correct horse battery";
@@ -24,7 +24,7 @@ class RatisLogTest {
     private Path root;
 
     @Test
-    void threeNodesFoundAClusterAndKeepOneLog() throws Exception {
+    void threeNodesBootstrapAndReplicateEntries() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, SECRET).startAll()) {
             for (int i = 0; i < 20; i++) {
                 nodes.commit("entry " + i);
@@ -40,7 +40,7 @@ class RatisLogTest {
     }
 
     @Test
-    void aMemberWithoutAMajoritySaysThatNoNodeLeads() throws Exception {
+    void memberWithoutMajorityReportsMissingLeader() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, SECRET).startAll()) {
             nodes.leader();
             nodes.stop("n2");
@@ -52,7 +52,7 @@ class RatisLogTest {
     }
 
     @Test
-    void theLeaderKnowsWhoAnswersAndHowFarEachIs() throws Exception {
+    void leaderReportsReachabilityAndLagOfFollowers() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, SECRET).startAll()) {
             String leader = nodes.leader();
             String away = nodes.follower();
@@ -83,7 +83,7 @@ class RatisLogTest {
     }
 
     @Test
-    void messagesReachTheMachineOfTheLeaderInOrder() throws Exception {
+    void messagesReachLeadersStateMachineInOrder() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, SECRET).startAll()) {
             String leader = nodes.leader();
             String follower = nodes.follower();
@@ -112,7 +112,7 @@ class RatisLogTest {
     }
 
     @Test
-    void oneNodeKeepsItsLogOverRestartsWithSnapshots() throws Exception {
+    void restartedNodeRestoresStateFromSnapshotAndLog() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
             for (int i = 0; i < 60; i++) {
                 nodes.commit("a longer entry ".repeat(100) + i);
@@ -126,17 +126,17 @@ class RatisLogTest {
                     .hasSize(61)
                     .startsWith(before.get(0))
                     .endsWith("after");
-            assertThat(nodes.broken).isEmpty();
+            assertThat(nodes.fatalErrors).isEmpty();
         }
     }
 
     @Test
-    void aNodeThatWasAwayForLongGetsASnapshot() throws Exception {
+    void followerThatIsFarBehindReceivesSnapshot() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, SECRET).startAll()) {
             nodes.commit("first");
             String away = nodes.follower();
             nodes.stop(away);
-            // More than one file of the log can hold, so that the first one can be purged.
+            // Write more than fits into one log file, so that the first file can be purged.
             String much = "x".repeat(20_000);
             for (int i = 0; i < 60; i++) {
                 nodes.commit(much + i);
@@ -150,7 +150,7 @@ class RatisLogTest {
     }
 
     @Test
-    void theLogGoesOnWhenItsLeaderIsGone() throws Exception {
+    void commitsEntriesAfterLeaderStops() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("one");
             String gone = nodes.leader();
@@ -162,7 +162,7 @@ class RatisLogTest {
     }
 
     @Test
-    void anEmptiedDiskWaitsForAnAdministrator() throws Exception {
+    void nodeWithEmptiedDiskWaitsUntilAdministratorAddsIt() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             String emptied = nodes.follower();
@@ -180,7 +180,7 @@ class RatisLogTest {
     }
 
     @Test
-    void anEntryThatIsTooLongIsRefusedAndTheLeaderStays() throws Exception {
+    void refusesOversizedEntryWithoutLosingLeadership() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
             nodes.commit("before");
             long term = nodes.log("n1").status().term();
@@ -195,7 +195,7 @@ class RatisLogTest {
     }
 
     @Test
-    void aPortInUseIsNamed() throws Exception {
+    void reportsPortThatIsInUse() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null)) {
             int port = nodes.settings("n1").listenPort();
             try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
@@ -207,7 +207,7 @@ class RatisLogTest {
     }
 
     @Test
-    void anotherProgramMayHaveThePortAtAnotherAddress() throws Exception {
+    void startsWhenSamePortIsInUseOnAnotherAddress() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null);
                 ServerSocket other =
                         new ServerSocket(nodes.settings("n1").listenPort(), 1, InetAddress.getByName("127.0.0.2"))) {

@@ -28,9 +28,9 @@ class RatisSettingsTest {
                     new NodeSettings.Release("of the test", 2)),
             Path.of("log"));
 
-    /** With other values acknowledged entries were lost on a full disk, or damage was ignored. */
+    /** With other values, Ratis lost acknowledged entries on a full disk or ignored corruption. */
     @Test
-    void whatKeepsAcknowledgedEntriesStaysAsItIs() {
+    void usesSettingsThatProtectAcknowledgedEntries() {
         assertThat(Log.appendEntriesComposeEnabled(settings)).isTrue();
         assertThat(Log.asyncFlushEnabled(settings)).isFalse();
         assertThat(Log.unsafeFlushEnabled(settings)).isFalse();
@@ -40,30 +40,34 @@ class RatisSettingsTest {
     }
 
     /**
-     * Ratis hangs if it evicts files while the log is closed. Each term begins a file, so there may be many small ones.
+     * Ratis hangs if it evicts files from the cache while the log is being closed. Each term starts a new file, so
+     * there can be many small ones.
      */
     @Test
-    void theCacheOfTheLogIsEmptiedForItsSizeAndNotForTheNumberOfFiles() {
+    void limitsLogCacheBySizeNotByNumberOfFiles() {
         assertThat(Log.segmentCacheNumMax(settings)).isGreaterThan(100_000);
         assertThat(Log.segmentCacheSizeMax(settings).getSize())
                 .isEqualTo(RatisSettings.cacheBytes(Runtime.getRuntime().maxMemory()));
     }
 
-    /** A node may be silent for longer than a leader while it installs its first snapshot. */
+    /**
+     * A new node does not respond while it installs its first snapshot, which can take much longer than an election
+     * timeout.
+     */
     @Test
-    void aNodeThatIsAddedMayBeSlow() {
+    void allowsNewNodeTenMinutesToCatchUp() {
         assertThat(RaftServerConfigKeys.stagingTimeout(settings).toLong(TimeUnit.MINUTES))
                 .isEqualTo(10);
     }
 
     @Test
-    void aVoteMayTakeAsLongAsTheLongestElection() {
+    void requestTimeoutCoversLongestElection() {
         assertThat(RaftServerConfigKeys.Rpc.requestTimeout(settings).toLong(TimeUnit.MILLISECONDS))
                 .isGreaterThanOrEqualTo(ElectionTimeout.MAX_MILLIS);
     }
 
     @Test
-    void aSmallHeapHasASmallCache() {
+    void scalesLogCacheWithHeapSize() {
         assertThat(RatisSettings.cacheBytes(32L << 20)).isEqualTo(1 << 20);
         assertThat(RatisSettings.cacheBytes(256L << 20)).isEqualTo(4 << 20);
         assertThat(RatisSettings.cacheBytes(1L << 30)).isEqualTo(16 << 20);
@@ -71,13 +75,13 @@ class RatisSettingsTest {
     }
 
     @Test
-    void theLongestEntryFitsIntoWhatIsSentAtOnce() {
+    void largestEntryFitsIntoSendAndWriteBuffers() {
         assertThat(Log.Appender.bufferByteLimit(settings).getSize()).isGreaterThan(RatisSettings.MAX_ENTRY_BYTES);
         assertThat(Log.writeBufferSize(settings).getSize()).isGreaterThan(RatisSettings.MAX_ENTRY_BYTES);
     }
 
     @Test
-    void aLeaderTriesAgainSoonHoweverLongAFollowerIsAway() {
+    void retryDelayStaysShortAfterManyFailures() {
         RetryPolicy policy = RetryPolicy.parse(Log.Appender.retryPolicy(settings), "");
         for (int failures : new int[] {1, 10, 31, 1_000, 100_000_000}) {
             RetryPolicy.Action action = policy.handleAttemptFailure(() -> failures);

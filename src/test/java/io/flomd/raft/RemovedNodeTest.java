@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** An administrator removes a node from its cluster. */
+/** Tests the removal of a node from its cluster. */
 @MostlyWaits
 @Tag("slow")
 class RemovedNodeTest {
@@ -66,7 +66,7 @@ class RemovedNodeTest {
             String removed = nodes.follower();
             nodes.busy.add(removed);
             CompletableFuture<Void> removal = remove(leader, removed);
-            nodes.await("it to be asked", () -> nodes.dismissed.contains(removed + ": " + WHY));
+            nodes.await("it to be asked", () -> nodes.drainRequests.contains(removed + ": " + WHY));
             assertThatThrownBy(() -> leader.lead(removed))
                     .isInstanceOf(RefusedChangeException.class)
                     .hasMessageContaining("another change is under way");
@@ -81,7 +81,7 @@ class RemovedNodeTest {
                 awaitRemoved(nodes, removed);
             }
             addAgain(nodes, removed);
-            assertThat(nodes.broken).isEmpty();
+            assertThat(nodes.fatalErrors).isEmpty();
         }
     }
 
@@ -100,22 +100,22 @@ class RemovedNodeTest {
     }
 
     @Test
-    void aNodeThatWasAwayLearnsItFromTheOthers() throws Exception {
+    void nodeRemovedWhileDownLearnsOfRemovalAtRestart() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             String leader = nodes.leader();
             String removed = nodes.follower();
             nodes.stop(removed);
             nodes.log(leader).remove(removed, WHY);
-            assertThat(nodes.dismissed).isEmpty();
+            assertThat(nodes.drainRequests).isEmpty();
             nodes.start(removed);
             awaitRemoved(nodes, removed);
-            assertThat(nodes.broken).isEmpty();
+            assertThat(nodes.fatalErrors).isEmpty();
         }
     }
 
     @Test
-    void aNodeThatTheOthersNeedForTheirMajorityStaysWithItsClients() throws Exception {
+    void refusesToRemoveNodeThatIsNeededForMajority() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             String leader = nodes.leader();
@@ -129,7 +129,7 @@ class RemovedNodeTest {
                     .isInstanceOf(RefusedChangeException.class)
                     .hasMessage(needed + " stays: without it the others have no majority, because " + dead
                             + " does not follow the leader; start, replace or remove that node first");
-            assertThat(nodes.dismissed).isEmpty();
+            assertThat(nodes.drainRequests).isEmpty();
             nodes.commit("after");
             nodes.log(leader).remove(dead, WHY);
             assertThat(members(nodes.log(leader))).containsExactlyInAnyOrder(leader, needed);
@@ -151,7 +151,7 @@ class RemovedNodeTest {
                     .hasMessageStartingWith(
                             "n2 stays: without it the others have no majority, because n3 does not follow");
 
-            assertThat(nodes.dismissed).isEmpty();
+            assertThat(nodes.drainRequests).isEmpty();
             nodes.commit("after");
         }
     }
@@ -165,14 +165,14 @@ class RemovedNodeTest {
                     .until(() -> "n1".equals(nodes.log("n2").status().leader()));
             nodes.busy.add("n3");
             CompletableFuture<Void> forwarded = remove(nodes.log("n2"), "n3");
-            await().atMost(Duration.ofMinutes(2)).until(() -> !nodes.dismissed.isEmpty());
+            await().atMost(Duration.ofMinutes(2)).until(() -> !nodes.drainRequests.isEmpty());
             nodes.stop("n2");
             assertThat(forwarded).failsWithin(Duration.ofMinutes(2));
 
             // The leader keeps asking n3 whether its clients have finished.
             for (int i = 0; i < 3; i++) {
-                nodes.dismissed.clear();
-                await().atMost(Duration.ofMinutes(2)).until(() -> !nodes.dismissed.isEmpty());
+                nodes.drainRequests.clear();
+                await().atMost(Duration.ofMinutes(2)).until(() -> !nodes.drainRequests.isEmpty());
             }
             nodes.start("n2");
             nodes.commit("after");
@@ -181,7 +181,7 @@ class RemovedNodeTest {
         }
     }
 
-    /** Two of the three remaining voters follow, but only two of the present four. */
+    /** Two of the three remaining voters are active, but that is not a majority of the current four. */
     @Test
     void aLeaderWithoutAMajorityRefusesARemovalInsteadOfWaiting() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 5, null).startAll()) {
@@ -208,9 +208,9 @@ class RemovedNodeTest {
         }
     }
 
-    /** Earlier releases gave a successor the id of the disk that it replaced. */
+    /** In earlier releases, a replacement node got the same member id as the node that it replaced. */
     @Test
-    void aRemovedDiskWithTheIdOfAVoterDoesNotRemoveThatVoter() throws Exception {
+    void addingRemovedNodeDoesNotRemoveVoterWithSameId() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -235,7 +235,7 @@ class RemovedNodeTest {
             nodes.lead("n1");
             nodes.busy.add("n3");
             CompletableFuture<Void> interrupted = remove(nodes.log("n1"), "n3");
-            nodes.await("n3 to drain", () -> !nodes.dismissed.isEmpty());
+            nodes.await("n3 to drain", () -> !nodes.drainRequests.isEmpty());
             nodes.stop("n1");
             assertThatThrownBy(interrupted::join).isNotNull();
             nodes.start("n1");
@@ -256,15 +256,17 @@ class RemovedNodeTest {
         }
     }
 
-    /** Otherwise it would keep its clients and its lease, and the removal would wait for ten minutes. */
+    /**
+     * If it were not asked, the node would keep its clients and its lease, and the removal would wait for ten minutes.
+     */
     @Test
     void aNodeThatMovesDuringItsRemovalIsAskedToDrainAtItsNewAddress() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
             nodes.stop("n3");
-            // As with the real table, the bar does not take effect while the node may have clients.
-            nodes.journal("n1").mayBar = () -> !nodes.dismissed.isEmpty();
+            // Like the real state machine, do not bar the node while it may still have clients.
+            nodes.journal("n1").mayBar = () -> !nodes.drainRequests.isEmpty();
             CompletableFuture<Void> removal = remove(nodes.log("n1"), "n3");
             nodes.await(
                     "an attempt to bar n3",
@@ -274,13 +276,13 @@ class RemovedNodeTest {
             nodes.start("n3");
 
             removal.get(2, TimeUnit.MINUTES);
-            assertThat(nodes.dismissed).containsExactly("n3: " + WHY);
+            assertThat(nodes.drainRequests).containsExactly("n3: " + WHY);
         }
     }
 
     /** The node was told to join, and died before it received any entry. */
     @Test
-    void aNodeThatDiedWhileItWasAddedIsAddedAgain() throws Exception {
+    void nodeThatCrashedWhileJoiningCanBeAddedAgain() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -302,9 +304,9 @@ class RemovedNodeTest {
         }
     }
 
-    /** The last entry of a log may remove the node, and never be committed. */
+    /** A configuration that removes the node may be in a log and yet never be committed. */
     @Test
-    void aNodeIsNotRemovedWhileTheOthersAreNotAgreed() throws Exception {
+    void reportsRemovalOnlyAfterItIsCommitted() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll();
                 NodeLinks links = new NodeLinks(null)) {
             nodes.commit("before");
@@ -323,11 +325,11 @@ class RemovedNodeTest {
     }
 
     @Test
-    void aNodeWhoseClientsDoNotFinishInTimeStays() throws Exception {
+    void refusesRemovalWhenClientsDoNotFinishInTime() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll();
                 NodeLinks links = new NodeLinks(null)) {
             nodes.leader();
-            Journal machine = nodes.journal("n1");
+            RecordingStateMachine machine = nodes.journal("n1");
             nodes.busy.add("n1");
             NodeDecommission decommission = new NodeDecommission(machine, links, () -> true, Duration.ZERO);
             assertThatThrownBy(() -> decommission.drain(nodes.id("n1"), () -> nodes.address("n1"), WHY))
@@ -336,7 +338,9 @@ class RemovedNodeTest {
         }
     }
 
-    /** Ratis closes the log on the leader's word, but the other nodes may confirm the removal only later. */
+    /**
+     * Ratis closes the log as soon as the leader tells it to, but the other nodes may confirm the removal only later.
+     */
     @Test
     void aNodeWhoseLogWasClosedKeepsAskingUntilItsRemovalIsConfirmed() throws Exception {
         AtomicInteger questions = new AtomicInteger();
@@ -344,10 +348,10 @@ class RemovedNodeTest {
             nodes.commit("before");
             nodes.stop("n1");
             NodeRecord own = NodeRecord.of(Files.readAllBytes(nodes.disk("n1").resolve("node")));
-            byte[] handshake = AnsweringNode.handshake(NodeRecord.empty("n2@02").joined(own))
+            byte[] handshake = StubNode.handshake(NodeRecord.empty("n2@02").joined(own))
                     .bytes();
             UnaryOperator<byte[]> confirmLate = NodeService.ofText(id -> questions.incrementAndGet() > 3 ? WHY : "");
-            try (AnsweringNode other = new AnsweringNode(
+            try (StubNode other = new StubNode(
                     "127.0.0.1",
                     0,
                     null,
@@ -356,20 +360,20 @@ class RemovedNodeTest {
                 nodes.start("n1").onClosedByRatis();
 
                 awaitRemoved(nodes, "n1");
-                assertThat(nodes.broken).isEmpty();
+                assertThat(nodes.fatalErrors).isEmpty();
             }
         }
     }
 
     @Test
-    void aLogThatEndsForAnotherReasonEndsTheProcess() throws Exception {
+    void logClosedByRatisIsFatalUnlessNodeWasRemoved() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
             nodes.leader();
 
             nodes.log("n1").onClosedByRatis();
 
-            await().atMost(2, TimeUnit.MINUTES).until(() -> !nodes.broken.isEmpty());
-            assertThat(nodes.broken.get(0))
+            await().atMost(2, TimeUnit.MINUTES).until(() -> !nodes.fatalErrors.isEmpty());
+            assertThat(nodes.fatalErrors.get(0))
                     .startsWith("n1: the log: ")
                     .endsWith("Ratis has closed it; its own log says why");
         }

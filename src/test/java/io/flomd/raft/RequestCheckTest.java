@@ -18,7 +18,7 @@ class RequestCheckTest {
     }
 
     @Test
-    void aNodeTakesItsOwnRequests() {
+    void acceptsRequestsAddressedToThisNode() {
         assertThat(check.problem(AppendEntriesRequestProto.newBuilder()
                         .setServerRequest(requestFor("n1"))
                         .build()))
@@ -26,9 +26,9 @@ class RequestCheckTest {
         assertThat(check.problem(new byte[0])).isNull();
     }
 
-    /** The node may have the former address of the other one. */
+    /** This happens when a node takes over the former address of another node. */
     @Test
-    void aNodeRefusesRequestsForAnotherOne() {
+    void rejectsRequestsAddressedToAnotherNode() {
         assertThat(check.problem(AppendEntriesRequestProto.newBuilder()
                         .setServerRequest(requestFor("n2"))
                         .build()))
@@ -41,7 +41,7 @@ class RequestCheckTest {
     }
 
     @Test
-    void aNodeRefusesAndReportsRequestsForAnotherDiskWithItsName() {
+    void rejectsAndReportsRequestsAddressedToPredecessorWithSameName() {
         assertThat(check.problem(AppendEntriesRequestProto.newBuilder()
                         .setServerRequest(requestFor("n1@07"))
                         .build()))

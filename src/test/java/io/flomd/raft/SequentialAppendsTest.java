@@ -10,13 +10,13 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Elections take seconds without using the processor. */
+/** Tests that a follower acknowledges only entries that it has written, when requests arrive during a write. */
 @MostlyWaits
 class SequentialAppendsTest {
     @TempDir
     private Path root;
 
-    /** Starts n1, one of three nodes, which cannot lead alone. */
+    /** Returns a three-node cluster in which only n1 runs, so that n1 stays a follower. */
     private TestNodes follower() throws Exception {
         TestNodes nodes = new TestNodes(root, 3, null).startAll();
         nodes.commit("first");
@@ -25,11 +25,11 @@ class SequentialAppendsTest {
         return nodes;
     }
 
-    /** The test acts as a leader that repeats an entry, followed by another one, while the first is being written. */
+    /** While the follower is still writing an entry, the leader resends that entry together with the next one. */
     @Test
-    void noEntryIsConfirmedThatIsNotInTheLog() throws Exception {
+    void followerAcknowledgesOnlyEntriesInItsLog() throws Exception {
         try (TestNodes nodes = follower();
-                PlayedLeader stream = new PlayedLeader(nodes, "n2", "n1")) {
+                FakeLeader stream = new FakeLeader(nodes, "n2", "n1")) {
             stream.begin();
             for (int i = 0; i < 20; i++) {
                 long next = stream.nextIndex();
@@ -46,11 +46,11 @@ class SequentialAppendsTest {
         }
     }
 
-    /** If the node crashed while it writes the entry, the others would take its disk for an old copy. */
+    /** Otherwise, after a crash during the write, the follower's disk would be mistaken for a stale copy. */
     @Test
-    void noEntryIsReportedAsCommittedThatIsNotInTheLog() throws Exception {
+    void followerDoesNotReportUnwrittenEntryAsCommitted() throws Exception {
         try (TestNodes nodes = follower();
-                PlayedLeader stream = new PlayedLeader(nodes, "n2", "n1")) {
+                FakeLeader stream = new FakeLeader(nodes, "n2", "n1")) {
             stream.begin();
             for (int i = 0; i < 20; i++) {
                 long next = stream.nextIndex();
@@ -67,17 +67,17 @@ class SequentialAppendsTest {
 
     /** While this node writes the entry of one leader, the next leader sends another entry with the same index. */
     @Test
-    void onlyTheEntryOfTheNewLeaderIsConfirmed() throws Exception {
+    void followerStoresNewLeadersEntryBeforeAcknowledgingIt() throws Exception {
         try (TestNodes nodes = follower();
-                PlayedLeader before = new PlayedLeader(nodes, "n2", "n1");
-                PlayedLeader next = new PlayedLeader(nodes, "n3", "n1")) {
+                FakeLeader before = new FakeLeader(nodes, "n2", "n1");
+                FakeLeader next = new FakeLeader(nodes, "n3", "n1")) {
             before.begin();
             for (int i = 0; i < 20; i++) {
                 next.previousTerm = before.previousTerm;
                 next.term = before.term + 1;
                 long index = before.nextIndex();
                 before.send(index, 1, 200_000);
-                // Leaders react like this if an entry is missing.
+                // Resend until the follower accepts the entry, as a real leader does.
                 nodes.await("its entry to be taken", () -> {
                     next.send(index, 1, 10);
                     return next.reply().getResult() == AppendResult.SUCCESS;

@@ -19,27 +19,27 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 class SharedSecretTest {
     private static final String SECRET = "correct horse battery";
 
-    /** Tests of the log make identities of their own, because each one warns only once a minute. */
+    /** A shared identity. Tests of log output create their own, because an identity warns only once per minute. */
     private static final NodeIdentity ONE = SharedSecret.identity("n1", SECRET);
 
     @Test
-    void nodesWithTheSameSecretBelieveEachOther() {
+    void nodesWithSameSecretTrustEachOther() {
         NodeIdentity other = SharedSecret.identity("n2", SECRET);
         assertThatCode(() -> ONE.trust().checkClientTrusted(chain(other), "EC")).doesNotThrowAnyException();
         assertThatCode(() -> other.trust().checkServerTrusted(chain(ONE), "EC")).doesNotThrowAnyException();
     }
 
     @Test
-    void anotherSecretIsRefusedWithAReason() {
+    void refusesPeerWithDifferentSecret() {
         NodeIdentity stranger = SharedSecret.identity("n1", SECRET + "!");
         assertThatThrownBy(() -> ONE.trust().checkClientTrusted(chain(stranger), "EC"))
                 .isInstanceOf(CertificateException.class)
                 .hasMessageContaining("another secret");
     }
 
-    /** A node that is already a member reports this only in its log. */
+    /** On an existing member, this log message is the only sign of the problem. */
     @Test
-    void theLogNamesTheNodeWithAnotherSecretOnceAMinute(CapturedOutput output) {
+    void warnsOnlyOncePerMinuteAboutPeerWithDifferentSecret(CapturedOutput output) {
         NodeIdentity member = SharedSecret.identity("n1", SECRET);
         NodeIdentity stranger = SharedSecret.identity("n7", SECRET + "!");
         for (int call = 0; call < 3; call++) {
@@ -50,7 +50,7 @@ class SharedSecretTest {
 
     /** Any program that reaches the port can send a certificate. */
     @Test
-    void theLogHasNoOtherTextOfTheCertificate(CapturedOutput output) {
+    void doesNotLogCertificateSubjectThatIsNotANodeName(CapturedOutput output) {
         NodeIdentity member = SharedSecret.identity("n1", SECRET);
         NodeIdentity stranger = SharedSecret.identity("n7\nforged line", SECRET + "!");
         assertThatThrownBy(() -> member.trust().checkClientTrusted(chain(stranger), "EC"));
@@ -58,7 +58,7 @@ class SharedSecretTest {
     }
 
     @Test
-    void theCodeOfOneKeyIsOfNoUseWithAnother() throws Exception {
+    void refusesCertificateThatReusesHmacOfAnotherKey() throws Exception {
         X509Certificate seen = chain(ONE)[0];
         X509Certificate forged = SelfSignedCertificate.of("n1", keys(), seen.getSerialNumber());
         assertThatThrownBy(() -> ONE.trust().checkClientTrusted(new X509Certificate[] {forged}, "EC"))
@@ -66,7 +66,7 @@ class SharedSecretTest {
     }
 
     @Test
-    void theCertificateIsOneForTheJdk() throws Exception {
+    void jdkAcceptsSelfSignedCertificate() throws Exception {
         X509Certificate certificate = chain(ONE)[0];
         certificate.verify(certificate.getPublicKey());
         certificate.checkValidity();
@@ -76,7 +76,7 @@ class SharedSecretTest {
     }
 
     @Test
-    void aLongNameHasALongLength() throws Exception {
+    void encodesNamesThatNeedMultiByteDerLengths() throws Exception {
         KeyPair keys = keys();
         for (int length : new int[] {100, 127, 128, 255, 256, 70_000}) {
             X509Certificate certificate = SelfSignedCertificate.of("n".repeat(length), keys, BigInteger.ONE);

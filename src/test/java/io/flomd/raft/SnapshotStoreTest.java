@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How a node handles the snapshots on its disk at startup. */
+/** Tests how a node stores snapshots, and how it checks them at startup. */
 @MostlyWaits
 class SnapshotStoreTest {
     private static final SnapshotRetentionPolicy TWO = new SnapshotRetentionPolicy() {
@@ -40,7 +40,7 @@ class SnapshotStoreTest {
 
     @BeforeEach
     void begin() throws IOException {
-        TestNodes.quietenTheLog();
+        TestNodes.silenceRatis();
         storage = StorageImplUtils.newRaftStorage(
                 root, SizeInBytes.valueOf(0), RaftStorage.StartupOption.FORMAT, CorruptionPolicy.EXCEPTION);
         storage.initialize();
@@ -48,7 +48,7 @@ class SnapshotStoreTest {
         log(0);
     }
 
-    /** Writes a log of a hundred entries with preallocated space. */
+    /** Replaces the log with empty files whose names claim 100 entries, starting at this index. */
     private void log(long first) throws IOException {
         Path current = storage.getStorageDir().getCurrentDir().toPath();
         for (File file : current.toFile().listFiles((directory, name) -> name.startsWith("log_"))) {
@@ -91,7 +91,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void theLastTwoAreKeptWithTheirDigests() throws IOException {
+    void keepsLastTwoSnapshotsWithTheirDigests() throws IOException {
         for (int index = 10; index <= 50; index += 10) {
             add(index);
         }
@@ -103,17 +103,18 @@ class SnapshotStoreTest {
     }
 
     /**
-     * Ratis deletes old snapshots after every batch of entries, even while a snapshot has its digest but not its name.
+     * Ratis requests a cleanup after every batch of entries, possibly when a new snapshot's digest is written but the
+     * snapshot is not yet in place.
      */
     @Test
-    void aDigestThatComesBeforeItsSnapshotStays() throws IOException {
+    void cleanupKeepsDigestOfSnapshotThatIsBeingAdded() throws IOException {
         Path digest = Files.createFile(snapshots().resolve("snapshot.3_10.md5"));
         folder.cleanupOldSnapshots(TWO);
         assertThat(digest).exists();
     }
 
     @Test
-    void aLostOrDamagedDigestIsMadeAgain() throws IOException {
+    void recomputesMissingOrDamagedDigest() throws IOException {
         Path digest = add(10).resolveSibling("snapshot.3_10.md5");
         String before = Files.readString(digest);
         log(11);
@@ -130,7 +131,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void aDamagedSnapshotIsPassedOverIfTheLogHasWhatIsInIt() throws IOException {
+    void skipsDamagedSnapshotIfLogCoversItsEntries() throws IOException {
         add(10);
         Path last = add(20);
         flip(last, 20);
@@ -144,22 +145,22 @@ class SnapshotStoreTest {
                 .hasMessageContaining(last + " is damaged at offset 8");
     }
 
-    /** As if a snapshot of another node had arrived, and the log had not been purged. */
+    /** This can happen when a snapshot was received from the leader and the older log has not been purged yet. */
     @Test
-    void aLogThatEndsBeforeADamagedSnapshotIsNotEnough() throws IOException {
+    void failsIfLogEndsBeforeDamagedSnapshot() throws IOException {
         add(99);
         flip(add(100), 20);
         assertThatThrownBy(() -> started().open()).isInstanceOf(DamagedFileException.class);
     }
 
     @Test
-    void theWholeLogIsAsGoodAsASnapshot() throws IOException {
+    void startsWithoutSnapshotIfLogIsComplete() throws IOException {
         flip(add(10), 20);
         assertThat(started().open()).isNull();
     }
 
     @Test
-    void whatIsMissingIsNamed() throws IOException {
+    void reportsMissingSnapshotWhenLogStartsLate() throws IOException {
         log(31);
         assertThatThrownBy(() -> started().open())
                 .isInstanceOf(StartRefusedException.class)
@@ -168,7 +169,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void aLaterFormatIsNoDamage() throws IOException {
+    void distinguishesSnapshotOfLaterReleaseFromDamage() throws IOException {
         add(10);
         Path last = add(20);
         flip(last, 7);
@@ -181,7 +182,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void interruptedFilesAreDeletedAtTheNextStart() throws IOException {
+    void deletesIncompleteFilesAtStartup() throws IOException {
         add(10);
         received("one", 20);
         Files.writeString(folder.draft(), "half");
@@ -191,9 +192,9 @@ class SnapshotStoreTest {
         assertThat(names(root.toPath())).doesNotContain("sm.tmp20260101-000000_000");
     }
 
-    /** The folder is renamed twice, and is missing in between. */
+    /** Ratis replaces the snapshot folder with two renames, and the folder does not exist between them. */
     @Test
-    void anInterruptedReplacementIsUndone() throws IOException {
+    void restoresSnapshotFolderAfterInterruptedInstallation() throws IOException {
         add(10);
         received("one", 20);
         Files.move(snapshots(), snapshots().resolveSibling("sm.tmp20260101-000000_000"));
@@ -203,7 +204,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void aReceivedSnapshotReplacesInterruptedOnes() throws IOException {
+    void deletesIncompleteDownloadsWhenSnapshotIsReceived() throws IOException {
         received("one", 20);
         Path complete = received("two", 20);
         Files.createFile(complete.resolve("snapshot.3_20.md5"));

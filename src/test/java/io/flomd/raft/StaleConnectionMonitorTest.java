@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Connections are lost silently, as when a host loses its power or the network fails for long. */
+/** Tests recovery from connections that die silently, as after a power failure or a long network outage. */
 @MostlyWaits
 @Tag("slow")
 class StaleConnectionMonitorTest {
@@ -21,7 +21,7 @@ class StaleConnectionMonitorTest {
     @ParameterizedTest
     @NullSource
     @ValueSource(strings = "correct horse battery")
-    void theLeaderFindsAFollowerAgain(String secret) throws Exception {
+    void leaderReconnectsToFollowerAfterSilentConnectionLoss(String secret) throws Exception {
         try (TestNodes nodes = TestNodes.throughRelays(root, 3, secret).startAll()) {
             nodes.commit("before");
             String lost = nodes.follower();
@@ -29,15 +29,15 @@ class StaleConnectionMonitorTest {
             nodes.relay(lost).loseConnections();
             nodes.commit("after");
             nodes.awaitEntries(lost, "before", "after");
-            assertThat(nodes.broken).isEmpty();
+            assertThat(nodes.fatalErrors).isEmpty();
         }
     }
 
     @Test
-    void nodesThatHaveLostEachOtherElectALeader() throws Exception {
+    void nodesElectLeaderAfterAllConnectionsDieSilently() throws Exception {
         try (TestNodes nodes = TestNodes.throughRelays(root, 3, null).startAll()) {
             nodes.commit("before");
-            // Each node has then called all others.
+            // Let each node lead once, so that it has connections to all others.
             nodes.members.forEach(member -> nodes.lead(member.name()));
             nodes.members.forEach(member -> nodes.relay(member.name()).loseConnections());
             nodes.await(

@@ -11,8 +11,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Forwards connections from one loopback port to another, until they are lost. They then stay open, but nothing
- * arrives.
+ * A TCP proxy between two loopback ports that can break its connections, or drop their data while leaving them open.
  */
 final class TcpRelay implements AutoCloseable {
     private final ServerSocket entrance;
@@ -29,7 +28,10 @@ final class TcpRelay implements AutoCloseable {
         run(this::accept);
     }
 
-    /** Loses all current connections silently, as if the server's host had crashed. New connections work. */
+    /**
+     * Silently drops all further data on the current connections, as if the server's host had crashed. New connections
+     * work.
+     */
     void loseConnections() {
         links.forEach(link -> link.isLost = true);
     }

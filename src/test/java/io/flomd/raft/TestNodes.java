@@ -26,31 +26,34 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.springframework.util.FileSystemUtils;
 
-/** Nodes of one cluster in this process, each with a {@link Journal}. */
+/** Nodes of one cluster in this process, each with a {@link RecordingStateMachine}. */
 final class TestNodes implements AutoCloseable {
     private static final int TIMEOUT_SECONDS = 120;
     private static final NodeSettings.Release RELEASE = new NodeSettings.Release("of the test", 2);
-    /** Long enough for a busy machine. */
+    /** The election timeout, which is long enough for a busy machine. */
     private static final Duration ELECTION = Duration.ofSeconds(2);
 
     private static final Duration CLOCKS = Duration.ofSeconds(10);
 
-    /** By name and secret. Each takes half a second without the second compiler. */
+    /**
+     * Identities by node name and secret. They are cached because creating one takes half a second without the C2
+     * compiler.
+     */
     private static final Map<String, NodeIdentity> IDENTITIES = new ConcurrentHashMap<>();
 
-    /** Ratis logs everything it does, and warns of every node that a test stops. */
-    static void quietenTheLog() {
+    /** Silences Ratis, which logs every step and warns about every node that a test stops. */
+    static void silenceRatis() {
         if (LoggerFactory.getLogger("org.apache.ratis") instanceof Logger log) {
             log.setLevel(Level.ERROR);
         }
     }
 
-    final List<String> broken = new CopyOnWriteArrayList<>();
+    final List<String> fatalErrors = new CopyOnWriteArrayList<>();
     final List<NodeAddress> members;
     /** Names of nodes whose clients do not finish. */
     final Set<String> busy = ConcurrentHashMap.newKeySet();
     /** Nodes that were asked to drain their clients, with the reason. */
-    final Set<String> dismissed = ConcurrentHashMap.newKeySet();
+    final Set<String> drainRequests = ConcurrentHashMap.newKeySet();
 
     /** Microseconds by which the clock of a node is ahead when it starts. */
     final Map<String, Long> clockErrors = new ConcurrentHashMap<>();
@@ -66,7 +69,7 @@ final class TestNodes implements AutoCloseable {
     /** Members in the settings of a node, if they differ from {@link #members}. */
     final Map<String, List<NodeAddress>> lists = new TreeMap<>();
 
-    /** Nodes that still run although another one has their name. */
+    /** Nodes that are still running although a successor has taken their name. */
     private final List<RatisLog> replaced = new ArrayList<>();
 
     private final Map<String, String> removals = new ConcurrentHashMap<>();
@@ -74,11 +77,11 @@ final class TestNodes implements AutoCloseable {
     private final Map<String, String> disks = new TreeMap<>();
     private final TreeMap<String, TcpRelay> relays = new TreeMap<>();
     private final TreeMap<String, RatisLog> logs = new TreeMap<>();
-    private final TreeMap<String, Journal> journals = new TreeMap<>();
+    private final TreeMap<String, RecordingStateMachine> journals = new TreeMap<>();
 
     /** @param secret null for plain connections */
     TestNodes(Path root, int count, @Nullable String secret) throws IOException {
-        quietenTheLog();
+        silenceRatis();
         this.root = root;
         this.secret = secret;
         List<NodeAddress> all = new ArrayList<>();
@@ -134,7 +137,7 @@ final class TestNodes implements AutoCloseable {
         return root.resolve(disks.getOrDefault(name, name));
     }
 
-    /** Returns the members, with new addresses for these. */
+    /** Returns the member list with new addresses for the named nodes. */
     List<NodeAddress> elsewhere(String... moved) throws IOException {
         List<NodeAddress> list = new ArrayList<>();
         for (NodeAddress member : members) {
@@ -146,12 +149,12 @@ final class TestNodes implements AutoCloseable {
         return list;
     }
 
-    /** Starts the first disk of a node again, beside its successor, with the first list of members. */
+    /** Restarts the replaced node of this name with its original disk and member list, alongside its successor. */
     RatisLog startPredecessor(String name) throws IOException {
         NodeSettings settings = new NodeSettings(
                 name, members, root.resolve(name), true, "127.0.0.1", portOf(name), ELECTION, CLOCKS, 16_384, RELEASE);
-        RatisLog log = new RatisLog(settings, null, why -> true, (where, cause) -> broken.add(where + ": " + cause));
-        log.start(new Journal());
+        RatisLog log = new RatisLog(settings, null, why -> true, (where, cause) -> fatalErrors.add(where + ": " + cause));
+        log.start(new RecordingStateMachine());
         replaced.add(log);
         return log;
     }
@@ -160,7 +163,7 @@ final class TestNodes implements AutoCloseable {
         return new NodeAddress(name, address(name)).port();
     }
 
-    /** Starts a node of this name with an empty disk. Its predecessor continues if it runs. */
+    /** Starts a node of this name with an empty disk. If its predecessor is running, it keeps running. */
     RatisLog startSuccessor(String name, List<NodeAddress> list) throws IOException {
         RatisLog before = logs.remove(name);
         if (before != null) {
@@ -178,11 +181,11 @@ final class TestNodes implements AutoCloseable {
                         ? null
                         : IDENTITIES.computeIfAbsent(name + " " + secret, any -> SharedSecret.identity(name, secret)),
                 why -> {
-                    dismissed.add(name + ": " + why);
+                    drainRequests.add(name + ": " + why);
                     return !busy.contains(name);
                 },
-                (where, cause) -> broken.add(name + ": " + where + ": " + cause));
-        Journal journal = new Journal(removals);
+                (where, cause) -> fatalErrors.add(name + ": " + where + ": " + cause));
+        RecordingStateMachine journal = new RecordingStateMachine(removals);
         journal.clockErrorMicros = clockErrors.getOrDefault(name, 0L);
         log.start(journal);
         ids.put(name, log.disk().id());
@@ -205,7 +208,7 @@ final class TestNodes implements AutoCloseable {
         FileSystemUtils.copyRecursively(disk(from), disk(to));
     }
 
-    /** Creates the file with which an operator asks a node to continue alone. */
+    /** Creates the file with which an operator requests a recovery. */
     Path requestRecovery(String name) throws IOException {
         return Files.createFile(disk(name).resolve("continue-alone"));
     }
@@ -234,7 +237,7 @@ final class TestNodes implements AutoCloseable {
         return logs.get(name);
     }
 
-    Journal journal(String name) {
+    RecordingStateMachine journal(String name) {
         return journals.get(name);
     }
 
@@ -243,7 +246,7 @@ final class TestNodes implements AutoCloseable {
         String[] found = {null};
         await("a leader", () -> {
             logs.forEach((name, log) -> {
-                Journal journal = journals.get(name);
+                RecordingStateMachine journal = journals.get(name);
                 int changes = journal.leaderships.size();
                 if (changes > 0
                         && journal.leaderships.get(changes - 1).startsWith("true")
@@ -307,9 +310,9 @@ final class TestNodes implements AutoCloseable {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime())
-                    .as("waiting for " + what + ", broken: " + broken)
+                    .as("waiting for " + what + ", broken: " + fatalErrors)
                     .isLessThan(end);
-            assertThat(broken).isEmpty();
+            assertThat(fatalErrors).isEmpty();
             java.util.concurrent.locks.LockSupport.parkNanos(5_000_000);
         }
     }

@@ -159,7 +159,7 @@ final class ClientConversation implements SimulatedLink.End {
         send(new FlomMessage.Unlock(name, errand.holdMicros() % 2 == 0));
     }
 
-    /** Sends no more, and waits for the server to close. */
+    /** Half-closes the connection and waits for the server to close it. */
     private void leave() {
         state = State.LEAVING;
         link().toServer().finish();

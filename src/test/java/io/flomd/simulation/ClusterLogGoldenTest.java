@@ -15,9 +15,9 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * A log that is kept makes the same tables on every release of the JDK, and of flomd: a checksum stands behind every
- * few entries. {@code -Dgolden=write} makes another log, which is a new version of the table's behaviour: nodes of both
- * versions would differ.
+ * Replays a recorded log and compares the table's checksum every few entries, to show that every JDK and every flomd
+ * release builds the same table from it. {@code -Dgolden=write} records a new log. Needing that means that the table's
+ * behaviour has changed, so old and new nodes would diverge.
  */
 class ClusterLogGoldenTest {
     private static final Path FILE = Path.of("src/test/resources/golden/cluster-log.txt");
@@ -25,7 +25,7 @@ class ClusterLogGoldenTest {
     private static final int SUMMED = 50;
 
     @Test
-    void everyNodeMakesTheSameTableOfTheLog() throws IOException {
+    void replayingRecordedLogYieldsRecordedChecksums() throws IOException {
         GoldenFiles.checkRecording(ClusterLogGoldenTest::replay, ClusterLogGoldenTest::rewrite);
     }
 

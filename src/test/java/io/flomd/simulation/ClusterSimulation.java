@@ -1,7 +1,7 @@
 package io.flomd.simulation;
 
 import io.flomd.cluster.TableReplica;
-import io.flomd.raft.PlayedClocks;
+import io.flomd.raft.SimulatedClockCheck;
 import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
 import io.flomd.table.TableLimit;
@@ -14,17 +14,20 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Some nodes with one lock table, clients that connect to any of them, and what goes wrong for a while; the same random
- * numbers give the same course of events. After every event the simulation checks that each client is right about the
- * locks that it holds.
+ * A deterministic simulation of a cluster, with clients that connect to random nodes and a period of random faults. The
+ * same seed always produces the same events. After every event, the simulation checks that each client really holds the
+ * locks that it believes it holds.
  */
 final class ClusterSimulation implements Servers, LogWitness {
     private static final int CLIENTS = 6;
     private static final int LEASED_CLIENTS = 3;
     private static final long FAULTS_END_MICROS = 40_000_000;
-    /** By then what was broken last is whole again. */
+    /** The time by which the last fault has been repaired. */
     private static final long HEALED_MICROS = 55_000_000;
-    /** Time by which all clients have finished: the longest hold, times the clients that may wait for each other. */
+    /**
+     * The time by which all clients must have finished. It allows every client to wait for the longest hold of every
+     * other.
+     */
     private static final long END_MICROS = 150_000_000;
 
     private static final long DAY_MICROS = 86_400_000_000L;
@@ -43,7 +46,7 @@ final class ClusterSimulation implements Servers, LogWitness {
     private final List<LeasedClient> leased = new ArrayList<>();
     private final Map<SimulatedLink, String> peers = new HashMap<>();
     private final Map<String, ClusterNode> nodesOfPeers = new HashMap<>();
-    /** The one node that anything happens to; -1 if it happens to all. */
+    /** The only node that suffers faults, or -1 if all nodes do. */
     private final int victim;
 
     private static final String REMOVER = "ada: a test";
@@ -59,8 +62,8 @@ final class ClusterSimulation implements Servers, LogWitness {
     private String clientsAre = "client";
 
     /**
-     * @param victim the one node that anything happens to, so that no client of the others may notice; -1 if it happens
-     *     to all
+     * @param victim the only node that suffers faults, in which case the clients of other nodes must not be affected;
+     *     -1 if all nodes suffer faults
      */
     ClusterSimulation(Random random, int size, int victim) {
         this.random = random;
@@ -87,17 +90,17 @@ final class ClusterSimulation implements Servers, LogWitness {
                             : null,
                     outcome -> {}));
         }
-        scheduler.after(3_000_000, this::somethingGoesWrong);
+        scheduler.after(3_000_000, this::injectFault);
     }
 
-    /** Restarts nodes with another lease in their configuration, so that leases differ between nodes. */
+    /** Makes nodes restart with a random lease setting, so that the setting differs between nodes. */
     ClusterSimulation reconfigure() {
         reconfigures = true;
         return this;
     }
 
     /**
-     * Replaces nodes, which may run or be lost, by others of the same name with empty disks, as an administrator does.
+     * Makes the simulation replace running or lost nodes with empty nodes of the same name, as an administrator would.
      */
     ClusterSimulation replaceNodes() {
         scheduler.after(2_000_000 + random.nextInt(8_000_000), this::replaceOne);
@@ -114,24 +117,24 @@ final class ClusterSimulation implements Servers, LogWitness {
             if (random.nextBoolean()) {
                 stop(node);
             }
-            takeAway(node);
+            removeNode(node);
         }
         scheduler.after(1_000_000 + random.nextInt(12_000_000), this::replaceOne);
     }
 
-    /** Asks until the table has no clients of that node, and takes none. */
-    private void takeAway(int node) {
+    /** Removes a node, retrying until the table has barred it from having clients. */
+    private void removeNode(int node) {
         nodes[node].endClients();
         if (logs[node].leads()) {
             // Another node has to lead before this one can be removed.
             stop(node);
         }
         if (!isAgreed(node, REMOVER) || !othersHaveDisks(node)) {
-            scheduler.after(ASK_AGAIN_MICROS, () -> takeAway(node));
+            scheduler.after(ASK_AGAIN_MICROS, () -> removeNode(node));
             return;
         }
         stop(node);
-        takeBack(node);
+        addEmptyNode(node);
     }
 
     private void stop(int node) {
@@ -141,7 +144,7 @@ final class ClusterSimulation implements Servers, LogWitness {
         }
     }
 
-    private void takeBack(int node) {
+    private void addEmptyNode(int node) {
         if (isAgreed(node, "")) {
             // The old process may have been restarted meanwhile.
             stop(node);
@@ -149,13 +152,14 @@ final class ClusterSimulation implements Servers, LogWitness {
             isReplacing = false;
             replaced++;
         } else {
-            scheduler.after(ASK_AGAIN_MICROS, () -> takeBack(node));
+            scheduler.after(ASK_AGAIN_MICROS, () -> addEmptyNode(node));
         }
     }
 
-    /** Asks the leader to write that about a node into the table. @return whether the table has it */
+    /** Asks the leader to record this removal reason for a node, and returns whether the table already has it. */
     private boolean isAgreed(int node, String removal) {
-        // One that is cut off could not change the members, but says what it knew.
+        // Use only a leader of the latest term. A partitioned leader cannot change the members, and would report stale
+        // state.
         long lastTerm =
                 Arrays.stream(logs).mapToLong(log -> log.disk().term).max().orElseThrow();
         RaftNode leader = Arrays.stream(logs)
@@ -176,12 +180,12 @@ final class ClusterSimulation implements Servers, LogWitness {
         return Arrays.stream(logs).allMatch(log -> log == logs[node] || log.hasVote());
     }
 
-    /** How many nodes were replaced. */
+    /** Returns the number of nodes that were replaced. */
     int replaced() {
         return replaced;
     }
 
-    /** Lets clients with leases take part, who go to any node with each question. */
+    /** Adds clients that use leases and send each request to a random node. */
     ClusterSimulation withLeases() {
         for (int id = 1; id <= LEASED_CLIENTS; id++) {
             leased.add(new LeasedClient(
@@ -224,7 +228,7 @@ final class ClusterSimulation implements Servers, LogWitness {
         return this;
     }
 
-    /** Starts nodes with a log on disk. */
+    /** Starts all nodes with these entries already on disk. */
     ClusterSimulation continueLog(List<RaftDisk.Entry> entries) {
         for (int node = 0; node < nodes.length; node++) {
             nodes[node].kill();
@@ -234,7 +238,7 @@ final class ClusterSimulation implements Servers, LogWitness {
             disk.term = entries.get(entries.size() - 1).term();
             start(node, disk, true);
         }
-        // Clients of the same name are in the log.
+        // Use other client names, because the log already contains clients with the default ones.
         clientsAre = "later client";
         return this;
     }
@@ -254,9 +258,9 @@ final class ClusterSimulation implements Servers, LogWitness {
     }
 
     /**
-     * Runs until all clients have done what they wanted.
+     * Runs until all clients have finished.
      *
-     * @throws AssertionError if an invariant does not hold after an event, or there is no end
+     * @throws AssertionError if an invariant is violated after an event, or the clients never finish
      */
     ClusterSimulation run() {
         for (int events = 0; !areDone(); events++) {
@@ -266,7 +270,7 @@ final class ClusterSimulation implements Servers, LogWitness {
             }
             step();
         }
-        // Clients may be done before the last fault is.
+        // Keep running, because the clients may finish before the last fault is repaired.
         long quietMicros = Math.max(scheduler.nowMicros(), HEALED_MICROS) + 6_000_000;
         while (scheduler.nowMicros() < quietMicros) {
             step();
@@ -293,7 +297,7 @@ final class ClusterSimulation implements Servers, LogWitness {
         leased.forEach(client -> client.checkBelief(truth));
     }
 
-    private void somethingGoesWrong() {
+    private void injectFault() {
         if (scheduler.nowMicros() > FAULTS_END_MICROS) {
             heal();
             return;
@@ -319,8 +323,8 @@ final class ClusterSimulation implements Servers, LogWitness {
                 }
             }
         }
-        // In a quiet cluster one thing goes wrong after the other, in others much does at once.
-        scheduler.after(all ? random.nextInt(6_000_000) : 16_000_000, this::somethingGoesWrong);
+        // With a single victim, each fault is repaired before the next one. Otherwise faults overlap.
+        scheduler.after(all ? random.nextInt(6_000_000) : 16_000_000, this::injectFault);
     }
 
     private void freeze(int node) {
@@ -351,7 +355,7 @@ final class ClusterSimulation implements Servers, LogWitness {
         }
     }
 
-    /** Only one node may lose its disk at a time: more than that no log survives. */
+    /** Wipes a node's disk, unless another node is already without its data. No log can survive more than that. */
     private void loseDisk(int node) {
         if (mayLoseDisk()) {
             restart(node, new RaftDisk(), false);
@@ -376,7 +380,7 @@ final class ClusterSimulation implements Servers, LogWitness {
         healLater();
     }
 
-    /** Cuts two nodes off from each other; the rest reach both. */
+    /** Partitions two nodes from each other, while the other nodes can still reach both. */
     private void bridge() {
         int one = random.nextInt(nodes.length);
         int other = (one + 1) % nodes.length;
@@ -413,14 +417,14 @@ final class ClusterSimulation implements Servers, LogWitness {
     @Override
     public boolean holds(SimulatedLink link, String name) {
         String peer = peers.get(link);
-        // Whose connection was ended will see it, and whose node is frozen will when it thaws.
+        // A stale belief is allowed if the client is about to see its connection close, or if its node is frozen.
         return truth.holds(peer, name) || !nodesOfPeers.get(peer).serves(peer);
     }
 
     private void onLost(String peer) {
         ClusterNode node = nodesOfPeers.get(peer);
         if (node == null) {
-            // Of a log that was there before.
+            // This client appears only in the log with which the simulation started.
             return;
         }
         if (node.serves(peer)) {
@@ -436,7 +440,7 @@ final class ClusterSimulation implements Servers, LogWitness {
         truth.onCommitted(index, term, entry);
         if (hasWrongClock
                 && truth.nowMicros() - nodes[(victim + 1) % nodes.length].time.wallMicros()
-                        > 2 * PlayedClocks.TOLERANCE.toNanos() / 1_000) {
+                        > 2 * SimulatedClockCheck.TOLERANCE.toNanos() / 1_000) {
             throw new AssertionError("the locks have the wrong time of " + nodes[victim].name);
         }
     }
@@ -449,12 +453,12 @@ final class ClusterSimulation implements Servers, LogWitness {
         }
     }
 
-    /** What was put into the log. */
+    /** Returns the committed entries. */
     List<RaftDisk.Entry> log() {
         return truth.log();
     }
 
-    /** How many locks clients have had by leases. */
+    /** Returns the number of locks that were granted to clients with leases. */
     int leasedLocks() {
         return leased.stream().mapToInt(LeasedClient::locks).sum();
     }

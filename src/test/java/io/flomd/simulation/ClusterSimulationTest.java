@@ -5,29 +5,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flomd.testing.Seeds;
 import org.junit.jupiter.api.Test;
 
-/** Clients of several nodes are never wrong about what they hold, whatever happens to the nodes and between them. */
+/**
+ * Checks in simulated clusters that no client ever believes it holds a lock that it has lost, whatever faults occur.
+ */
 class ClusterSimulationTest {
     private static final int SIMULATIONS = 12;
 
     @Test
-    void nobodyIsWrongAboutWhatHeHoldsWhateverHappensToThreeNodes() {
+    void locksStaySafeUnderRandomFaultsWithThreeNodes() {
         Seeds.checkEach(SIMULATIONS, random -> new ClusterSimulation(random, 3, -1).run());
     }
 
     @Test
-    void theSameWithFiveNodes() {
+    void locksStaySafeUnderRandomFaultsWithFiveNodes() {
         Seeds.checkEach(SIMULATIONS / 4, random -> new ClusterSimulation(random, 5, -1).run());
     }
 
     @Test
-    void theSameWhileTheLeaseIsConfiguredAnew() {
+    void locksStaySafeWhileNodesHaveDifferentLeaseSettings() {
         Seeds.checkEach(
                 SIMULATIONS,
                 random -> new ClusterSimulation(random, 3, -1).reconfigure().run());
     }
 
     @Test
-    void nobodyWithALeaseLosesALockWhateverHappensToTheNodes() {
+    void clientsWithLeasesKeepTheirLocksUnderRandomFaults() {
         int[] locks = new int[1];
         Seeds.checkEach(
                 SIMULATIONS,
@@ -38,7 +40,7 @@ class ClusterSimulationTest {
     }
 
     @Test
-    void aNodeWithAWrongClockNeverMovesTheTimeOfTheLocks() {
+    void nodeWithWrongClockNeverAdvancesTableTime() {
         Seeds.checkEach(
                 SIMULATIONS,
                 random -> new ClusterSimulation(random, 3, random.nextInt(3))
@@ -47,12 +49,12 @@ class ClusterSimulationTest {
     }
 
     @Test
-    void clientsOfHealthyNodesNoticeNothingOfWhatHappensToAnother() {
+    void clientsOfHealthyNodesKeepTheirLocksWhenAnotherNodeFails() {
         Seeds.checkEach(SIMULATIONS, random -> new ClusterSimulation(random, 3, random.nextInt(3)).run());
     }
 
     @Test
-    void nobodyIsWrongAboutWhatHeHoldsWhileNodesAreReplaced() {
+    void locksStaySafeWhileNodesAreReplaced() {
         int[] replaced = new int[1];
         Seeds.checkEach(
                 SIMULATIONS,

@@ -20,11 +20,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * What is decided in a cluster as soon as it is, which no node can know that soon: a table that takes every entry at
- * the moment at which a majority has it. Clients are known by the addresses of their connections.
+ * The simulation's oracle: a lock table that applies each entry at the moment it is committed, before any node can know
+ * that. Clients are identified by their peer addresses.
  */
 final class ClusterTruth {
-    /** After so many entries the nodes' tables are compared. */
+    /** The nodes' tables are compared with this one at intervals of this many entries. */
     private static final int COMPARED = 64;
 
     private final Consumer<String> onLost;
@@ -66,7 +66,7 @@ final class ClusterTruth {
         return index % COMPARED == 0;
     }
 
-    /** @throws AssertionError if a node has another table after that entry */
+    /** @throws AssertionError if a node's checksum after that entry differs from this table's */
     void compare(long index, long checksum) {
         Long expected = checksums.get(index);
         if (expected == null || expected != checksum) {
@@ -113,7 +113,7 @@ final class ClusterTruth {
         return table.nowMicros();
     }
 
-    /** All entries so far but for the log's own. */
+    /** Returns all committed entries, except the empty ones with which leaders start their terms. */
     List<Entry> log() {
         return entries.stream().filter(entry -> entry.bytes().length > 0).toList();
     }

@@ -10,13 +10,13 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A cluster goes on with the log of a release without levels, whatever happens meanwhile. */
+/** Tests that a cluster can continue the log of a release without table levels, while random faults occur. */
 class EarlierLogTest {
     private static final Path LOG = Path.of("src/test/resources/golden/cluster-log-level-1.txt");
     private static final int SIMULATIONS = 20;
 
     @Test
-    void allNodesComeToHaveOneTableOfALevelAndNobodyIsWrong() throws IOException {
+    void nodesConvergeOnOneTableWhenContinuingLogOfEarlierRelease() throws IOException {
         List<Entry> log = Files.readAllLines(LOG, StandardCharsets.US_ASCII).stream()
                 .filter(line -> line.matches("\\d+ .*"))
                 .map(line -> line.split(" "))

@@ -9,10 +9,11 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * What a client wants to do on one connection.
+ * The plan of a simulated client for one connection.
  *
- * @param patienceMicros how long it waits for the lock before it leaves; {@link Long#MAX_VALUE} if for ever
- * @param holdMicros how long it holds the lock
+ * @param patienceMicros how long the client waits for the lock before it disconnects; {@link Long#MAX_VALUE} to wait
+ *     forever
+ * @param holdMicros how long the client holds the lock
  */
 record Errand(FlomMessage.LockRequest request, long patienceMicros, long holdMicros, Ending ending) {
     private static final List<String> NAMES =
@@ -23,21 +24,21 @@ record Errand(FlomMessage.LockRequest request, long patienceMicros, long holdMic
 
     /** What a client does when it has held the lock long enough. */
     enum Ending {
-        /** Unlocks and leaves, as the command does. */
+        /** Unlocks and disconnects, as the {@code flom} command does. */
         RELEASE,
-        /** Unlocks, and asks for the same again on the same connection. */
+        /** Unlocks, and requests the same lock again on the same connection. */
         RELEASE_AND_ASK_AGAIN,
-        /** Leaves without unlocking. */
+        /** Half-closes the connection without unlocking. */
         HALF_CLOSE,
-        /** Its connection breaks. */
+        /** Loses its connection abruptly. */
         DIE,
-        /** Unlocks something that it never asked for. */
+        /** Unlocks a resource that it never requested. */
         RELEASE_WHAT_IS_UNKNOWN,
-        /** Sends what is no message. */
+        /** Sends a malformed message. */
         TALK_NONSENSE
     }
 
-    /** Names for one simulation, few enough for conflicts. */
+    /** Returns the resource names for one simulation. There are few of them, so that clients conflict. */
     static List<String> someNames(Random random) {
         return random.ints(NAMES_IN_USE, 0, NAMES.size()).mapToObj(NAMES::get).toList();
     }
@@ -69,7 +70,10 @@ record Errand(FlomMessage.LockRequest request, long patienceMicros, long holdMic
                 random.nextBoolean() ? Ending.RELEASE : endings[random.nextInt(endings.length)]);
     }
 
-    /** Gives every third request an option, by a number of which nothing else depends on the remainder. */
+    /**
+     * Adds an option to a third of the requests. The choice is derived from the hold time, so it consumes no random
+     * number.
+     */
     private static FlomMessage.LockRequest withOptions(FlomMessage.LockRequest plain, int choice) {
         boolean isSet = plain.name().contains(".");
         OptionAttributes options = switch (choice) {

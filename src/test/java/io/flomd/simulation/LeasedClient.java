@@ -16,9 +16,9 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /**
- * A client that holds locks by a lease, as one over HTTP: each question goes to any node, its answer may be lost, and
- * what was not answered is asked again elsewhere. It stops believing in its locks when nothing was confirmed for four
- * fifths of its time.
+ * A simulated HTTP client that holds locks with a lease. Each request goes to a random node, answers may be lost, and
+ * unanswered requests are retried. The client stops relying on its locks when it has had no confirmation for four
+ * fifths of the lease's time to live.
  */
 final class LeasedClient {
     static final Duration TTL = Duration.ofSeconds(20);
@@ -29,14 +29,14 @@ final class LeasedClient {
     private static final int LOST_IN = 10;
     private static final ResourceName NAME = ResourceName.of("/leased");
 
-    /** Where its questions go. */
+    /** The cluster, as this client sees it. */
     @FunctionalInterface
     interface Nodes {
-        /** Asks any node; there may be no answer. */
+        /** Sends a request to a random node, which may never answer. */
         void ask(LeaseKey key, Consumer<LeaseHandle> question, Consumer<LeaseReply> answer);
     }
 
-    /** What it is about. */
+    /** The client's next step. */
     private enum Aim {
         OPEN,
         LOCK,
@@ -57,7 +57,7 @@ final class LeasedClient {
     private int locks;
     private boolean done;
 
-    /** @param endMicros after which it takes no more locks */
+    /** @param endMicros the time after which the client requests no more locks */
     LeasedClient(int id, Scheduler scheduler, Random random, Nodes nodes, long endMicros) {
         this.scheduler = scheduler;
         this.random = random;
@@ -75,7 +75,7 @@ final class LeasedClient {
         long sentMicros = scheduler.nowMicros();
         Aim aimed = aim;
         long request = number;
-        // A node may ask again when the client aims at something else.
+        // The request uses copies of the fields, because a node may repeat it after the client has moved on.
         nodes.ask(key, line -> put(line, aimed, request), stands -> {
             boolean isLost = random.nextInt(LOST_IN) == 0;
             if (!isLost) {
@@ -101,7 +101,10 @@ final class LeasedClient {
         }
     }
 
-    /** Every other request is for two locks, so that nodes fail while it has only one of them. */
+    /**
+     * Returns the request with this number. Every other request is for two locks, so that nodes can fail while only one
+     * of them is granted.
+     */
     private AcquireRequest wanted(long request) {
         return (request + key.low()) % 2 == 0
                 ? Wish.of("/first PR", NAME.text()).request()
@@ -172,7 +175,7 @@ final class LeasedClient {
         }
     }
 
-    /** By what name the truth knows the client of that lease. */
+    /** Returns the name under which {@link ClusterTruth} knows the client of this lease. */
     static String peer(LeaseKey key) {
         return "lease " + key.low();
     }
@@ -185,7 +188,7 @@ final class LeasedClient {
         return locks;
     }
 
-    /** What a node says that takes no clients. */
+    /** Returns the reply of a node that is not accepting clients. */
     static LeaseReply unknown(LeaseKey key) {
         return new LeaseReply(key.session(), 0, LeaseStatus.UNKNOWN, null, null, 0);
     }

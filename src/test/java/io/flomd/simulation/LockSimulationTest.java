@@ -9,26 +9,26 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * Clients that wait, hold, leave, time out and die get what they are due from a real lock table, and nothing is left of
- * them.
+ * Simulates clients that wait, hold, disconnect, time out and crash against a standalone server. Every request must be
+ * answered, and the table must be empty at the end.
  */
 class LockSimulationTest {
     private static final int SIMULATIONS = 200;
 
     @Test
-    void nobodyIsForgottenAndNothingIsLeft() {
+    void everyClientFinishesAndTableEndsEmpty() {
         Seeds.checkEach(SIMULATIONS, random -> new Simulation(random).run());
     }
 
     @Test
-    void theSameSeedGivesTheSameCourseOfEvents() {
+    void sameSeedProducesSameEvents() {
         assertThat(new Simulation(new Random(7)).run().log())
                 .isEqualTo(new Simulation(new Random(7)).run().log())
                 .isNotEqualTo(new Simulation(new Random(8)).run().log());
     }
 
     @Test
-    void everyOutcomeOccurs() {
+    void simulationCoversEveryRequestOutcome() {
         Set<ClientConversation.Outcome> seen = EnumSet.noneOf(ClientConversation.Outcome.class);
         for (int seed = 0; seed < SIMULATIONS; seed++) {
             seen.addAll(new Simulation(new Random(seed * 0x9E3779B97F4A7C15L))

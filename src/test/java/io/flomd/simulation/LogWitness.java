@@ -1,6 +1,6 @@
 package io.flomd.simulation;
 
-/** Observes what the log does, from outside. */
+/** Observes when the simulated log commits and applies entries. */
 interface LogWitness {
     void onCommitted(long index, long term, byte[] entry);
 

@@ -12,13 +12,13 @@ import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
 /**
- * The next release will know one level more. A cluster that gets it node by node has that level when all nodes know it,
- * and not before.
+ * Simulates a rolling upgrade to a release with one more table level. The level must rise only when all nodes support
+ * it.
  */
 class NextLevelTest {
     private static final int SIMULATIONS = 15;
     private static final int NEXT = LockTable.NEWEST_LEVEL + 1;
-    /** Classes that have copies of the constant. */
+    /** The classes into which the compiler inlines the constant, and which must therefore be recompiled. */
     private static final List<String> USERS = List.of(
             "src/main/java/io/flomd/table/SnapshotReader.java",
             "src/main/java/io/flomd/cluster/ClusterState.java",
@@ -26,7 +26,7 @@ class NextLevelTest {
             "src/test/java/io/flomd/simulation/ClusterSimulation.java");
 
     @Test
-    void theLevelRisesWhenEveryNodeKnowsTheNext() throws ReflectiveOperationException {
+    void tableLevelRisesOnlyWhenAllNodesSupportIt() throws ReflectiveOperationException {
         List<Change> changes = new ArrayList<>();
         changes.add(Change.value("src/main/java/io/flomd/table/LockTable.java", "NEWEST_LEVEL", NEXT));
         USERS.forEach(path -> changes.add(Change.none(path)));

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * The time of one machine, and the life of the process on it. Its clocks run at a pace of their own, its wall clock may
- * be set; while the process is frozen nothing happens on it, and all of that happens when it thaws. While the host
- * sleeps its monotonic clock and timers stand still as well.
+ * The clocks and timers of one simulated host. Its clocks drift, and its wall clock can be set. While its process is
+ * frozen, timers and incoming events are deferred until it thaws. While the host is suspended, its monotonic clock
+ * stops as well.
  */
 final class NodeTime {
     private static final long START_MICROS = 1_700_000_000_000_000L;
@@ -15,7 +15,7 @@ final class NodeTime {
 
     private final Scheduler scheduler;
     private final Random random;
-    /** How many microseconds its clocks tell in a second, beyond a million. */
+    /** The clock drift, in microseconds per second. */
     private final long fastMicros;
 
     private final List<Runnable> heldTimers = new ArrayList<>();
@@ -23,11 +23,11 @@ final class NodeTime {
     private long wallErrorMicros;
     private long life;
     private boolean frozen;
-    /** Time that the host has slept. */
+    /** The total time for which the host has been suspended. */
     private long sleptMicros;
-    /** Beginning of its sleep; -1 if it is awake. */
+    /** When the current suspend began, or -1 if the host is awake. */
     private long asleepMicros = -1;
-    /** End of its last sleep. */
+    /** When the last suspend ended. */
     private long wokenMicros = Long.MIN_VALUE / 2;
 
     private long thawedMicros = Long.MIN_VALUE / 2;
@@ -58,14 +58,14 @@ final class NodeTime {
         wallErrorMicros = errorMicros;
     }
 
-    /** Does something after a while, unless the process dies before. */
+    /** Runs an action after a delay by this host's clock, unless the process is killed first. */
     void after(long delayMicros, Runnable action) {
         long micros = delayMicros - delayMicros * fastMicros / 1_000_000;
         long dueMicros = scheduler.nowMicros() + micros - sleptMicros;
         plan(micros, () -> runTimer(dueMicros, action), heldTimers);
     }
 
-    /** @param dueMicros when it is due, in time that the host is awake */
+    /** @param dueMicros when the timer is due, not counting the time for which the host was suspended */
     private void runTimer(long dueMicros, Runnable action) {
         long leftMicros = dueMicros - (scheduler.nowMicros() - sleptMicros);
         if (leftMicros > 0) {
@@ -75,7 +75,7 @@ final class NodeTime {
         }
     }
 
-    /** Something comes from outside, after a while. */
+    /** Delivers an external event, such as a message, after a delay. */
     void arrive(long delayMicros, Runnable action) {
         plan(delayMicros, action, heldArrivals);
     }
@@ -94,7 +94,7 @@ final class NodeTime {
         });
     }
 
-    /** The process is killed, and another one begins. */
+    /** Discards all timers and events of the current process, and starts a new process. */
     void restart() {
         life++;
         wake();
@@ -107,7 +107,7 @@ final class NodeTime {
         frozen = true;
     }
 
-    /** The whole host stands still, with its monotonic clock. */
+    /** Suspends the whole host, which also stops its monotonic clock. */
     void sleep() {
         freeze();
         if (asleepMicros < 0) {
@@ -123,7 +123,7 @@ final class NodeTime {
         }
     }
 
-    /** Goes on: either what came meanwhile is looked at first, or what time has brought. */
+    /** Resumes the process. Whether deferred timers or deferred events run first is chosen at random. */
     void thaw() {
         if (frozen) {
             wake();
@@ -138,7 +138,7 @@ final class NodeTime {
         }
     }
 
-    /** Whether the host has slept so short a time ago. */
+    /** Whether the host resumed from a suspend less than this time ago. */
     boolean hasSleptWithin(long micros) {
         return scheduler.nowMicros() - wokenMicros < micros;
     }
@@ -147,8 +147,8 @@ final class NodeTime {
         return frozen;
     }
 
-    /** Whether the process is frozen, or was so short a time ago that it may not have noticed. */
-    boolean isDazed() {
+    /** Whether the process is frozen, or thawed so recently that it may not have noticed the pause yet. */
+    boolean isOrWasJustFrozen() {
         return frozen || scheduler.nowMicros() - thawedMicros < 200_000;
     }
 }

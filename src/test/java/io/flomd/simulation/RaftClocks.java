@@ -1,8 +1,8 @@
 package io.flomd.simulation;
 
-import io.flomd.raft.PlayedClocks;
+import io.flomd.raft.SimulatedClockCheck;
 
-/** Makes a node that is elected compare its time with those of the others before it leads. */
+/** Makes a newly elected simulated node compare its clock with the other nodes before it acts as the leader. */
 final class RaftClocks {
     private static final int ANSWER_LIMIT_MICROS = 1_000_000;
 
@@ -18,7 +18,7 @@ final class RaftClocks {
     void compare(int elected, NodeTime time) {
         RaftNode node = nodes[elected];
         long term = node.disk().term;
-        PlayedClocks clocks = new PlayedClocks(
+        SimulatedClockCheck clocks = new SimulatedClockCheck(
                 nodes.length, () -> ifElected(node, term, node::lead), () -> ifElected(node, term, node::handOver));
         for (int each = 0; each < nodes.length; each++) {
             int other = each;

@@ -3,11 +3,11 @@ package io.flomd.simulation;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a node of the log has on disk: it is there again when the process is started again. */
+/** The persistent state of a simulated Raft node, which survives restarts. */
 final class RaftDisk {
     private static final int MAX_KEPT = 20;
 
-    /** An entry; the log's own have no bytes. */
+    /** A log entry. The entry with which a leader starts its term has no bytes. */
     static final class Entry {
         private final long term;
         private final byte[] bytes;
@@ -27,20 +27,20 @@ final class RaftDisk {
     }
 
     /**
-     * A snapshot.
+     * A snapshot of the state machine.
      *
-     * @param index the last entry in it
-     * @param term of that entry
+     * @param index the index of the last entry in the snapshot
+     * @param term the term of that entry
      */
     record Snapshot(long index, long term, List<byte[]> segments) {}
 
     long term;
-    /** Node that got this node's vote in that term, or -1. */
+    /** The node that this node voted for in the current term, or -1. */
     int vote = -1;
 
     Snapshot snapshot = new Snapshot(0, 0, List.of());
     private final List<Entry> entries = new ArrayList<>();
-    /** The entry before the first that is kept, and its term. */
+    /** The index of the last purged entry. */
     private long base;
 
     private long baseTerm;
@@ -61,8 +61,8 @@ final class RaftDisk {
         return entries.get((int) (index - base - 1));
     }
 
-    /** Copies of the entries behind that index. */
-    List<Entry> behind(long index) {
+    /** Returns the entries after this index. */
+    List<Entry> entriesAfter(long index) {
         return List.copyOf(entries.subList((int) (index - base), entries.size()));
     }
 
@@ -70,12 +70,12 @@ final class RaftDisk {
         entries.add(entry);
     }
 
-    /** Forgets the entries behind that index. */
-    void cutBehind(long index) {
+    /** Deletes the entries after this index. */
+    void truncateAfter(long index) {
         entries.subList((int) (index - base), entries.size()).clear();
     }
 
-    /** Keeps a snapshot of what was applied here, and few of the entries before it. */
+    /** Stores a local snapshot, and purges all but a few of the entries that it covers. */
     void keep(Snapshot taken, int entriesKept) {
         snapshot = taken;
         long newBase = Math.max(base, taken.index - entriesKept % MAX_KEPT);

@@ -2,7 +2,10 @@ package io.flomd.simulation;
 
 import java.util.Random;
 
-/** The network between nodes: each direction of each pair may be cut for itself. Messages come late, in any order. */
+/**
+ * The simulated network between nodes. Messages are delayed and reordered, and each direction of each link can be cut
+ * separately.
+ */
 final class RaftLinks {
     private static final int USUAL_DELAY_MICROS = 1_000;
     private static final int RARE_DELAY_MICROS = 150_000;
@@ -17,12 +20,12 @@ final class RaftLinks {
         this.cut = new boolean[times.length][times.length];
     }
 
-    /** Brings something from one node to another, if it comes through. */
+    /** Delivers a message to another node after a random delay, unless the link is cut. */
     void send(int from, int to, Runnable arrival) {
         send(from, to, delay(), arrival);
     }
 
-    /** Sends the message after that time. */
+    /** Delivers a message to another node after the given delay, unless the link is cut. */
     void send(int from, int to, long delayMicros, Runnable arrival) {
         times[to].arrive(delayMicros, () -> {
             if (!cut[from][to]) {

@@ -18,9 +18,9 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * One node's part of a log that keeps the promises of Raft, and no others: entries are committed by a majority of
- * disks, leaders are elected for terms, what was proposed to a leader that is lost may vanish or not. It is played, to
- * be wrong in no way but those.
+ * A simulated Raft node that provides Raft's guarantees and nothing more. Entries are committed by a majority, and
+ * leaders are elected for terms. An entry that was proposed to a failed leader may or may not be committed. Everything
+ * that Raft leaves open is randomized.
  */
 final class RaftNode implements ReplicatedLog {
     private static final int ELECTION_MICROS = 300_000;
@@ -34,7 +34,7 @@ final class RaftNode implements ReplicatedLog {
     private final Random random;
     private final LogWitness witness;
     private final RaftDisk disk;
-    /** Whether it counts: one that has lost its disk must not until it has caught up. */
+    /** Whether this node may vote. A node that has lost its disk must not vote until it has caught up. */
     private boolean votes;
 
     private ReplicatedStateMachine machine;
@@ -50,7 +50,7 @@ final class RaftNode implements ReplicatedLog {
     private final long[] answeredMicros;
     private final Map<Long, CompletableFuture<Void>> proposals = new TreeMap<>();
     private boolean closed;
-    /** What it does when it is elected. */
+    /** The action that runs when this node wins an election. */
     Consumer<RaftNode> onElected = RaftNode::lead;
 
     /** @param votes false for a node with a new disk */
@@ -88,7 +88,7 @@ final class RaftNode implements ReplicatedLog {
         return role == LogStatus.Role.LEADER;
     }
 
-    /** Whether it leads and has applied what earlier leaders have committed. */
+    /** Whether this node is the leader and has applied all entries that earlier leaders committed. */
     boolean isReady() {
         return leads() && disk.termAt(applied) == disk.term;
     }
@@ -150,8 +150,8 @@ final class RaftNode implements ReplicatedLog {
     }
 
     /**
-     * Whether an administrator may let this node vote again: its new disk has everything, and no other node could be
-     * elected by the votes of the old disk.
+     * Whether this node may safely vote again after the loss of its disk. It must have every committed entry, and no
+     * election may be pending in which a vote from its old disk could count.
      */
     private boolean mayVoteAgain() {
         RaftNode first = leader < 0 ? this : nodes[leader];
@@ -164,14 +164,14 @@ final class RaftNode implements ReplicatedLog {
     }
 
     /**
-     * @param first whether it only asks which nodes would vote for it, so that a node that was cut off disturbs no
-     *     leader
+     * @param isPreVote whether to ask only if the others would vote for this node, so that a partitioned node does not
+     *     disrupt a working leader
      */
-    private void askForVotes(boolean first) {
+    private void askForVotes(boolean isPreVote) {
         waitForLeader();
         yes = 1;
         long term = disk.term + 1;
-        if (!first) {
+        if (!isPreVote) {
             role = LogStatus.Role.CANDIDATE;
             leader = -1;
             disk.term = term;
@@ -182,24 +182,25 @@ final class RaftNode implements ReplicatedLog {
         for (int node = 0; node < nodes.length; node++) {
             int voter = node;
             if (node != id) {
-                links.send(id, voter, () -> nodes[voter].onAsked(first, id, term, lastTerm, last));
+                links.send(id, voter, () -> nodes[voter].onAsked(isPreVote, id, term, lastTerm, last));
             }
         }
-        countVotes(first);
+        countVotes(isPreVote);
     }
 
-    private void onAsked(boolean first, int candidate, long term, long lastTerm, long last) {
+    private void onAsked(boolean isPreVote, int candidate, long term, long lastTerm, long last) {
         if (closed) {
             return;
         }
         long ownLastTerm = disk.termAt(disk.last());
         boolean isComplete = lastTerm > ownLastTerm || (lastTerm == ownLastTerm && last >= disk.last());
         boolean agrees;
-        if (first) {
+        if (isPreVote) {
             agrees = term > disk.term && isComplete && !leads() && now() - heardMicros >= ELECTION_MICROS;
             long own = disk.term;
             if (term <= own) {
-                // It may be the only one whose log is complete, and has to ask for a later term.
+                // Tell the candidate the current term. It may be the only node with a complete log, and must ask for a
+                // later term.
                 links.send(id, candidate, () -> nodes[candidate].onTerm(own));
             }
         } else {
@@ -213,7 +214,7 @@ final class RaftNode implements ReplicatedLog {
             }
         }
         if (agrees && votes) {
-            links.send(id, candidate, () -> nodes[candidate].onVote(first, term));
+            links.send(id, candidate, () -> nodes[candidate].onVote(isPreVote, term));
         }
     }
 
@@ -223,20 +224,20 @@ final class RaftNode implements ReplicatedLog {
         }
     }
 
-    private void onVote(boolean first, long term) {
+    private void onVote(boolean isPreVote, long term) {
         boolean counts =
-                first ? !leads() && term == disk.term + 1 : role == LogStatus.Role.CANDIDATE && term == disk.term;
+                isPreVote ? !leads() && term == disk.term + 1 : role == LogStatus.Role.CANDIDATE && term == disk.term;
         if (counts && !closed) {
             yes++;
-            countVotes(first);
+            countVotes(isPreVote);
         }
     }
 
-    private void countVotes(boolean first) {
+    private void countVotes(boolean isPreVote) {
         if (!isMajority(yes)) {
             return;
         }
-        if (first) {
+        if (isPreVote) {
             askForVotes(false);
             return;
         }
@@ -254,13 +255,13 @@ final class RaftNode implements ReplicatedLog {
         machine.onLeader(true, disk.term);
     }
 
-    /** Leaves the lead to another node. */
+    /** Steps down, and waits long enough for another node to be elected. */
     void handOver() {
         follow(disk.term, -1);
         deadlineMicros = now() + 4 * ELECTION_MICROS;
     }
 
-    /** Follows the leader of that term, or, without one, waits for it. */
+    /** Becomes a follower in this term. {@code whom} is the leader, or -1 if it is unknown. */
     private void follow(long term, int whom) {
         boolean led = leads();
         role = LogStatus.Role.FOLLOWER;
@@ -277,8 +278,8 @@ final class RaftNode implements ReplicatedLog {
     }
 
     /**
-     * Ends a proposal in one of the ways that libraries have: with a failure, without an answer, or with another
-     * attempt at another node.
+     * Handles a pending proposal after the loss of leadership, in one of the ways that Raft libraries do: it fails,
+     * never completes, or is retried on another node.
      */
     private void endProposal(long index, CompletableFuture<Void> proposal) {
         if (random.nextBoolean()) {
@@ -299,7 +300,7 @@ final class RaftNode implements ReplicatedLog {
         }
         disk.append(new Entry(disk.term, entry));
         if (random.nextInt(300) > 0) {
-            // Otherwise the caller never gets an answer.
+            // Occasionally the future is dropped, so that the caller never gets a result.
             proposals.put(disk.last(), done);
         }
         replicate();
@@ -325,7 +326,7 @@ final class RaftNode implements ReplicatedLog {
         }
         long before = next[node] - 1;
         long termBefore = disk.termAt(before);
-        List<Entry> entries = disk.behind(before);
+        List<Entry> entries = disk.entriesAfter(before);
         long known = committed;
         next[node] = disk.last() + 1;
         links.send(id, node, () -> nodes[node].onAppend(id, term, before, termBefore, entries, known));
@@ -345,7 +346,8 @@ final class RaftNode implements ReplicatedLog {
 
     private void onAppend(int from, long term, long before, long termBefore, List<Entry> entries, long known) {
         if (closed) {
-            // Its answer would have the leader send again at once, for as long as the node is away.
+            // Do not respond. A rejection would make the leader resend immediately, in a loop, for as long as this node
+            // is down.
             return;
         }
         if (!accepts(from, term)) {
@@ -366,7 +368,7 @@ final class RaftNode implements ReplicatedLog {
                 if (index <= committed) {
                     throw new AssertionError("the played log loses what it has committed");
                 }
-                disk.cutBehind(index - 1);
+                disk.truncateAfter(index - 1);
             }
             if (index > disk.last()) {
                 disk.append(entry);
@@ -413,7 +415,7 @@ final class RaftNode implements ReplicatedLog {
                 }
                 committed = index;
                 applyCommitted();
-                // The others may apply it, too.
+                // Send the new commit index to the followers.
                 replicate();
                 return;
             }
@@ -447,16 +449,16 @@ final class RaftNode implements ReplicatedLog {
         }
     }
 
-    /** Takes a snapshot, piece by piece, while entries are applied. */
+    /** Takes a snapshot one segment at a time, while further entries are applied. */
     private void takeSnapshot() {
         long index = applied;
         if (index > disk.snapshot.index()) {
             long term = disk.termAt(index);
-            goOnWithSnapshot(index, term, machine.segments(), new ArrayList<>());
+            continueSnapshot(index, term, machine.segments(), new ArrayList<>());
         }
     }
 
-    private void goOnWithSnapshot(long index, long term, Iterator<byte[]> rest, List<byte[]> segments) {
+    private void continueSnapshot(long index, long term, Iterator<byte[]> rest, List<byte[]> segments) {
         if (closed || index <= disk.snapshot.index()) {
             return;
         }
@@ -466,7 +468,7 @@ final class RaftNode implements ReplicatedLog {
             } catch (IllegalStateException e) {
                 return;
             }
-            time.after(random.nextInt(20_000), () -> goOnWithSnapshot(index, term, rest, segments));
+            time.after(random.nextInt(20_000), () -> continueSnapshot(index, term, rest, segments));
         } else {
             disk.keep(new Snapshot(index, term, List.copyOf(segments)), random.nextInt(100));
         }

@@ -4,8 +4,8 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /**
- * Virtual time: events happen in order of their deadline, those with the same one in the order in which they were
- * planned.
+ * An event queue in virtual time. Events run in the order of their deadlines, and in scheduling order if their
+ * deadlines are equal.
  */
 final class Scheduler {
     private final PriorityQueue<Event> events =
@@ -24,7 +24,7 @@ final class Scheduler {
         events.add(new Event(nowMicros + delayMicros, nextId++, action));
     }
 
-    /** Lets the next event happen; false if nothing is planned any more. */
+    /** Runs the next event. Returns false if there is none. */
     boolean runNext() {
         Event event = events.poll();
         if (event == null) {

@@ -5,7 +5,10 @@ import java.util.Random;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one simulation of a cluster for each seed, and says what was found wrong; null if nothing. */
+/**
+ * The kinds of cluster simulation. Each maps a seed to a description of the violation that it found, or to null if
+ * there was none.
+ */
 public enum SeededCluster implements LongFunction<@Nullable String> {
     WITH_FAULTS((random, seed) -> new ClusterSimulation(random, 3, seed % 3 == 0 ? random.nextInt(3) : -1)),
     WITH_WRONG_CLOCK((random, seed) -> new ClusterSimulation(random, 3, random.nextInt(3)).withWrongClock()),
@@ -32,8 +35,8 @@ public enum SeededCluster implements LongFunction<@Nullable String> {
         }
     }
 
-    /** Returns the same simulation of the classes that were made from changed source. */
-    @SuppressWarnings("unchecked") // the class is the one of that name
+    /** Returns this simulation, loaded with classes that were compiled from changed source code. */
+    @SuppressWarnings("unchecked") // the loaded class is this enum, from another class loader
     LongFunction<@Nullable String> of(ChangedSource changed) throws ClassNotFoundException {
         return (LongFunction<@Nullable String>)
                 changed.loadClass(SeededCluster.class.getName()).getEnumConstants()[ordinal()];

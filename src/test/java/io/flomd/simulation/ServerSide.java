@@ -32,8 +32,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the shipping engine and conversations run: their clock, timer and links are played, and the table is checked
- * after every command.
+ * A simulated standalone server. It runs the production engine and protocol code with a virtual clock, timer and
+ * network, and checks the table's invariants after every command.
  */
 final class ServerSide implements Servers {
     private static final ZoneId ZONE = ZoneOffset.UTC;
@@ -82,7 +82,7 @@ final class ServerSide implements Servers {
         StandaloneEngine standalone = new StandaloneEngine(
                 table,
                 clock,
-                new PlayedTimer(scheduler::after, clock),
+                new SimulatedTimer(scheduler::after, clock),
                 0,
                 this::onApplied,
                 (where, cause) -> failure = cause);
@@ -136,7 +136,7 @@ final class ServerSide implements Servers {
         invariants.check(command, effects, view);
     }
 
-    /** The wall clock of the server, in microseconds since 1970; it may step back. */
+    /** Returns the server's wall clock in microseconds since the epoch. It may jump backwards. */
     private long wallMicros() {
         return START_MICROS + scheduler.nowMicros() + clockErrorMicros;
     }
@@ -145,7 +145,7 @@ final class ServerSide implements Servers {
         clockErrorMicros += byMicros;
     }
 
-    /** Comes back as a process that was started again: without any lock or connection. */
+    /** Restarts the server, which loses all locks and connections. */
     void restart() {
         engine.close();
         links.values().forEach(SimulatedLink::cut);
@@ -159,13 +159,13 @@ final class ServerSide implements Servers {
         scheduler.after(random.nextInt(NOT_READY_MICROS), () -> ready = true);
     }
 
-    /** Ends a session as an administrator, or revokes one of its locks or waiting requests. */
+    /** Revokes a random session, lock or waiting request, as an administrator would. */
     void revokeOne() {
         boolean waiter = random.nextBoolean();
         for (LockView.Resource resource : view.resources()) {
             if (waiter && !resource.waiters().isEmpty()) {
                 LockView.Waiter revokee = resource.waiters().get(0);
-                // It may be granted the lock before it loses it.
+                // The waiter may be granted the lock just before the revocation takes effect.
                 note(revokee.session());
                 engine.revoke(revokee.session(), revokee.name(), revokee.request(), "played");
                 return;
@@ -192,7 +192,7 @@ final class ServerSide implements Servers {
         }
     }
 
-    /** Cuts the connection of one client. */
+    /** Breaks the connection of a random client. */
     void cutOne() {
         List<SimulatedLink> open = List.copyOf(links.values());
         if (!open.isEmpty()) {
@@ -209,19 +209,19 @@ final class ServerSide implements Servers {
                         .anyMatch(holder -> links.get(peers.get(holder.session())) == link);
     }
 
-    /** Every command and its effects so far. */
+    /** Returns every command so far, with its effects. */
     List<String> log() {
         return log;
     }
 
-    /** @throws AssertionError if the engine is broken, or a table that was written down and read again would differ */
+    /** @throws AssertionError if the engine has reported a fatal error */
     void check() {
         if (failure != null) {
             throw new AssertionError("the engine is broken: " + failure.getMessage(), failure);
         }
     }
 
-    /** @throws AssertionError if the table, written down and read again, would be another one */
+    /** @throws AssertionError if a table restored from a snapshot differs from the current table */
     void checkSnapshot() {
         LockView restored = WholeTable.view(WholeTable.restore(WholeTable.snapshot(table)));
         if (!view.equals(restored)) {
@@ -229,7 +229,7 @@ final class ServerSide implements Servers {
         }
     }
 
-    /** @throws AssertionError if anything is left after the last client */
+    /** @throws AssertionError if a connection, session or lock remains after the last client has finished */
     void checkEnd() {
         if (!links.isEmpty()) {
             throw new AssertionError("connections are left: " + links.keySet());

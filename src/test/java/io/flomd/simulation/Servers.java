@@ -1,13 +1,10 @@
 package io.flomd.simulation;
 
-/** What clients connect to. */
+/** The simulated server or cluster to which clients connect. */
 interface Servers {
-    /** Lets a client in, or turns it away: gives the server's end of its connection. */
+    /** Accepts or rejects a client, and returns the server's end of its connection. */
     SimulatedLink.End accept(SimulatedLink link);
 
-    /**
-     * Whether the client at the other end of the link holds what it thinks it holds, or is about to be told that it
-     * lost it.
-     */
+    /** Whether the client of this link really holds the named lock, or is about to learn that it has lost it. */
     boolean holds(SimulatedLink link, String name);
 }

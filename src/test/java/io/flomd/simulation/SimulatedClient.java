@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A client that does its errands one after another, each on a connection of its own, until there is none. */
+/** A client that runs its {@link Errand}s one after another, each on a new connection. */
 final class SimulatedClient {
     private static final int PAUSE_MICROS = 400_000;
 

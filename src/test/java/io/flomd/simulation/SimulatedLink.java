@@ -5,15 +5,15 @@ import java.util.Random;
 import java.util.function.Function;
 
 /**
- * One connection. Each direction keeps the order of its bytes, but delivers them late and in pieces of any size. When
- * the connection is cut, what is under way is lost, and each side learns of it at its own time.
+ * A simulated TCP connection. Each direction preserves the order of its bytes, but delays them and splits them at
+ * random. When the connection is cut, data in transit is lost, and each side notices after its own random delay.
  */
 final class SimulatedLink {
     private static final int USUAL_DELAY_MICROS = 2_000;
     private static final int RARE_DELAY_MICROS = 300_000;
     private static final int NOTICE_OF_CUT_MICROS = 2_000_000;
 
-    /** The end of a connection that was turned away. */
+    /** The server's end of a rejected connection, which ignores everything. */
     static final End NOBODY = new End() {
         @Override
         public void onBytes(byte[] bytes) {}
@@ -35,7 +35,7 @@ final class SimulatedLink {
     interface End {
         void onBytes(byte[] bytes);
 
-        /** The other side sends no more. */
+        /** Called when the other side has closed its output. */
         void onFinished();
 
         void onCut();
@@ -75,7 +75,7 @@ final class SimulatedLink {
         }
     }
 
-    /** @param accept gives the server's side of this connection */
+    /** @param accept returns the server's end of this connection */
     SimulatedLink(Scheduler scheduler, Random random, End client, Function<SimulatedLink, End> accept) {
         this.scheduler = scheduler;
         this.random = random;

@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Some clients, one server, and what goes wrong between them; the same random numbers give the same course of events.
+ * A deterministic simulation of one server, several clients and random faults. The same seed always produces the same
+ * events.
  */
 final class Simulation {
     private static final int CLIENTS = 6;
@@ -38,7 +39,7 @@ final class Simulation {
             clients.add(new SimulatedClient(scheduler, random, server, errands::poll, this::count));
         }
         for (int fault = 0; fault < FAULTS; fault++) {
-            scheduler.after(random.nextInt(FAULTS_END_MICROS), this::somethingGoesWrong);
+            scheduler.after(random.nextInt(FAULTS_END_MICROS), this::injectFault);
         }
     }
 
@@ -49,9 +50,9 @@ final class Simulation {
     }
 
     /**
-     * Runs until nothing is planned any more.
+     * Runs until no events are left.
      *
-     * @throws AssertionError if an invariant does not hold after an event, or if a client or a lock is left at the end
+     * @throws AssertionError if an invariant is violated after an event, or a client or a lock remains at the end
      */
     Simulation run() {
         for (int events = 0; scheduler.runNext(); events++) {
@@ -66,7 +67,7 @@ final class Simulation {
         return this;
     }
 
-    private void somethingGoesWrong() {
+    private void injectFault() {
         switch (random.nextInt(8)) {
             case 0 -> server.restart();
             case 1 -> server.checkSnapshot();

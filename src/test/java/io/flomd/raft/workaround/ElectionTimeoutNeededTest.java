@@ -24,10 +24,10 @@ class ElectionTimeoutNeededTest {
     @TempDir
     private Path directory;
 
-    /** The voter never answers, because a candidate that the host has delayed could still count a late vote. */
+    /** The voter never responds at all, because on a busy host a delayed candidate could still count a late vote. */
     @Test
-    void aCandidateDoesNotWaitForASlowVoteEvenAfterManyFailedElections() throws Exception {
-        try (PlayedPeer voter = new PlayedPeer("n2")) {
+    void ratisDoesNotIncreaseTimeoutAfterFailedElections() throws Exception {
+        try (FakePeer voter = new FakePeer("n2")) {
             voter.answersVotes = false;
             try (PlainRatis candidate = new PlainRatis(
                     directory, List.of(member("n1"), voter.member), ElectionTimeoutNeededTest::shortElections)) {

@@ -69,7 +69,7 @@ class FollowerConfigurationTest {
     }
 
     @Test
-    void aRepeatedEntryIsConfirmedAndLeavesTheConfiguration() throws Exception {
+    void repeatedEntryIsAcknowledgedWithoutChangingConfiguration() throws Exception {
         AppendEntriesReplyProto reply = resultOf(patched().appendEntriesAsync(repetition()));
 
         assertThat(reply.getResult()).isEqualTo(AppendResult.SUCCESS);
@@ -110,7 +110,7 @@ class FollowerConfigurationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {TERM - 1, TERM})
-    void anOutdatedSnapshotLeavesTheConfiguration(long term) throws IOException {
+    void outdatedSnapshotDoesNotChangeConfiguration(long term) throws IOException {
         patched().installSnapshot(oldSnapshot(term));
 
         assertThat(configurationIndex()).isEqualTo(latest.getIndex());

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Fails when Ratis no longer needs a part of {@link ImmediateCommitAppender}. A {@link PlayedPeer} relays the requests
+ * Fails when Ratis no longer needs a part of {@link ImmediateCommitAppender}. A {@link FakePeer} relays the requests
  * of a real leader to a real follower. The only entry is the one with which the leader begins its term.
  */
 @Isolated("one test observes the requests of all leaders in this process")
@@ -47,11 +47,11 @@ class ImmediateCommitAppenderNeededTest {
     @TempDir
     private Path directory;
 
-    private PlayedPeer relay;
+    private FakePeer relay;
 
     @BeforeEach
     void startRelay() throws IOException {
-        relay = new PlayedPeer("n2");
+        relay = new FakePeer("n2");
     }
 
     /** Closes the relay first, because a leader waits three seconds for its open streams. */
@@ -65,7 +65,7 @@ class ImmediateCommitAppenderNeededTest {
     }
 
     @Test
-    void aLeaderReportsACommitOnlyWithTheNextHeartbeat() throws Exception {
+    void ratisReportsCommitOnlyWithNextHeartbeat() throws Exception {
         CompletableFuture<Long> confirmedNanos = new CompletableFuture<>();
         CompletableFuture<Long> reportedNanos = new CompletableFuture<>();
         PlainRatis follower = startFollower();
@@ -92,7 +92,7 @@ class ImmediateCommitAppenderNeededTest {
 
     /** Ratis numbers each attempt to build a request, including the attempts that find nothing to send. */
     @Test
-    void aLeaderWithoutAConnectionRunsABusyLoopBetweenHeartbeats() throws Exception {
+    void ratisBusyLoopsWhileFollowerIsUnreachable() throws Exception {
         List<Long> callIds = new CopyOnWriteArrayList<>();
         PlainRatis follower = startFollower();
         relay.appends = follower.server::appendEntriesAsync;
@@ -105,7 +105,7 @@ class ImmediateCommitAppenderNeededTest {
             }
             return true;
         });
-        // On a busy host the loop may get no processor between some of the heartbeats.
+        // One busy interval is enough, because on a loaded host the loop may not be scheduled between some heartbeats.
         await(fixed("pauses while it has no connection", "ImmediateCommitAppender.getWaitTimeMs"))
                 .until(() -> IntStream.range(1, callIds.size())
                         .anyMatch(i -> callIds.get(i) - callIds.get(i - 1) > BUSY_ATTEMPTS));
@@ -113,7 +113,7 @@ class ImmediateCommitAppenderNeededTest {
 
     /** The follower stores the entry, so the answers to heartbeats do not show that anything was lost. */
     @Test
-    void aLeaderDoesNotResendAnEntryWhoseConfirmationWasLost() throws Exception {
+    void ratisDoesNotResendEntryWhoseAcknowledgementWasLost() throws Exception {
         AtomicBoolean isLost = new AtomicBoolean();
         List<AppendEntriesRequestProto> laterRequests = new CopyOnWriteArrayList<>();
         PlainRatis follower = startFollower();
@@ -137,7 +137,7 @@ class ImmediateCommitAppenderNeededTest {
     }
 
     @Test
-    void aSignalIsLostIfNoThreadWaitsForIt() throws InterruptedException {
+    void ratisLosesSignalIfNoThreadIsWaiting() throws InterruptedException {
         AwaitForSignal events = new AwaitForSignal("events");
         events.signal();
         assertThat(events.await(1, TimeUnit.MILLISECONDS))

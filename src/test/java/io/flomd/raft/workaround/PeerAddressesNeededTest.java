@@ -20,10 +20,10 @@ class PeerAddressesNeededTest {
     private Path directory;
 
     @Test
-    void aServerCallsTheFirstAddressOfAPeerAfterANewOneIsCommitted() throws Exception {
+    void ratisKeepsUsingOldAddressAfterNewOneIsCommitted() throws Exception {
         RaftPeer self = member("n1");
-        try (PlayedPeer before = new PlayedPeer("n2");
-                PlayedPeer after = new PlayedPeer("n2");
+        try (FakePeer before = new FakePeer("n2");
+                FakePeer after = new FakePeer("n2");
                 PlainRatis node = new PlainRatis(directory, List.of(self, before.member))) {
             LogEntryProto.Builder move = LogEntryProto.newBuilder()
                     .setTerm(1)

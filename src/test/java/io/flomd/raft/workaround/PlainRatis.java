@@ -34,7 +34,7 @@ import org.awaitility.core.ConditionFactory;
 import org.slf4j.LoggerFactory;
 
 /**
- * A server of Ratis on the loopback address, with the stock gRPC transport and no workaround. By default the server
+ * A Ratis server on the loopback address, with the stock gRPC transport and no workaround. By default the server
  * neither starts an election nor steps down, so the speed of the host does not change its role.
  */
 final class PlainRatis implements AutoCloseable {

@@ -48,7 +48,7 @@ class SequentialAppendsNeededTest {
     }
 
     @Test
-    void aFollowerConfirmsAnEntryOfANewLeaderThatItHasNotStored() throws Exception {
+    void ratisAcknowledgesNewLeadersEntryWithoutStoringIt() throws Exception {
         follower.blockWrites();
         CompletableFuture<AppendEntriesReplyProto> first =
                 send(follower.requestFrom(firstLeader, 1).addEntries(entry(1, 0)));
@@ -67,7 +67,7 @@ class SequentialAppendsNeededTest {
 
     /** Ratis makes this mistake only if the heartbeat also commits an entry that is already written. */
     @Test
-    void aFollowerReportsAnEntryAsCommittedThatItHasNotWritten() throws Exception {
+    void ratisReportsUnwrittenEntryAsCommitted() throws Exception {
         resultOf(send(follower.requestFrom(firstLeader, 1).addEntries(entry(1, 0))));
         follower.blockWrites();
         CompletableFuture<AppendEntriesReplyProto> blocked = send(

@@ -17,39 +17,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How a node handles its disk at startup. */
+/** Tests how a node opens and checks its data directory. */
 @MostlyWaits
-class DiskTest {
+class DataDirectoryTest {
     @TempDir
     private Path root;
 
     @Test
-    void aSnapshotIsReadAsItWasWrittenAndDamageIsFound() throws IOException {
-        Path file = root.resolve("snapshot");
-        List<byte[]> segments = List.of(new byte[] {1, 2, 3}, new byte[100_000], new byte[] {4});
-        SnapshotFile.write(file, segments.iterator(), () -> false);
-        assertThat(read(file)).containsExactlyElementsOf(segments);
-        byte[] whole = Files.readAllBytes(file);
-        for (int at = 0; at < whole.length; at += 997) {
-            byte[] damaged = whole.clone();
-            damaged[at] ^= 1;
-            Files.write(file, damaged);
-            assertThatThrownBy(() -> read(file)).hasStackTraceContaining("is damaged at offset");
-        }
-        Files.write(file, Arrays.copyOf(whole, whole.length - 3));
-        assertThatThrownBy(() -> read(file)).isInstanceOf(UncheckedIOException.class);
-    }
-
-    private static List<byte[]> read(Path file) throws IOException {
-        List<byte[]> read = new ArrayList<>();
-        try (SnapshotFile segments = SnapshotFile.open(file)) {
-            segments.forEachRemaining(read::add);
-        }
-        return read;
-    }
-
-    @Test
-    void aDirectoryIsOfOneProcessAndOneNode() throws IOException {
+    void refusesDirectoryThatIsInUseOrBelongsToAnotherNodeOrProgram() throws IOException {
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             try (DataDirectory open = DataDirectory.open(nodes.settings("n1"))) {
                 open.store(open.record().prepared(new UUID(1, 2), List.of()).member());
@@ -87,7 +62,7 @@ class DiskTest {
     }
 
     @Test
-    void aMemberFromAnEarlierReleaseKeepsItsIdAndItsFormat() throws IOException {
+    void memberFromEarlierReleaseKeepsItsIdAndFileFormat() throws IOException {
         UUID cluster = new UUID(1, 2);
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             new LogFolder(root.resolve("n1/raft/" + NodeRecord.logOf(cluster))).create();
@@ -98,7 +73,7 @@ class DiskTest {
             assertThat(idOf(nodes.settings("n1"))).isEqualTo("n1");
             assertThat(record).content().startsWith("format=2\n");
 
-            // From then on a copy cannot pass for another member.
+            // Now that the id is stored, editing the node name does not turn a copy into another member.
             Files.writeString(record, Files.readString(record).replace("node=n1", "node=n2"));
             nodes.copyDisk("n1", "n2");
             assertThatThrownBy(() -> idOf(nodes.settings("n2")))
@@ -108,7 +83,7 @@ class DiskTest {
     }
 
     @Test
-    void anEmptyLogThatACrashLeftBeforeTheNodeJoinedIsDeleted() throws IOException {
+    void deletesEmptyLogLeftByCrashDuringJoin() throws IOException {
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             idOf(nodes.settings("n1"));
             Path log = root.resolve("n1/raft/" + new UUID(1, 2));
@@ -119,7 +94,7 @@ class DiskTest {
     }
 
     @Test
-    void theLogHasALengthWhileFilesComeAndGo() throws Exception {
+    void measuresLogSizeWhileFilesAreCreatedAndDeleted() throws Exception {
         UUID cluster = new UUID(1, 2);
         try (TestNodes nodes = new TestNodes(root, 1, null);
                 DataDirectory open = DataDirectory.open(nodes.settings("n1"))) {

@@ -7,17 +7,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine's timer in virtual time. It counts time that passes, so a clock that runs slower or quicker makes it early
- * or late.
+ * The engine's timer in virtual time. Like a real timer, it waits for a duration, so it fires early or late if the
+ * clock's speed changes.
  */
-final class PlayedTimer implements EngineTimer {
+final class SimulatedTimer implements EngineTimer {
     private final LateEngine.Later scheduler;
     private final EngineClock clock;
     private @Nullable Runnable onDue;
     private long deadlineMicros = Long.MAX_VALUE;
     private long current;
 
-    PlayedTimer(LateEngine.Later scheduler, EngineClock clock) {
+    SimulatedTimer(LateEngine.Later scheduler, EngineClock clock) {
         this.scheduler = scheduler;
         this.clock = clock;
     }

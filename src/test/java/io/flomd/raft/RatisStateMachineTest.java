@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** A node loses its leadership at the moment of its first proposal. */
+/** Tests that {@link RatisStateMachine} does not deadlock if a node loses leadership during its first proposal. */
 @MostlyWaits
-class LeadershipNotifierTest {
-    /** Point at which Ratis accepts a proposal and has not yet acquired the lock of its server. */
+class RatisStateMachineTest {
+    /** The code injection point at which Ratis has accepted a proposal but not yet acquired its server lock. */
     private static final String APPEND = "RaftServerImpl.appendTransaction";
 
     private final Logger ratis = (Logger) LoggerFactory.getLogger("org.apache.ratis.server.RaftServer$Division");
@@ -33,7 +33,10 @@ class LeadershipNotifierTest {
     @TempDir
     private Path root;
 
-    /** Ratis logs the loss while it holds that lock, and before it reports the loss. */
+    /**
+     * Pauses Ratis while it steps down. Ratis logs the step-down while it holds its server lock, before it notifies the
+     * state machine.
+     */
     private final class LeadershipLoss extends UnsynchronizedAppenderBase<ILoggingEvent> {
         private final String node;
 
@@ -63,7 +66,7 @@ class LeadershipNotifierTest {
     }
 
     @Test
-    void noThreadWaitsForEver() throws Exception {
+    void doesNotDeadlockWhenLeadershipIsLostDuringFirstProposal() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             String first = nodes.leader();
             String next = nodes.follower();

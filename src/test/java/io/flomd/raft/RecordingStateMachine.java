@@ -13,15 +13,18 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
-/** State machine that keeps each entry once, as text. Callers may repeat a proposal whose result is unknown. */
-final class Journal implements ReplicatedStateMachine {
+/**
+ * A state machine that records the entries as text. It ignores duplicates, because callers may repeat a proposal whose
+ * result is unknown.
+ */
+final class RecordingStateMachine implements ReplicatedStateMachine {
     final List<String> messages = new CopyOnWriteArrayList<>();
     final List<String> leaderships = new CopyOnWriteArrayList<>();
     private final Map<String, String> removals;
     private final Set<String> entries = new LinkedHashSet<>();
     private long lastIndex = -1;
     int restored;
-    /** Time by which the clock of its node is ahead. */
+    /** The microseconds by which this node's clock is ahead. */
     volatile long clockErrorMicros;
     /** Runs when this node becomes the leader. */
     volatile Runnable onLeading = () -> {};
@@ -34,12 +37,12 @@ final class Journal implements ReplicatedStateMachine {
 
     final AtomicInteger attemptsToBar = new AtomicInteger();
 
-    Journal() {
+    RecordingStateMachine() {
         this(new ConcurrentHashMap<>());
     }
 
     /** @param removals shared by the nodes of a cluster, because the real state machine replicates them */
-    Journal(Map<String, String> removals) {
+    RecordingStateMachine(Map<String, String> removals) {
         this.removals = removals;
     }
 

@@ -19,9 +19,9 @@ import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 
-/** Simulated leader of a later term than any real one, as seen by a follower. */
-final class PlayedLeader implements AutoCloseable, StreamObserver<AppendEntriesReplyProto> {
-    /** Later than any term of the real nodes. */
+/** A fake leader that sends AppendEntries requests to a real follower. */
+final class FakeLeader implements AutoCloseable, StreamObserver<AppendEntriesReplyProto> {
+    /** A term that is higher than any term of the real nodes. */
     private static final long FIRST_TERM = 1_000;
 
     final List<AppendEntriesReplyProto> replies = new CopyOnWriteArrayList<>();
@@ -33,12 +33,12 @@ final class PlayedLeader implements AutoCloseable, StreamObserver<AppendEntriesR
     /** Term of the last entry in the follower's log. */
     long previousTerm;
 
-    /** Last entry that is committed. */
+    /** The commit index that this leader reports. */
     long committed;
 
     private long calls;
 
-    PlayedLeader(TestNodes nodes, String leader, String follower) throws Exception {
+    FakeLeader(TestNodes nodes, String leader, String follower) throws Exception {
         this.nodes = nodes;
         UUID cluster = Objects.requireNonNull(NodeRecord.of(
                         Files.readAllBytes(nodes.settings(follower).directory().resolve("node")))
@@ -55,7 +55,7 @@ final class PlayedLeader implements AutoCloseable, StreamObserver<AppendEntriesR
         requests = RaftServerProtocolServiceGrpc.newStub(channel).appendEntries(this);
     }
 
-    /** Finds the term of the last entry, and appends an entry of its own term. */
+    /** Finds the term of the follower's last entry by trial, and appends an entry with this leader's term. */
     void begin() {
         long next = nextIndex();
         for (previousTerm = 1; previousTerm < term; previousTerm++) {
@@ -108,7 +108,7 @@ final class PlayedLeader implements AutoCloseable, StreamObserver<AppendEntriesR
 
     @Override
     public void onError(Throwable failure) {
-        nodes.broken.add("the leader's stream: " + failure);
+        nodes.fatalErrors.add("the leader's stream: " + failure);
     }
 
     @Override

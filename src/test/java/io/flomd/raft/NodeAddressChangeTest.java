@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-class MovingNodeTest {
+class NodeAddressChangeTest {
     /** Java and gRPC would each cache the old address for 30 s. */
     private static final long LIMIT_MILLIS = 20_000;
 
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
-    void aNodeUnderANewAddressIsFoundByItsName(@TempDir Path folder) throws Exception {
+    void reconnectsSoonWhenHostNameResolvesToNewAddress(@TempDir Path folder) throws Exception {
         Path hosts = folder.resolve("hosts");
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

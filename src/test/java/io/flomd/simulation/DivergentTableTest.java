@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
-/** A node whose table goes another way, by one lock that ends without a reason, stops, and no other. */
-class DifferentTableTest {
+/** Injects a bug that makes one node's table diverge, and checks that this node, and no other, stops. */
+class DivergentTableTest {
     private static final int MAX_SEEDS = 20;
     private static final String ENGINE = "src/main/java/io/flomd/cluster/ReplicatedEngine.java";
     private static final String PLANTED = """
@@ -19,7 +19,7 @@ class DifferentTableTest {
                     | $""";
 
     @Test
-    void isFoundAndTheRightNodeStops() throws ReflectiveOperationException {
+    void onlyNodeWithDivergentTableStops() throws ReflectiveOperationException {
         LongFunction<String> simulation =
                 SeededCluster.WITH_FAULTS.of(new ChangedSource(List.of(new Change(ENGINE, "apply", "apply", PLANTED))));
         int stopped = 0;
@@ -30,7 +30,8 @@ class DifferentTableTest {
                     .as("seed %s", seed)
                     .satisfiesAnyOf(
                             none -> assertThat(none).isNull(),
-                            // Until it is found the node may be wrong about what its clients hold.
+                            // Other failures are expected until the divergence is detected, but no node may take n2's
+                            // table for the correct one.
                             wrong -> assertThat(wrong).doesNotContain("that of n2"));
         }
         assertThat(stopped).isPositive();

@@ -18,7 +18,7 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.util.NetUtils;
 
 /** A simulated member that grants every vote at once, and lets the test answer the requests of a leader. */
-final class PlayedPeer extends RaftServerProtocolServiceImplBase implements AutoCloseable {
+final class FakePeer extends RaftServerProtocolServiceImplBase implements AutoCloseable {
     final RaftPeer member;
     final AtomicInteger voteRequests = new AtomicInteger();
 
@@ -32,7 +32,7 @@ final class PlayedPeer extends RaftServerProtocolServiceImplBase implements Auto
         CompletableFuture<AppendEntriesReplyProto> answer(AppendEntriesRequestProto request) throws IOException;
     }
 
-    PlayedPeer(String name) throws IOException {
+    FakePeer(String name) throws IOException {
         member = PlainRatis.member(name);
         server = NettyServerBuilder.forAddress(NetUtils.createSocketAddr(member.getAddress()))
                 .addService(this)

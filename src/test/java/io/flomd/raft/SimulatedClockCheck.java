@@ -4,8 +4,11 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Clocks of the other nodes that a simulated node has received since its election, and its decision. */
-public final class PlayedClocks {
+/**
+ * Collects the times that a simulated node receives from the other members after its election, and acts on the decision
+ * of {@link ClockComparison}.
+ */
+public final class SimulatedClockCheck {
     public static final Duration TOLERANCE = Duration.ofSeconds(10);
 
     private final int members;
@@ -14,7 +17,7 @@ public final class PlayedClocks {
     private final Map<String, Long> differences = new HashMap<>();
     private boolean isDecided;
 
-    public PlayedClocks(int members, Runnable lead, Runnable handOver) {
+    public SimulatedClockCheck(int members, Runnable lead, Runnable handOver) {
         this.members = members;
         this.lead = lead;
         this.handOver = handOver;

@@ -13,13 +13,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A socket as systemd has it for reports of services, and what came. */
-public final class HeardBySystemd extends SimpleChannelInboundHandler<DomainDatagramPacket> implements AutoCloseable {
+/** A stand-in for systemd's notification socket that records the messages it receives. */
+public final class SystemdNotifySocket extends SimpleChannelInboundHandler<DomainDatagramPacket> implements AutoCloseable {
     private final EventLoopGroup thread = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
     private final List<String> messages = new CopyOnWriteArrayList<>();
 
-    /** @param socket a path, or NUL and the name of an abstract socket */
-    public HeardBySystemd(String socket) {
+    /** @param socket a path, or a NUL character followed by the name of an abstract socket */
+    public SystemdNotifySocket(String socket) {
         new Bootstrap()
                 .group(thread)
                 .channel(EpollDomainDatagramChannel.class)
@@ -28,7 +28,7 @@ public final class HeardBySystemd extends SimpleChannelInboundHandler<DomainData
                 .syncUninterruptibly();
     }
 
-    /** All lines so far. */
+    /** Returns all lines received so far. */
     public List<String> lines() {
         return messages.stream().flatMap(String::lines).toList();
     }

@@ -6,10 +6,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Calls back every few milliseconds, whatever is set: a node lives by real time, while a test may let the clock of its
- * table stand still, or move it by hours.
+ * A timer that fires every few milliseconds, whatever deadline is set. A node must send heartbeats in real time, even
+ * while a test stops the table's clock or advances it by hours.
  */
-final class SteadyBeat implements EngineTimer {
+final class PeriodicTimer implements EngineTimer {
     private static final long MILLIS = 10;
 
     private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor(task -> {
@@ -36,7 +36,7 @@ final class SteadyBeat implements EngineTimer {
 
     @Override
     public void fired() {
-        // The next beat comes by itself.
+        // The timer is periodic, so there is nothing to reset.
     }
 
     @Override

@@ -11,8 +11,8 @@ import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.jspecify.annotations.Nullable;
 
-/** Server of a node without a log, which accepts every message and gives these answers. */
-final class AnsweringNode implements AutoCloseable {
+/** A stub of a node without a log. It accepts every message, and answers calls with the given handlers. */
+final class StubNode implements AutoCloseable {
     private final String host;
     private final Server server;
 
@@ -20,7 +20,7 @@ final class AnsweringNode implements AutoCloseable {
      * @param host loopback address
      * @param port 0 for any free one
      */
-    AnsweringNode(
+    StubNode(
             String host,
             int port,
             @Nullable NodeIdentity identity,
@@ -33,13 +33,13 @@ final class AnsweringNode implements AutoCloseable {
                 .start();
     }
 
-    /** Answers each change with this word. */
-    AnsweringNode(String host, int port, @Nullable NodeIdentity identity, String word) throws IOException {
+    /** Creates a stub that answers every change request with this text. */
+    StubNode(String host, int port, @Nullable NodeIdentity identity, String word) throws IOException {
         this(host, port, identity, Map.of(NodeMessages.CHANGE, NodeService.ofText(change -> word)));
     }
 
-    /** Answers only handshakes. */
-    AnsweringNode(int port, UnaryOperator<NodeHandshake> onMeet) throws IOException {
+    /** Creates a stub that answers only handshakes. */
+    StubNode(int port, UnaryOperator<NodeHandshake> onMeet) throws IOException {
         this(
                 "127.0.0.1",
                 port,
@@ -55,7 +55,7 @@ final class AnsweringNode implements AutoCloseable {
         return new NodeHandshake(record, 0, new NodeSettings.Release("of the test", 2), List.of(own), true, -1, "");
     }
 
-    /** Returns the handshake that a node of release a51e15c sends, whose first member is n1. */
+    /** Returns a handshake in the format of release 0.4 (a51e15c), with n1 as the only listed member. */
     static NodeHandshake earlierHandshake(String name, String state, String cluster) {
         return NodeHandshake.of(Utf8.encode("format=2\nnode=" + name + "\nstate=" + state + "\ncluster=" + cluster
                 + "\nmembers=n1=host1:28016\nremoval=\nlevel=2\nknows=3\nrelease=a51e15c\nsettings=n1=host1:28016\n"));

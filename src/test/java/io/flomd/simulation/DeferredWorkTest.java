@@ -11,10 +11,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * What a table leaves to its next commands is never forgotten. It does two or three things at a time here, and not
- * hundreds, so that nearly every command leaves something.
+ * Tests that the table never forgets work that it defers to later commands. The table is recompiled to process two or
+ * three items per command instead of hundreds, so that nearly every command defers work.
  */
-class SmallSlicesTest {
+class DeferredWorkTest {
     private static final String LOCK = "src/main/java/io/flomd/table/";
     private static final String TABLE = LOCK + "LockTable.java";
     private static final int CLUSTERS = 15;
@@ -35,7 +35,7 @@ class SmallSlicesTest {
     }
 
     @Test
-    void whoeverFitsIsServedOrADeadlineIsDue() throws ReflectiveOperationException {
+    void grantableWaiterIsEitherGrantedOrScheduledWhenWorkIsDeferred() throws ReflectiveOperationException {
         ((Runnable) small.loadClass("io.flomd.table.SlicedTraces")
                         .getConstructor()
                         .newInstance())
@@ -43,7 +43,7 @@ class SmallSlicesTest {
     }
 
     @Test
-    void clustersAgreeAndForgetNobody() throws ReflectiveOperationException {
+    void clusterStaysConsistentWhenWorkIsDeferred() throws ReflectiveOperationException {
         LongFunction<String> simulation = SeededCluster.WITH_FAULTS.of(small);
         for (long seed = 0; seed < Seeds.runs(CLUSTERS); seed++) {
             assertThat(simulation.apply(seed)).as("seed %s", seed).isNull();
