@@ -12,21 +12,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the whole log before Ratis opens it. A power failure can leave an incomplete last record. No client has seen
- * it confirmed, so it is truncated. Other damage may affect confirmed entries, so the node refuses to start.
+ * Checks the whole Raft log before Ratis opens it. A power failure can leave the last record incomplete. This node has
+ * never acknowledged such a record, so it is safe to truncate. Any other damage may affect acknowledged entries, so the
+ * node refuses to start.
  */
 final class LogRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
 
-    private static final byte[] HEADER = Texts.bytes(LogFile.HEADER);
+    private static final byte[] HEADER = Utf8.encode(LogFile.HEADER);
 
     private LogRecovery() {}
 
     /**
      * Checks all files of the log and truncates an incomplete last record.
      *
-     * @param directory need not exist
-     * @throws DamagedFileException if a power failure does not explain the damage
+     * @param directory the folder with the log files, which need not exist
+     * @throws DamagedFileException if there is damage that a power failure cannot explain
      */
     static void check(Path directory) throws IOException {
         for (LogFile file : LogFile.all(directory)) {
@@ -36,7 +37,7 @@ final class LogRecovery {
 
     private static void check(Path file, boolean mayBeTorn) throws IOException {
         ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(file));
-        int end = written(content);
+        int end = dataEnd(content);
         checkHeader(file, content, end, mayBeTorn);
         int at = HEADER.length;
         while (at < end) {
@@ -45,14 +46,17 @@ final class LogRecovery {
                 if (!mayBeTorn || !TornRecord.isTorn(content, at, end)) {
                     throw new DamagedFileException(file, at, "a record of the log has another checksum");
                 }
-                cut(file, at, end);
+                truncate(file, at, end);
                 return;
             }
             at = next;
         }
     }
 
-    /** Checks the header, which is on disk before the first record is written. */
+    /**
+     * Checks the file's header. Ratis syncs it before the first record, so only a file without records may lack part of
+     * it.
+     */
     private static void checkHeader(Path file, ByteBuffer content, int end, boolean mayBeTorn) throws IOException {
         byte[] found = new byte[Math.min(end, HEADER.length)];
         content.get(0, found);
@@ -62,7 +66,7 @@ final class LogRecovery {
         }
     }
 
-    private static void cut(Path file, int from, int end) throws IOException {
+    private static void truncate(Path file, int from, int end) throws IOException {
         LOG.warn("{} ends with an incomplete record at offset {}, which is removed", file, from);
         ByteBuffer zeros = ByteBuffer.allocate(end - from);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
@@ -74,7 +78,7 @@ final class LogRecovery {
     }
 
     /** Returns the offset after the last byte that is not zero. */
-    private static int written(ByteBuffer content) {
+    private static int dataEnd(ByteBuffer content) {
         int end = content.limit();
         while (end > 0 && content.get(end - 1) == 0) {
             end--;

@@ -4,8 +4,8 @@ import io.flomd.raft.LogFile.LogRecord;
 import java.nio.ByteBuffer;
 
 /**
- * Distinguishes a last record that was never complete from one that was damaged later. A power failure leaves unwritten
- * sectors, which contain zeros. A changed bit leaves no such hole.
+ * Distinguishes a torn write from later corruption in the last record of a log file. A power failure during a write
+ * leaves unwritten sectors, which read as zeros because the file is preallocated. A flipped bit leaves no such gap.
  */
 final class TornRecord {
     private static final int SECTOR_BYTES = 512;
@@ -21,7 +21,8 @@ final class TornRecord {
     }
 
     /**
-     * Whether the record at this offset is the last one, and lacks its end or a sector.
+     * Whether the record at offset {@code at} is the last one in the file, and either its end or one of its sectors was
+     * never written.
      *
      * @param dataEnd offset after the last byte of the file that is not zero
      */
@@ -33,13 +34,16 @@ final class TornRecord {
         if (hasFlippedLengthBit()) {
             return false;
         }
-        long end = LogRecord.announcedEnd(content, at);
+        long end = LogRecord.declaredEnd(content, at);
         return end == LogRecord.UNKNOWN
-                ? lacksItsLength() && !isFollowedByIntactRecord()
-                : dataEnd <= end && (lacksItsEnd(end) || lacksASector(end));
+                ? isLengthMissing() && !isFollowedByIntactRecord()
+                : dataEnd <= end && (isEndMissing(end) || isSectorMissing(end));
     }
 
-    /** Whether one changed bit in the length explains the damage. Such a record seems to end elsewhere. */
+    /**
+     * Whether flipping one bit of the length field makes the record valid. Such a record is corrupt, although its wrong
+     * length can make it look incomplete.
+     */
     private boolean hasFlippedLengthBit() {
         ByteBuffer copy = ByteBuffer.allocate(content.limit() - at);
         copy.put(content.slice(at, copy.limit())).flip();
@@ -57,7 +61,7 @@ final class TornRecord {
     }
 
     /** Whether part of the length is in an unwritten sector or after the end of the data. */
-    private boolean lacksItsLength() {
+    private boolean isLengthMissing() {
         int zero = at;
         while (zero < dataEnd && content.get(zero) != 0) {
             zero++;
@@ -67,33 +71,34 @@ final class TornRecord {
 
     private boolean isFollowedByIntactRecord() {
         for (int next = at + 1; next < dataEnd; next++) {
-            long end = LogRecord.announcedEnd(content, next);
+            long end = LogRecord.declaredEnd(content, next);
             // The checksum may end with zeros.
-            if (end >= dataEnd && end < dataEnd + LogRecord.SUM_BYTES && LogRecord.end(content, next) > 0) {
+            if (end >= dataEnd && end < dataEnd + LogRecord.CHECKSUM_BYTES && LogRecord.end(content, next) > 0) {
                 return true;
             }
         }
         return false;
     }
 
-    private boolean lacksItsEnd(long end) {
+    private boolean isEndMissing(long end) {
         long missing = end - dataEnd;
-        if (missing <= 0 || missing >= LogRecord.SUM_BYTES) {
+        if (missing <= 0 || missing >= LogRecord.CHECKSUM_BYTES) {
             return missing > 0;
         }
-        // Compare only the bytes that exist. They must match, because checksums may end with zeros.
-        int sumAt = (int) end - LogRecord.SUM_BYTES;
+        // Part of the checksum reads as zeros, but a complete checksum may end with zeros too. The record is torn only
+        // if the written bytes match the expected checksum and a single flipped bit cannot explain the rest.
+        int sumAt = (int) end - LogRecord.CHECKSUM_BYTES;
         int found = 0;
-        for (int i = 0; i < LogRecord.SUM_BYTES; i++) {
+        for (int i = 0; i < LogRecord.CHECKSUM_BYTES; i++) {
             found = (found << Byte.SIZE) | (sumAt + i < dataEnd ? content.get(sumAt + i) & 0xFF : 0);
         }
-        int difference = found ^ LogRecord.sum(content, at, (int) end);
+        int difference = found ^ LogRecord.checksum(content, at, (int) end);
         return (difference >>> (Byte.SIZE * missing)) == 0
                 && (end > content.limit() || Integer.bitCount(difference) > 1);
     }
 
-    /** Whether a sector is unwritten. Ignores the first and the last one. */
-    private boolean lacksASector(long end) {
+    /** Whether a sector that lies entirely within the record contains only zeros. */
+    private boolean isSectorMissing(long end) {
         for (int sector = sectorEnd(at); sector + SECTOR_BYTES <= end; sector += SECTOR_BYTES) {
             if (isZero(sector, sector + SECTOR_BYTES)) {
                 return true;
