@@ -11,10 +11,10 @@ import java.util.List;
  * Checks requests against the access rules, and reports denied ones. Thread-safe if its listener is.
  *
  * @param rules rules that are checked first
- * @param always rules that decide if the others do not, also in a dry run
+ * @param fallback rules that decide if the others do not, also in a dry run
  * @param isDryRun whether {@code rules} only report what they would deny
  */
-public record AccessControl(AccessRules rules, AccessRules always, boolean isDryRun, Listener listener) {
+public record AccessControl(AccessRules rules, AccessRules fallback, boolean isDryRun, Listener listener) {
     /** Allows everything except a shutdown. */
     public static final AccessControl OPEN = new AccessControl(
             AccessRules.of(List.of("deny what=shutdown")),
@@ -53,7 +53,7 @@ public record AccessControl(AccessRules rules, AccessRules always, boolean isDry
 
     private boolean allows(AccessSubject subject, AccessAction action, ResourceName resource, LockMode mode) {
         // Most servers have no such rules, which saves creating a request.
-        return !(rules.areAbout(action) || always.areAbout(action))
+        return !(rules.hasRuleFor(action) || fallback.hasRuleFor(action))
                 || allows(new AccessRequest(subject, action, resource, mode));
     }
 
@@ -77,6 +77,6 @@ public record AccessControl(AccessRules rules, AccessRules always, boolean isDry
     }
 
     private AccessDecision decision(AccessRequest request, AccessDecision first) {
-        return isDryRun || first.rule().isEmpty() ? always.decide(request) : first;
+        return isDryRun || first.rule().isEmpty() ? fallback.decide(request) : first;
     }
 }

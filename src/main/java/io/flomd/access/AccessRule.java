@@ -31,14 +31,14 @@ record AccessRule(
         List<ResourcePattern> resources,
         Set<ResourceType> types,
         Set<LockMode> modes) {
-    boolean isAbout(AccessRequest request) {
+    boolean matches(AccessRequest request) {
         return actions.contains(request.action())
-                && isFrom(request.subject())
-                && isOf(request.subject())
-                && isOfResource(request);
+                && matchesAddress(request.subject())
+                && matchesPrincipal(request.subject())
+                && matchesResource(request);
     }
 
-    private boolean isFrom(AccessSubject subject) {
+    private boolean matchesAddress(AccessSubject subject) {
         if (networks.isEmpty() && !unix) {
             return true;
         }
@@ -48,20 +48,20 @@ record AccessRule(
         return subject.address() != null && networks.stream().anyMatch(network -> network.contains(subject.address()));
     }
 
-    private boolean isOf(AccessSubject subject) {
+    private boolean matchesPrincipal(AccessSubject subject) {
         return principals.isEmpty()
                 || subject.principals().stream()
                         .map(name -> name.getBytes(StandardCharsets.UTF_8))
                         .anyMatch(name -> principals.stream().anyMatch(pattern -> pattern.matches(name)));
     }
 
-    private boolean isOfResource(AccessRequest request) {
+    private boolean matchesResource(AccessRequest request) {
         if (request.resource() == null || request.mode() == null) {
             return resources.isEmpty() && types.isEmpty() && modes.isEmpty();
         }
         return (types.isEmpty() || types.contains(request.resource().type()))
                 && (modes.isEmpty() || modes.contains(request.mode()))
-                && ResourcePattern.areAbout(resources, request.resource(), allows);
+                && ResourcePattern.match(resources, request.resource(), allows);
     }
 
     /**
@@ -82,7 +82,7 @@ record AccessRule(
          *
          * @param wholly whether they must cover all of the resource, or only some part of it
          */
-        static boolean areAbout(List<ResourcePattern> patterns, ResourceName resource, boolean wholly) {
+        static boolean match(List<ResourcePattern> patterns, ResourceName resource, boolean wholly) {
             byte[] name = resource.toBytes();
             if (patterns.isEmpty() || patterns.stream().anyMatch(pattern -> pattern.glob.matches(name))) {
                 return true;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * once.
  */
 final class AccessRuleReader {
-    private static final Set<AccessAction> OF_RESOURCES = Arrays.stream(AccessAction.values())
+    private static final Set<AccessAction> RESOURCE_ACTIONS = Arrays.stream(AccessAction.values())
             .filter(AccessAction::hasResource)
             .collect(Collectors.toCollection(() -> EnumSet.noneOf(AccessAction.class)));
 
@@ -84,12 +84,12 @@ final class AccessRuleReader {
     private AccessRule rule(boolean allows) {
         boolean ofResources = !resources.isEmpty() || !types.isEmpty() || !modes.isEmpty();
         if (actions.isEmpty()) {
-            actions.addAll(ofResources ? OF_RESOURCES : EnumSet.allOf(AccessAction.class));
+            actions.addAll(ofResources ? RESOURCE_ACTIONS : EnumSet.allOf(AccessAction.class));
             actions.removeIf(action -> allows && action.mustBeNamed());
-        } else if (ofResources && !OF_RESOURCES.containsAll(actions)) {
+        } else if (ofResources && !RESOURCE_ACTIONS.containsAll(actions)) {
             throw bad(
                     "says resource, types or modes of what is done to no resource",
-                    "with them, what=" + words(OF_RESOURCES.stream().map(AccessAction::word)));
+                    "with them, what=" + words(RESOURCE_ACTIONS.stream().map(AccessAction::word)));
         }
         return new AccessRule(
                 String.valueOf(index),
@@ -137,12 +137,12 @@ final class AccessRuleReader {
         }
     }
 
-    /** @param mistakes returns what to write instead of a pattern that matches nothing; null for other patterns */
+    /** @param validator returns what to write instead of a pattern that matches nothing; null for other patterns */
     private <T> T pattern(
-            Function<String, T> maker, Function<String, @Nullable String> mistakes, String word, String value) {
+            Function<String, T> parser, Function<String, @Nullable String> validator, String word, String value) {
         try {
-            T pattern = maker.apply(value);
-            String allowed = mistakes.apply(value);
+            T pattern = parser.apply(value);
+            String allowed = validator.apply(value);
             if (allowed != null) {
                 throw bad("has '" + word + "', which names nothing", allowed);
             }

@@ -49,14 +49,14 @@ public final class AccessRules {
 
     public AccessDecision decide(AccessRequest request) {
         for (AccessRule rule : rules) {
-            if (rule.isAbout(request)) {
+            if (rule.matches(request)) {
                 return new AccessDecision(rule.allows(), rule.name());
             }
         }
         return AccessDecision.OPEN;
     }
 
-    boolean areAbout(AccessAction action) {
+    boolean hasRuleFor(AccessAction action) {
         return actions.contains(action);
     }
 

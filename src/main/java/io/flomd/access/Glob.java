@@ -13,11 +13,11 @@ final class Glob {
 
     private final String pattern;
     /** Final state. A state is the number of matched bytes of the pattern, without stars. */
-    private final int last;
+    private final int acceptState;
     /** For each byte, the states that it advances. */
-    private final long[][] advanced = new long[256][];
+    private final long[][] transitions = new long[256][];
     /** States before a star, which every byte keeps. */
-    private final long[] kept;
+    private final long[] selfLoops;
 
     /**
      * @param ignoreCase whether case is ignored for ASCII letters
@@ -30,52 +30,52 @@ final class Glob {
         }
         this.pattern = pattern;
         int words = bytes.length / 64 + 1;
-        kept = new long[words];
-        for (int i = 0; i < advanced.length; i++) {
-            advanced[i] = new long[words];
+        selfLoops = new long[words];
+        for (int i = 0; i < transitions.length; i++) {
+            transitions[i] = new long[words];
         }
         int state = 0;
         for (byte part : bytes) {
             if (part == '*') {
-                set(kept, state);
+                set(selfLoops, state);
             } else {
-                for (int value = 0; value < advanced.length; value++) {
+                for (int value = 0; value < transitions.length; value++) {
                     if (part == '?' || fold(value, ignoreCase) == fold(part & 0xff, ignoreCase)) {
-                        set(advanced[value], state);
+                        set(transitions[value], state);
                     }
                 }
                 state++;
             }
         }
-        last = state;
+        acceptState = state;
     }
 
     boolean matches(byte[] text) {
         long[] states = run(text);
-        return ((states[last / 64] >>> (last % 64)) & 1) != 0;
+        return ((states[acceptState / 64] >>> (acceptState % 64)) & 1) != 0;
     }
 
     /** Whether the pattern matches a text with this prefix. */
     boolean matchesAnyWithPrefix(byte[] text) {
-        return isAlive(run(text));
+        return hasActiveState(run(text));
     }
 
     private long[] run(byte[] text) {
-        long[] states = new long[kept.length];
+        long[] states = new long[selfLoops.length];
         states[0] = 1;
-        for (int i = 0; i < text.length && isAlive(states); i++) {
-            long[] advancedNow = advanced[text[i] & 0xff];
+        for (int i = 0; i < text.length && hasActiveState(states); i++) {
+            long[] transitionsOfByte = transitions[text[i] & 0xff];
             long carry = 0;
             for (int word = 0; word < states.length; word++) {
-                long moved = states[word] & advancedNow[word];
-                states[word] = (moved << 1) | carry | (states[word] & kept[word]);
+                long moved = states[word] & transitionsOfByte[word];
+                states[word] = (moved << 1) | carry | (states[word] & selfLoops[word]);
                 carry = moved >>> 63;
             }
         }
         return states;
     }
 
-    private static boolean isAlive(long[] states) {
+    private static boolean hasActiveState(long[] states) {
         for (long word : states) {
             if (word != 0) {
                 return true;

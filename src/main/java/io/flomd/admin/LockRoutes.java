@@ -6,35 +6,19 @@ import io.flomd.engine.EngineClock;
 import io.flomd.engine.LockEngine;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.ViewQuery;
-import io.flomd.web.ManagementPath;
-import io.flomd.web.PlainTextError;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
-import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
-import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
-import org.springframework.boot.actuate.endpoint.annotation.Selector;
-import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.core.io.buffer.DataBuffer;
 import org.springframework.core.io.buffer.DefaultDataBufferFactory;
-import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatus;
-import org.springframework.http.server.PathContainer;
 import org.springframework.web.reactive.function.BodyInserters;
 import org.springframework.web.reactive.function.server.RouterFunction;
 import org.springframework.web.reactive.function.server.RouterFunctions;
 import org.springframework.web.reactive.function.server.ServerRequest;
 import org.springframework.web.reactive.function.server.ServerResponse;
-import org.springframework.web.server.ServerWebExchange;
-import org.springframework.web.server.WebFilter;
-import org.springframework.web.server.WebFilterChain;
-import org.springframework.web.util.pattern.PathPattern;
-import org.springframework.web.util.pattern.PathPatternParser;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -116,80 +100,5 @@ public record LockRoutes(LockEngine engine, EngineClock clock, Scheduler worker)
                         ByteBuffer.wrap(bytes, from, Math.min(CHUNK_BYTES, bytes.length - from))
                                 .slice()))
                 .toList();
-    }
-
-    /** Actuator endpoint {@code locks}: holders and waiters in the same JSON. */
-    @Endpoint(id = "locks")
-    public record LocksEndpoint(LockEngine engine, EngineClock clock) {
-        /** Maximum length of an answer, which is in memory as a whole. */
-        static final int MAX_LENGTH = 4_000_000;
-
-        /** Returns all locks, or status 400 if the answer is too long. */
-        @ReadOperation(produces = "application/json")
-        public WebEndpointResponse<String> all(@Nullable String prefix) {
-            return listing(ViewQuery.ofPrefix(prefix == null ? "" : prefix, PAGE));
-        }
-
-        @ReadOperation(produces = "application/json")
-        public WebEndpointResponse<String> one(@Selector String name) {
-            ResourceName resource = ResourceName.ofBytes(name.getBytes(StandardCharsets.UTF_8));
-            return resource == null
-                    ? new WebEndpointResponse<>(WebEndpointResponse.STATUS_NOT_FOUND)
-                    : listing(ViewQuery.ofName(resource, PAGE));
-        }
-
-        private WebEndpointResponse<String> listing(ViewQuery query) {
-            StringBuilder text = new StringBuilder();
-            for (Iterator<String> parts = ListingFormat.JSON.listing(new LockPages(engine, clock, query));
-                    parts.hasNext(); ) {
-                text.append(parts.next());
-                if (text.length() > MAX_LENGTH) {
-                    return new WebEndpointResponse<>(
-                            "{\"error\":\"more than " + MAX_LENGTH + " characters: ask for a prefix, or GET /locks\"}",
-                            WebEndpointResponse.STATUS_BAD_REQUEST);
-                }
-            }
-            return new WebEndpointResponse<>(text.toString());
-        }
-    }
-
-    /** Limits the number of concurrent listings, because each uses memory until its client has read it. */
-    public static final class ListingLimit implements WebFilter {
-        private final List<PathPattern> listings;
-        private final int max;
-        private final Semaphore free;
-        private final Runnable onReached;
-
-        /**
-         * @param management path of the management endpoints, one of which lists locks
-         * @param onReached called for each refused request
-         */
-        public ListingLimit(ManagementPath management, int max, Runnable onReached) {
-            this.listings =
-                    List.of(PathPatternParser.defaultInstance.parse("/locks/**"), management.below("/locks/**"));
-            this.max = max;
-            this.free = new Semaphore(max);
-            this.onReached = onReached;
-        }
-
-        @Override
-        public Mono<Void> filter(ServerWebExchange exchange, WebFilterChain chain) {
-            PathContainer path = exchange.getRequest().getPath().pathWithinApplication();
-            return listings.stream().anyMatch(listing -> listing.matches(path))
-                    ? Mono.defer(() -> limited(exchange, chain))
-                    : chain.filter(exchange);
-        }
-
-        private Mono<Void> limited(ServerWebExchange exchange, WebFilterChain chain) {
-            if (!free.tryAcquire()) {
-                onReached.run();
-                exchange.getResponse().getHeaders().set(HttpHeaders.RETRY_AFTER, "1");
-                return PlainTextError.write(
-                        exchange.getResponse(),
-                        HttpStatus.SERVICE_UNAVAILABLE,
-                        "flom.http.max-listings = " + max + ": too many listings are being read; try again");
-            }
-            return chain.filter(exchange).doFinally(end -> free.release());
-        }
     }
 }

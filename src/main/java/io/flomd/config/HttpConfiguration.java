@@ -1,7 +1,9 @@
 package io.flomd.config;
 
 import io.flomd.access.AccessControl;
+import io.flomd.admin.ListingLimit;
 import io.flomd.admin.LockRoutes;
+import io.flomd.admin.LocksEndpoint;
 import io.flomd.admin.api.LockApi;
 import io.flomd.admin.api.LockApi.ServiceFacts;
 import io.flomd.admin.api.LockApi.ServiceFacts.Environment;
@@ -13,9 +15,10 @@ import io.flomd.journal.Journal;
 import io.flomd.journal.JournalReader;
 import io.flomd.leaseapi.LeaseSettings;
 import io.flomd.observability.LockServiceHealth;
-import io.flomd.observability.LockTableGauges;
 import io.flomd.observability.Meters;
 import io.flomd.observability.RequestTraces;
+import io.flomd.observability.TableScanGauges;
+import io.flomd.observability.TimelineMeters;
 import io.flomd.resource.ResourceName;
 import io.flomd.server.Drain;
 import io.flomd.server.EventLoops;
@@ -73,7 +76,7 @@ import reactor.netty.resources.LoopResources;
     EffectRingBuffer.class,
     HttpShutdown.class,
     JournalReader.class,
-    LockRoutes.LocksEndpoint.class,
+    LocksEndpoint.class,
     MalformedRequestFilter.class,
     PendingRevocations.class,
     RoleFilter.class
@@ -113,10 +116,9 @@ class HttpConfiguration {
     }
 
     @Bean
-    LockRoutes.ListingLimit listingLimit(ManagementPath managementPath, FlomProperties.Http http, Meters meters) {
+    ListingLimit listingLimit(ManagementPath managementPath, FlomProperties.Http http, Meters meters) {
         meters.registerLimit("max-listings", http.maxListings());
-        return new LockRoutes.ListingLimit(
-                managementPath, http.maxListings(), () -> meters.limitReached("max-listings"));
+        return new ListingLimit(managementPath, http.maxListings(), () -> meters.limitReached("max-listings"));
     }
 
     /** Stops without a quiet period, because {@link HttpShutdown} has closed the remaining connections. */
@@ -173,16 +175,18 @@ class HttpConfiguration {
 
     /** Starts at a random number, so that clients do not mistake its events for those of another process. */
     @Bean
-    Journal journal(EffectRingBuffer effects, EngineClock clock, LockEngine engine, FlomProperties.Admin admin) {
+    Journal journal(
+            EffectRingBuffer effects, EngineClock clock, LockEngine engine, FlomProperties.Admin admin, Meters meters) {
         long firstEvent = new SecureRandom().nextLong(1, MAX_FIRST_EVENT);
-        return new Journal(effects, clock, engine::counts, admin.maxKeptEvents(), firstEvent);
+        return new Journal(
+                effects, clock, engine::counts, admin.maxKeptEvents(), firstEvent, new TimelineMeters(meters));
     }
 
     @Bean
-    LockTableGauges.TableScanGauges tableScanGauges(
+    TableScanGauges tableScanGauges(
             Meters meters, LockEngine engine, EngineClock clock, FlomProperties.Metrics metrics) {
         ThreadFactory threads = new DefaultThreadFactory("flomd-table-scan", true);
-        return new LockTableGauges.TableScanGauges(
+        return new TableScanGauges(
                 meters,
                 engine,
                 clock,

@@ -34,8 +34,7 @@ public final class DiscoveryResponder implements SmartLifecycle {
     public static final int PHASE = WebServerApplicationContext.GRACEFUL_SHUTDOWN_PHASE + 640;
 
     private static final Logger log = LoggerFactory.getLogger(DiscoveryResponder.class);
-    private static final GroupMembership.HostInterfaces NOTHING_SEEN =
-            new GroupMembership.HostInterfaces(List.of(), Set.of(), Set.of(), List.of());
+    private static final HostInterfaces NOTHING_SEEN = new HostInterfaces(List.of(), Set.of(), Set.of(), List.of());
 
     private final Settings settings;
     private final Supplier<@Nullable InetSocketAddress> lockListener;
@@ -45,7 +44,7 @@ public final class DiscoveryResponder implements SmartLifecycle {
 
     private @Nullable DiscoverySocket socket;
     private @Nullable Future<?> polling;
-    private volatile GroupMembership.HostInterfaces host = NOTHING_SEEN;
+    private volatile HostInterfaces host = NOTHING_SEEN;
     private volatile ServiceStatus.Discovery status;
 
     /**
@@ -142,7 +141,7 @@ public final class DiscoveryResponder implements SmartLifecycle {
     private void updateInterfaces(InetAddress group, GroupMembership membership, int port) {
         String only = settings.networkInterface();
         try {
-            host = GroupMembership.HostInterfaces.scan(group instanceof Inet6Address, only.isEmpty() ? null : only);
+            host = HostInterfaces.scan(group instanceof Inet6Address, only.isEmpty() ? null : only);
         } catch (SocketException e) {
             log.warn("Cannot list the interfaces of this host: {}", DiscoverySocket.textOf(e));
             return;

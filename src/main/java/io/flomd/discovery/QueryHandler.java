@@ -46,7 +46,7 @@ final class QueryHandler extends SimpleChannelInboundHandler<DatagramPacket> {
     private final DiscoveryListener listener;
     private final Consumer<Throwable> onFatalError;
     private final ReplyLimiter limiter;
-    private final ReplyLimiter.RateLimit reads;
+    private final TokenBucket reads;
 
     /**
      * Number of datagrams between two pauses. More would delay lock clients, and fewer would wake the thread too often.
@@ -76,7 +76,7 @@ final class QueryHandler extends SimpleChannelInboundHandler<DatagramPacket> {
         long nowNanos = ticker.nanoTime();
         this.limiter = new ReplyLimiter(settings.repliesPerSecond(), settings.repliesPerSecondPerSource(), nowNanos);
         int burst = Math.max(1, settings.datagramsPerSecond() / BURSTS_PER_SECOND);
-        this.reads = new ReplyLimiter.RateLimit(settings.datagramsPerSecond(), burst, nowNanos);
+        this.reads = new TokenBucket(settings.datagramsPerSecond(), burst, nowNanos);
         this.readsAtOnce = Math.max(1, Math.min(burst / PAUSES_PER_BURST, DiscoverySocket.DATAGRAMS_PER_CALL));
         this.datagram = new byte[settings.maxDatagramBytes()];
     }

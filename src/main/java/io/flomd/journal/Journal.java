@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +43,7 @@ public final class Journal {
     private final EffectRingBuffer buffer;
     private final EngineClock clock;
     private final Supplier<TableCounts> counts;
-    private final long firstEvent;
+    private final long firstEventId;
     private final RecentEvents recent;
     private final ResourceHistories histories;
     private final Timelines timelines;
@@ -63,19 +64,25 @@ public final class Journal {
     /**
      * @param counts returns the present counts of the table
      * @param maxEvents maximum number of events by number, of events by resource, and of spans
-     * @param firstEvent number of the first event. Must be far from those of earlier journals, so that readers do not
+     * @param firstEventId number of the first event. Must be far from those of earlier journals, so that readers do not
      *     mix up the events
+     * @param onLimit called whenever a limit discards timeline data; must not block
      */
     public Journal(
-            EffectRingBuffer buffer, EngineClock clock, Supplier<TableCounts> counts, int maxEvents, long firstEvent) {
+            EffectRingBuffer buffer,
+            EngineClock clock,
+            Supplier<TableCounts> counts,
+            int maxEvents,
+            long firstEventId,
+            Consumer<TimelineLimit> onLimit) {
         this.buffer = buffer;
         this.clock = clock;
         this.counts = counts;
-        this.firstEvent = firstEvent;
-        this.recent = new RecentEvents(maxEvents, firstEvent);
+        this.firstEventId = firstEventId;
+        this.recent = new RecentEvents(maxEvents, firstEventId);
         this.histories = new ResourceHistories(maxEvents, clock.nowMicros());
-        this.timelines = new Timelines(maxEvents, clock.nowMicros());
-        this.spans = new SpanRecorder(timelines::add);
+        this.timelines = new Timelines(maxEvents, clock.nowMicros(), onLimit);
+        this.spans = new SpanRecorder(timelines::add, () -> onLimit.accept(TimelineLimit.OPEN_REQUESTS));
         this.stats = new StatsAggregator(clock.nowMicros());
     }
 
@@ -87,7 +94,7 @@ public final class Journal {
             onMissedCommands();
         }
         for (Applied applied = buffer.next(); applied != null; applied = buffer.next()) {
-            take(applied);
+            record(applied);
         }
         long nowMicros = clock.nowMicros();
         if (stats.isDue(nowMicros)) {
@@ -101,17 +108,30 @@ public final class Journal {
     }
 
     private void onMissedCommands() {
-        histories.lose(clock.nowMicros());
-        timelines.lose(clock.nowMicros());
+        histories.markMissing(clock.nowMicros());
+        timelines.markMissing(clock.nowMicros());
         changed = null;
     }
 
-    private void take(Applied applied) {
+    private void record(Applied applied) {
         LockCommand command = applied.command();
         if (command == null) {
             onMissedCommands();
             return;
         }
+        trackClient(command);
+        List<LockEffect> effects = applied.effects();
+        // Only a tick expires leases.
+        Set<SessionId> notRenewed = command instanceof LockCommand.Tick ? notRenewed(effects) : Set.of();
+        spans.begin(command, effects);
+        for (int i = 0; i < effects.size(); i++) {
+            record(command, effects.get(i), notRenewed);
+        }
+        spans.end();
+    }
+
+    /** Remembers who the client of a session is, because effects carry only the session id. */
+    private void trackClient(LockCommand command) {
         if (command instanceof LockCommand.OpenSession opened) {
             clients.put(opened.session(), opened.info());
         } else if (command instanceof LeaseCommand.Open opened) {
@@ -120,14 +140,6 @@ public final class Journal {
             clients.computeIfPresent(
                     identified.session(), (id, info) -> info.identifiedAs(identified.peerId(), identified.process()));
         }
-        List<LockEffect> effects = applied.effects();
-        // Only a tick expires leases.
-        Set<SessionId> notRenewed = command instanceof LockCommand.Tick ? notRenewed(effects) : Set.of();
-        spans.begin(command, effects);
-        for (int i = 0; i < effects.size(); i++) {
-            take(command, effects.get(i), notRenewed);
-        }
-        spans.end();
     }
 
     /** Returns the options of the request that the effect answers at once. */
@@ -151,14 +163,14 @@ public final class Journal {
         return leases;
     }
 
-    private void take(LockCommand command, LockEffect effect, Set<SessionId> notRenewed) {
+    private void record(LockCommand command, LockEffect effect, Set<SessionId> notRenewed) {
         long atMicros = command.nowMicros();
         SessionId session = effect.session();
         SessionInfo client = session == null ? null : clients.get(session);
         if (session != null && notRenewed.contains(session)) {
             addExpiry(atMicros, session, client, effect);
         }
-        OpenRequests.Request request = spans.take(command, effect, client);
+        OpenRequests.Request request = spans.record(command, effect, client);
         // Each lock of a compound request has effects of its own.
         if (effect instanceof LockEffect.LeaseReply
                 || effect instanceof LockEffect.AllGranted
@@ -216,24 +228,24 @@ public final class Journal {
     }
 
     /** Number of the first event. */
-    public long begin() {
-        return firstEvent;
+    public long firstEventId() {
+        return firstEventId;
     }
 
     /** Number of the next event. */
-    public synchronized long end() {
+    public synchronized long nextEventId() {
         read();
         return recent.end();
     }
 
     /** Returns up to this many events from that number on, without those that are no longer kept. */
-    public synchronized List<JournalEvent> from(long number, int max) {
+    public synchronized List<JournalEvent> eventsFrom(long number, int max) {
         read();
         return recent.from(number, max);
     }
 
     /** Returns the events within {@link #HISTORY}; for a path, those of the whole tree. */
-    public synchronized History of(ResourceName resource) {
+    public synchronized History history(ResourceName resource) {
         read();
         return histories.of(resource, clock.nowMicros() - HISTORY.toMillis() * 1000);
     }

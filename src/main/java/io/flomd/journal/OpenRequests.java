@@ -25,7 +25,12 @@ final class OpenRequests {
     private static final Pattern PARENT_TOKEN = Pattern.compile("~[0-9]+(?=/|$)");
 
     private final Map<SessionId, Map<Long, Request>> bySession = new LinkedHashMap<>(16, 0.75f, true);
+    private final Runnable onEviction;
     private int size;
+
+    OpenRequests(Runnable onEviction) {
+        this.onEviction = onEviction;
+    }
 
     /** A request that has options, several locks or a parent, or that has waited. */
     static final class Request {
@@ -106,6 +111,7 @@ final class OpenRequests {
             Iterator<Map<Long, Request>> eldest = bySession.values().iterator();
             size -= eldest.next().size();
             eldest.remove();
+            onEviction.run();
         }
     }
 

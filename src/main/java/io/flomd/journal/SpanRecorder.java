@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a {@link Span} of each effect that ends a wait or a hold. For each command, the caller calls {@link #begin},
- * then {@link #take} for each effect, then {@link #end}. Not thread-safe.
+ * then {@link #record} for each effect, then {@link #end}. Not thread-safe.
  */
 final class SpanRecorder {
-    private final OpenRequests requests = new OpenRequests();
+    private final OpenRequests requests;
     private final Consumer<Span> sink;
 
     /** Why the present command ends locks, if their clients do not release them: by {@link Lock} or by session. */
@@ -40,7 +40,9 @@ final class SpanRecorder {
 
     private record Loss(End end, @Nullable String details) {}
 
-    SpanRecorder(Consumer<Span> sink) {
+    /** @param onEviction called when open requests are evicted because there are too many */
+    SpanRecorder(Consumer<Span> sink, Runnable onEviction) {
+        this.requests = new OpenRequests(onEviction);
         this.sink = sink;
     }
 
@@ -120,7 +122,7 @@ final class SpanRecorder {
 
     /** Records the effect. Returns its request; null if there is none, or nothing special is known about it. */
     @Nullable
-    Request take(LockCommand command, LockEffect effect, @Nullable SessionInfo client) {
+    Request record(LockCommand command, LockEffect effect, @Nullable SessionInfo client) {
         SessionId session = effect.session();
         ResourceName filed = effect.resource();
         if (effect instanceof LockEffect.SessionEnded ended) {
@@ -131,7 +133,7 @@ final class SpanRecorder {
         }
         long number = numberOf(effect);
         Request request = requests.find(session, number);
-        new Step(session, number, filed, client, request).take(command, effect);
+        new LockChange(session, number, filed, client, request).record(command, effect);
         return request;
     }
 
@@ -148,7 +150,7 @@ final class SpanRecorder {
     }
 
     /** One effect on one lock. */
-    private final class Step {
+    private final class LockChange {
         private final SessionId session;
         private final long number;
         private final ResourceName filed;
@@ -158,7 +160,7 @@ final class SpanRecorder {
         private @Nullable Refusal refusal;
         private @Nullable String details;
 
-        Step(
+        LockChange(
                 SessionId session,
                 long number,
                 ResourceName filed,
@@ -171,7 +173,7 @@ final class SpanRecorder {
             this.request = request;
         }
 
-        void take(LockCommand command, LockEffect effect) {
+        void record(LockCommand command, LockEffect effect) {
             if (effect instanceof LockEffect.Granted granted) {
                 onGranted(granted);
             } else if (effect instanceof LockEffect.Released released) {

@@ -1,115 +1,77 @@
 package io.flomd.journal;
 
 import io.flomd.resource.ResourceName;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.function.Consumer;
 
 /**
- * The latest spans of each name, however old they are. Short spans have a limit of their own, so that a busy
- * application does not displace the record of a nightly job. Not thread-safe.
+ * Keeps the most recent spans of each name, however old they are. Short and long spans are stored separately, so that
+ * the many short locks of a busy application do not evict the spans of a nightly job. Not thread-safe.
  */
 final class Timelines {
-    /** Maximum number of long spans of one name, and also of short ones. */
+    /** Maximum number of long spans per name. The same limit applies to short spans. */
     static final int MAX_PER_NAME = 100;
+
     /** Minimum duration of a long span. */
     static final long LONG_MICROS = 1_000_000;
 
-    private final long beginMicros;
-    private final Store longSpans;
-    private final Store shortSpans;
+    private static final Comparator<Span> LATEST_FIRST =
+            Comparator.comparingLong(Span::untilMicros).reversed();
 
-    /** @param max maximum number of spans, of which half are long ones */
-    Timelines(int max, long beginMicros) {
+    private final long beginMicros;
+    private final RecentByName<Span> longSpans;
+    private final RecentByName<Span> shortSpans;
+
+    /** @param max maximum number of spans; half of it is reserved for long spans */
+    Timelines(int max, long beginMicros, Consumer<TimelineLimit> onLimit) {
         this.beginMicros = beginMicros;
-        this.longSpans = new Store(Math.max(1, max / 2), beginMicros);
-        this.shortSpans = new Store(Math.max(1, max / 2), beginMicros);
+        this.longSpans = newStore(Math.max(1, max / 2), beginMicros, onLimit);
+        this.shortSpans = newStore(Math.max(1, max / 2), beginMicros, onLimit);
+    }
+
+    private static RecentByName<Span> newStore(int max, long beginMicros, Consumer<TimelineLimit> onLimit) {
+        return new RecentByName<>(
+                max,
+                Math.min(max, MAX_PER_NAME),
+                Span::untilMicros,
+                beginMicros,
+                () -> onLimit.accept(TimelineLimit.SPANS_PER_NAME),
+                () -> onLimit.accept(TimelineLimit.SPANS));
     }
 
     void add(Span span) {
-        (isLong(span) ? longSpans : shortSpans).add(span);
+        boolean isLong = span.untilMicros() - span.fromMicros() >= LONG_MICROS;
+        (isLong ? longSpans : shortSpans).add(span.name(), span);
     }
 
-    private static boolean isLong(Span span) {
-        return span.untilMicros() - span.fromMicros() >= LONG_MICROS;
+    /** Records that spans that ended up to this time may be missing. */
+    void markMissing(long untilMicros) {
+        longSpans.markMissing(untilMicros);
+        shortSpans.markMissing(untilMicros);
     }
 
-    /** Records that spans until this time were missed. */
-    void lose(long untilMicros) {
-        longSpans.lose(untilMicros);
-        shortSpans.lose(untilMicros);
-    }
-
-    /** Returns up to this many spans of this name and of the paths above and below it; long ones have precedence. */
+    /** Returns at most {@code max} spans of the name and of the paths above and below it, preferring long spans. */
     Timeline of(ResourceName name, int max) {
         List<Span> spans = new ArrayList<>();
-        long longSince = longSpans.collect(name, max, spans);
-        long shortSince = shortSpans.collect(name, max - spans.size(), spans);
-        spans.sort(Comparator.comparingLong(Span::untilMicros).reversed());
+        long longSince = collect(longSpans, name, max, spans);
+        long shortSince = collect(shortSpans, name, max - spans.size(), spans);
+        spans.sort(LATEST_FIRST);
         return new Timeline(spans, Math.max(longSince, shortSince), longSince, beginMicros);
     }
 
-    /** The spans of one name, oldest first. */
-    private static final class Recent {
-        final Deque<Span> spans = new ArrayDeque<>(1);
-        /** End of the last span that was dropped. */
-        long droppedMicros;
-    }
-
-    /** Spans by name. At the limit, the name that has been quiet for longest is dropped. */
-    private static final class Store {
-        private final int max;
-        /** Least recently changed name first. */
-        private final Map<ResourceName, Recent> byName = new LinkedHashMap<>(16, 0.75f, true);
-
-        private int size;
-        /** End of the last span of any name that was dropped as a whole. */
-        private long forgottenMicros;
-
-        Store(int max, long beginMicros) {
-            this.max = max;
-            this.forgottenMicros = beginMicros;
+    /** Adds the latest spans that concern the name to the list. Returns the time after which no span is missing. */
+    private static long collect(RecentByName<Span> store, ResourceName name, int limit, List<Span> into) {
+        List<Span> found = new ArrayList<>();
+        long since = store.completeSinceMicros();
+        for (RecentByName.Entry<Span> entry :
+                store.matching(other -> other.isSameOrBelow(name) || name.isSameOrBelow(other))) {
+            found.addAll(entry.items);
+            since = Math.max(since, entry.droppedMicros);
         }
-
-        void lose(long untilMicros) {
-            forgottenMicros = Math.max(forgottenMicros, untilMicros);
-        }
-
-        void add(Span span) {
-            Recent recent = byName.computeIfAbsent(span.name(), name -> new Recent());
-            recent.spans.addLast(span);
-            size++;
-            if (recent.spans.size() > Math.min(max, MAX_PER_NAME)) {
-                recent.droppedMicros = recent.spans.removeFirst().untilMicros();
-                size--;
-            }
-            if (size > max) {
-                Iterator<Recent> eldest = byName.values().iterator();
-                Deque<Span> forgotten = eldest.next().spans;
-                lose(forgotten.getLast().untilMicros());
-                size -= forgotten.size();
-                eldest.remove();
-            }
-        }
-
-        /** Adds the latest spans that concern the name. Returns the time after which none is missing. */
-        long collect(ResourceName name, int limit, List<Span> into) {
-            List<Span> found = new ArrayList<>();
-            long since = forgottenMicros;
-            for (Map.Entry<ResourceName, Recent> entry : byName.entrySet()) {
-                if (entry.getKey().isSameOrBelow(name) || name.isSameOrBelow(entry.getKey())) {
-                    found.addAll(entry.getValue().spans);
-                    since = Math.max(since, entry.getValue().droppedMicros);
-                }
-            }
-            found.sort(Comparator.comparingLong(Span::untilMicros).reversed());
-            into.addAll(found.subList(0, Math.min(limit, found.size())));
-            return found.size() > limit ? Math.max(since, found.get(limit).untilMicros()) : since;
-        }
+        found.sort(LATEST_FIRST);
+        into.addAll(found.subList(0, Math.min(limit, found.size())));
+        return found.size() > limit ? Math.max(since, found.get(limit).untilMicros()) : since;
     }
 }

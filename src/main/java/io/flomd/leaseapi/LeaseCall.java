@@ -57,7 +57,7 @@ record LeaseCall(LockEngine engine, EngineClock clock, ApiRequest request, Lease
     }
 
     /** Fails with an {@link ApiProblem} if the server shuts down and the request, or for 0 the lease, is new. */
-    void checkIsAccepted(long number) {
+    void checkNotDraining(long number) {
         if (engine.isTooLateFor(key, number)) {
             throw LeaseResponses.shuttingDown();
         }
@@ -96,7 +96,7 @@ record LeaseCall(LockEngine engine, EngineClock clock, ApiRequest request, Lease
         List<LeaseReply> lost = engine.query(table -> table.lostLocks(key));
         return Flux.fromIterable(lost)
                 .map(LeaseReply::request)
-                .filter(SeveralLocks::isOneOfSeveral)
+                .filter(SeveralLocks::isPart)
                 .map(SeveralLocks::clientNumber)
                 .distinct()
                 .concatMap(number -> severalLocks(number).release())

@@ -17,7 +17,6 @@ import io.flomd.web.ServerSentEvents;
 import io.flomd.web.credential.Role;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -31,7 +30,7 @@ import reactor.core.scheduler.Schedulers;
  * connection, because a long scan on the worker could outlast the lease.
  */
 record LeaseEvents(LockEngine engine, ConcurrencyLimit polls) {
-    private static final int RENEWALS_IN_TTL = 3;
+    private static final int RENEWALS_PER_TTL = 3;
     /** Maximum pause in a stream, because proxies close silent connections. */
     private static final Duration MAX_SILENCE = Duration.ofSeconds(15);
 
@@ -63,8 +62,8 @@ record LeaseEvents(LockEngine engine, ConcurrencyLimit polls) {
 
     /** Returns the events from now on. The first text is sent when none can be missed any more. */
     private Flux<String> events(LeaseKey key, EventLoop loop, LeaseReply now) {
-        LeaseResponses.lease(now, null, List.of());
-        long renewalMillis = Math.max(1, Math.min(now.leftMicros() / 1_000 / RENEWALS_IN_TTL, MAX_SILENCE.toMillis()));
+        LeaseResponses.requireOpen(now);
+        long renewalMillis = Math.max(1, Math.min(now.leftMicros() / 1_000 / RENEWALS_PER_TTL, MAX_SILENCE.toMillis()));
         return Flux.<SessionEffect>create(sink -> open(key, loop, sink, renewalMillis))
                 .onBackpressureBuffer(MAX_UNREAD)
                 .publishOn(Schedulers.fromExecutor(loop))

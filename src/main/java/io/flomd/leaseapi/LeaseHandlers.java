@@ -17,7 +17,7 @@ import reactor.core.publisher.Mono;
 
 /** Opens, renews, shows and ends leases, for clients without a permanent connection. */
 record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters parameters) {
-    private static final Duration USUAL_TTL = Duration.ofSeconds(30);
+    private static final Duration DEFAULT_TTL = Duration.ofSeconds(30);
     private static final String LEASE = "/lease";
 
     List<ApiRoute> routes() {
@@ -33,22 +33,22 @@ record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters param
                                 ProblemType.NOT_CONFIRMED)
                         .answer(HttpStatus.CREATED, "The lease is new", LeaseModel.Lease.class)
                         .answer(HttpStatus.OK, "The lease existed", LeaseModel.Lease.class)
-                        .answersDirectly(this::open),
+                        .answersOnEventLoop(this::open),
                 ofLease(ApiRoute.put(LEASE, "renewLease", "Renew the lease, but do not open it"))
                         .body()
                         .answer(HttpStatus.OK, "The lease is renewed", LeaseModel.Lease.class)
-                        .answersDirectly(request -> {
+                        .answersOnEventLoop(request -> {
                             LeaseCall call = LeaseCall.of(engine, clock, request);
                             return call.ask(LeaseHandle::renew)
                                     .flatMap(reply -> call.lost().map(lost -> LeaseResponses.lease(reply, null, lost)));
                         }),
                 ofLease(ApiRoute.get(LEASE, "getLease", "Locks and waiting requests of the lease"))
                         .answer(HttpStatus.OK, "Locks and waiting requests", LeaseModel.LeaseContent.class)
-                        .answersDirectly(this::content),
+                        .answersOnEventLoop(this::content),
                 ofLease(ApiRoute.delete(LEASE, "endLease", "End the lease and release its locks"))
                         .body()
                         .answer(HttpStatus.OK, "The lease has ended", LeaseModel.EndedLease.class)
-                        .answersDirectly(request -> LeaseCall.of(engine, clock, request)
+                        .answersOnEventLoop(request -> LeaseCall.of(engine, clock, request)
                                 .ask(LeaseHandle::end)
                                 .map(LeaseResponses::ended)));
     }
@@ -68,9 +68,9 @@ record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters param
         String given = request.find(LeaseParameters.SECRET_OR_NONE).orElse(null);
         String made = given == null ? UUID.randomUUID().toString() : null;
         LeaseCall call = LeaseCall.of(engine, clock, request, given == null ? String.valueOf(made) : given);
-        call.checkIsAccepted(0);
+        call.checkNotDraining(0);
         Duration ttl = request.find(parameters.ttl).orElse(null);
-        return call.open(ttl == null ? USUAL_TTL : ttl, ttl != null)
+        return call.open(ttl == null ? DEFAULT_TTL : ttl, ttl != null)
                 .flatMap(reply -> call.lost().map(lost -> LeaseResponses.lease(reply, made, lost)));
     }
 
@@ -78,7 +78,7 @@ record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters param
         LeaseCall call = LeaseCall.of(engine, clock, request);
         // Renews the lease first, because the reply says why a lease does not exist.
         return call.ask(LeaseHandle::renew).map(reply -> {
-            LeaseResponses.lease(reply, null, List.of());
+            LeaseResponses.requireOpen(reply);
             LeaseView view = engine.query(table -> table.lease(call.key()));
             if (view == null) {
                 throw ApiProblem.of(ProblemType.LEASE_OVER, "the lease has just ended");

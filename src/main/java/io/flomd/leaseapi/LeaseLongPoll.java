@@ -25,7 +25,7 @@ import reactor.core.publisher.MonoSink;
  * because effects arrive under the engine's lock.
  */
 final class LeaseLongPoll {
-    private static final int RENEWALS_IN_TTL = 3;
+    private static final int RENEWALS_PER_TTL = 3;
     /** Pause before the command is repeated, while the engine asks the other nodes. */
     private static final Duration UNCONFIRMED_PAUSE = Duration.ofMillis(10);
 
@@ -36,10 +36,10 @@ final class LeaseLongPoll {
     private final MonoSink<LeaseReply> answer;
     private @Nullable LeaseHandle handle;
     private @Nullable LeaseReply waiting;
-    private @Nullable ScheduledFuture<?> end;
+    private @Nullable ScheduledFuture<?> pollTimeout;
     private @Nullable ScheduledFuture<?> renewal;
     private @Nullable ScheduledFuture<?> retry;
-    private boolean over;
+    private boolean done;
 
     private LeaseLongPoll(
             EventExecutor loop,
@@ -89,35 +89,49 @@ final class LeaseLongPoll {
 
     private void onEffect(SessionEffect effect) {
         LeaseHandle open = handle;
-        if (over || open == null) {
+        if (done || open == null) {
             return;
+        }
+        if (effect instanceof LeaseReply reply) {
+            onReply(open, reply);
         } else if (waiting != null && effect instanceof LockEffect.Refused refused && refused.request() == number) {
-            // The lease may have ended, for example in a shutdown, so its state cannot be requested.
+            // Repeating the command could lose the reason, because the lease may have ended too, as in a shutdown.
             answer(new LeaseReply(refused.session(), number, LeaseStatus.REFUSED, null, refused.refusal(), 0));
-        } else if (!(effect instanceof LeaseReply reply)) {
-            if (waiting != null && endsWait(effect)) {
-                command.accept(open);
-            }
-        } else if (reply.standing() == LeaseStatus.WAITING && pollMillis > 0) {
-            if (waiting == null) {
-                end = loop.schedule(() -> answer(Objects.requireNonNull(waiting)), pollMillis, TimeUnit.MILLISECONDS);
-                open.renew();
-            }
-            waiting = reply;
+        } else if (waiting != null && endsWait(effect)) {
+            command.accept(open);
+        }
+    }
+
+    private void onReply(LeaseHandle open, LeaseReply reply) {
+        if (reply.standing() == LeaseStatus.WAITING && pollMillis > 0) {
+            keepWaiting(open, reply);
         } else if (waiting != null && reply.standing() == LeaseStatus.RENEWED) {
-            renewal = loop.schedule(open::renew, reply.leftMicros() / RENEWALS_IN_TTL, TimeUnit.MICROSECONDS);
+            renewal = loop.schedule(open::renew, reply.leftMicros() / RENEWALS_PER_TTL, TimeUnit.MICROSECONDS);
         } else if (reply.standing() == LeaseStatus.UNKNOWN) {
             answer(reply);
         } else {
-            switch (open.validity()) {
-                case VALID -> answer(reply);
-                // The reply may be outdated when the other nodes have answered, so the command is repeated.
-                case UNCONFIRMED ->
-                    retry = loop.schedule(
-                            () -> command.accept(open), UNCONFIRMED_PAUSE.toNanos(), TimeUnit.NANOSECONDS);
-                case OUTDATED -> {
-                    // A reply with LeaseStatus.UNKNOWN follows.
-                }
+            answerIfValid(open, reply);
+        }
+    }
+
+    /** Defers the answer. The first call starts the poll timeout and the renewals. */
+    private void keepWaiting(LeaseHandle open, LeaseReply reply) {
+        if (waiting == null) {
+            pollTimeout =
+                    loop.schedule(() -> answer(Objects.requireNonNull(waiting)), pollMillis, TimeUnit.MILLISECONDS);
+            open.renew();
+        }
+        waiting = reply;
+    }
+
+    private void answerIfValid(LeaseHandle open, LeaseReply reply) {
+        switch (open.validity()) {
+            case VALID -> answer(reply);
+            // By the time the cluster confirms this node, the reply may be stale, so the command is repeated.
+            case UNCONFIRMED ->
+                retry = loop.schedule(() -> command.accept(open), UNCONFIRMED_PAUSE.toNanos(), TimeUnit.NANOSECONDS);
+            case OUTDATED -> {
+                // The engine sends a reply with LeaseStatus.UNKNOWN next.
             }
         }
     }
@@ -130,16 +144,16 @@ final class LeaseLongPoll {
     }
 
     private void answer(LeaseReply reply) {
-        over = true;
+        done = true;
         answer.success(reply);
     }
 
     private void close() {
-        over = true;
+        done = true;
         if (handle != null) {
             handle.close();
         }
-        for (ScheduledFuture<?> timer : Arrays.asList(end, renewal, retry)) {
+        for (ScheduledFuture<?> timer : Arrays.asList(pollTimeout, renewal, retry)) {
             if (timer != null) {
                 timer.cancel(false);
             }

@@ -38,18 +38,24 @@ record LeaseResponses(EngineClock clock) {
         return ApiProblem.of(ProblemType.NOT_READY, "the server is shutting down and grants no locks");
     }
 
+    /** @throws ApiProblem unless the reply says that the lease was opened or renewed */
+    static void requireOpen(LeaseReply reply) {
+        if (reply.standing() != LeaseStatus.OPENED && reply.standing() != LeaseStatus.RENEWED) {
+            throw problem(reply);
+        }
+    }
+
     /**
-     * @param secret null if the client has chosen it
-     * @param lost requests whose locks the lease has lost
+     * Returns the response for a lease that was opened or renewed.
+     *
+     * @param secret the secret that the server has generated; null if the client chose it
+     * @param lost the locks that the lease has lost
      * @throws ApiProblem if the lease is not open
      */
     static ApiRoute.Reply lease(LeaseReply reply, @Nullable String secret, List<LeaseModel.LostLock> lost) {
-        boolean isNew = reply.standing() == LeaseStatus.OPENED;
-        if (!isNew && reply.standing() != LeaseStatus.RENEWED) {
-            throw problem(reply);
-        }
+        requireOpen(reply);
         return new ApiRoute.Reply(
-                isNew ? HttpStatus.CREATED : HttpStatus.OK,
+                reply.standing() == LeaseStatus.OPENED ? HttpStatus.CREATED : HttpStatus.OK,
                 new LeaseModel.Lease(
                         reply.session().toString(), reply.leftMicros() / 1_000, secret, lost.isEmpty() ? null : lost));
     }

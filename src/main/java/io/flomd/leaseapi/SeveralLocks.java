@@ -38,7 +38,7 @@ public final class SeveralLocks {
     /** Maximum number of a request for several locks; milliseconds since the epoch fit. */
     static final long MAX_NUMBER = (1L << 47) - 2;
     /** First request number that stands for one of several locks. No client counts so far. */
-    private static final long PARTS = Long.MAX_VALUE - (1L << 53) + 1;
+    private static final long FIRST_PART_NUMBER = Long.MAX_VALUE - (1L << 53) + 1;
     /** Stands for the options of requests, because several locks need the same table level. */
     static final AcquireOptions OPTIONS = new AcquireOptions(0, null, null, "several locks", false);
     /** Minimum time after which the maximum hold time of granted locks is extended, while others are awaited. */
@@ -54,17 +54,17 @@ public final class SeveralLocks {
     }
 
     /** @param request number in the lock table */
-    static boolean isOneOfSeveral(long request) {
-        return request >= PARTS && (request - PARTS) / (MAX_ATTEMPTS * MAX_LOCKS) <= MAX_NUMBER;
+    static boolean isPart(long request) {
+        return request >= FIRST_PART_NUMBER && (request - FIRST_PART_NUMBER) / (MAX_ATTEMPTS * MAX_LOCKS) <= MAX_NUMBER;
     }
 
     /** Returns the number that the client has given to a request of the lock table. */
     public static long clientNumber(long request) {
-        return isOneOfSeveral(request) ? (request - PARTS) / (MAX_ATTEMPTS * MAX_LOCKS) : request;
+        return isPart(request) ? (request - FIRST_PART_NUMBER) / (MAX_ATTEMPTS * MAX_LOCKS) : request;
     }
 
     private static long partNumber(long number, int attempt, int index) {
-        return PARTS + (number * MAX_ATTEMPTS + attempt) * MAX_LOCKS + index;
+        return FIRST_PART_NUMBER + (number * MAX_ATTEMPTS + attempt) * MAX_LOCKS + index;
     }
 
     /**
@@ -76,7 +76,7 @@ public final class SeveralLocks {
         if (request.compound() == null || request.parts().stream().anyMatch(part -> part.parent() != null)) {
             return false;
         } else if (lease.engine().knowsCompounds()) {
-            return number <= MAX_NUMBER && (!open().isEmpty() || hasEnded());
+            return number <= MAX_NUMBER && (!openParts().isEmpty() || hasEnded());
         } else if (number > MAX_NUMBER) {
             throw ApiProblem.parameter("number", Long.toString(number), "1 to " + MAX_NUMBER + " for several locks");
         }
@@ -104,11 +104,11 @@ public final class SeveralLocks {
 
     /** Releases the locks that the request has or waits for. Returns how these have ended, and those that were lost. */
     Mono<List<LeaseReply>> release() {
-        return Flux.fromIterable(open())
+        return Flux.fromIterable(openParts())
                 .concatMap(part -> release(part.request()))
                 .concatWith(Flux.defer(
                         () -> Flux.fromIterable(lease.engine().query(table -> table.lostLocks(lease.key())))))
-                .filter(part -> isOneOfSeveral(part.request()) && clientNumber(part.request()) == number)
+                .filter(part -> isPart(part.request()) && clientNumber(part.request()) == number)
                 .collectList();
     }
 
@@ -117,11 +117,11 @@ public final class SeveralLocks {
     }
 
     /** Returns the locks that the request has or waits for. */
-    private List<LeaseReply> open() {
-        return number > MAX_NUMBER ? List.of() : lease.engine().query(table -> open(table, lease.key(), number));
+    private List<LeaseReply> openParts() {
+        return number > MAX_NUMBER ? List.of() : lease.engine().query(table -> openParts(table, lease.key(), number));
     }
 
-    private static List<LeaseReply> open(LockTable table, LeaseKey key, long number) {
+    private static List<LeaseReply> openParts(LockTable table, LeaseKey key, long number) {
         long first = partNumber(number, 0, 0);
         return LongStream.range(first, first + MAX_ATTEMPTS * MAX_LOCKS)
                 .mapToObj(part -> table.lease(key, part))
@@ -131,7 +131,7 @@ public final class SeveralLocks {
 
     /** Revokes the other locks of a request if an operator has revoked this one of several. */
     public static void revokeOthers(LockEngine engine, LockView.Holder lost, String reason) {
-        if (!isOneOfSeveral(lost.request())) {
+        if (!isPart(lost.request())) {
             return;
         }
         List<LeaseReply> others = engine.query(table -> {
@@ -139,7 +139,7 @@ public final class SeveralLocks {
             LeaseReply end = key == null ? null : table.endedRequest(key, lost.request());
             return key == null || end == null || end.standing() != LeaseStatus.REVOKED
                     ? List.of()
-                    : open(table, key, clientNumber(lost.request()));
+                    : openParts(table, key, clientNumber(lost.request()));
         });
         for (LeaseReply other : others) {
             engine.revoke(lost.session(), Objects.requireNonNull(other.resource()), other.request(), reason);
@@ -185,8 +185,8 @@ public final class SeveralLocks {
             long nowMicros = nowMicros();
             this.waitUntilMicros = nowMicros + times.waitMicros();
             this.pollUntilMicros = nowMicros + poll.toNanos() / 1_000;
-            this.attempt = open().stream()
-                    .mapToInt(part -> (int) ((part.request() - PARTS) / MAX_LOCKS % MAX_ATTEMPTS))
+            this.attempt = openParts().stream()
+                    .mapToInt(part -> (int) ((part.request() - FIRST_PART_NUMBER) / MAX_LOCKS % MAX_ATTEMPTS))
                     .max()
                     .orElse(0);
         }
@@ -214,7 +214,7 @@ public final class SeveralLocks {
             long part = partNumber(number, attempt, index);
             // A server that shuts down waits for the locks that the request already has.
             if (index == 0) {
-                lease.checkIsAccepted(part);
+                lease.checkNotDraining(part);
             }
             onRequest.accept(request, part);
             long nowMicros = nowMicros();
@@ -246,7 +246,9 @@ public final class SeveralLocks {
                 case HELD -> {
                     // Counts the times of all locks from now on, and finds out which one was lost during a wait.
                     mustRepeat = !isComplete
-                            && (times.holdMicros() > 0 || times.keepMicros() > 0 || open().size() < requests.size());
+                            && (times.holdMicros() > 0
+                                    || times.keepMicros() > 0
+                                    || openParts().size() < requests.size());
                     isComplete = true;
                     yield Mono.just(replies);
                 }
@@ -286,7 +288,9 @@ public final class SeveralLocks {
             }
             LeaseReply end = lease.engine().query(table -> table.endedRequest(key, number));
             // A lease also forgets numbers that it has never had.
-            return end == null || (end.standing() != LeaseStatus.RELEASED && !open().isEmpty())
+            return end == null
+                            || (end.standing() != LeaseStatus.RELEASED
+                                    && !openParts().isEmpty())
                     ? null
                     : new LeaseReply(key.session(), number, LeaseStatus.RELEASED, null, null, 0);
         }

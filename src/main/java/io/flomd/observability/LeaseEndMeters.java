@@ -35,7 +35,7 @@ public final class LeaseEndMeters implements EngineObserver {
     /** Number of locks that the current command has freed for {@link #freedOf}. */
     private int freed;
 
-    private @Nullable SessionId freedOf;
+    private @Nullable SessionId freedLease;
     private @Nullable ResourceName lastFreed;
 
     public LeaseEndMeters(Meters meters) {
@@ -64,21 +64,21 @@ public final class LeaseEndMeters implements EngineObserver {
 
     private void onEffect(LockCommand command, SessionId lease, LockEffect effect) {
         if (effect instanceof LockEffect.Released released) {
-            freed = freed > 0 && lease.equals(freedOf) ? freed + 1 : 1;
-            freedOf = lease;
+            freed = freed > 0 && lease.equals(freedLease) ? freed + 1 : 1;
+            freedLease = lease;
             lastFreed = released.resource();
         } else if (effect instanceof LockEffect.SessionEnded ended) {
             onEnd(ended, clients.remove(lease));
         } else if (command instanceof LeaseCommand.Open opened
-                && effect instanceof LockEffect.LeaseReply stands
-                && stands.standing() == LeaseStatus.OPENED) {
+                && effect instanceof LockEffect.LeaseReply reply
+                && reply.standing() == LeaseStatus.OPENED) {
             clients.put(lease, opened.info());
         }
     }
 
     private void onEnd(LockEffect.SessionEnded ended, @Nullable SessionInfo client) {
         SafeCounter ofEnd = ends.get(ended.end());
-        if (ended.end() == SessionEnd.EXPIRED && freed > 0 && ended.session().equals(freedOf)) {
+        if (ended.end() == SessionEnd.EXPIRED && freed > 0 && ended.session().equals(freedLease)) {
             vanished.increment();
             if (client != null && lastFreed != null) {
                 ClientLog.about(LOG.atWarn(), client, ended.session())

@@ -31,7 +31,7 @@ public enum LockMeters implements MeterDocumentation {
             GAUGE,
             "seconds",
             "Age of the lock that is held longest, looked up now and then; 0 if none is held"),
-    MAX_LINE(
+    LONGEST_QUEUE(
             "flom.waiters.longest.line",
             GAUGE,
             "Requests that wait for the resource with the longest line, looked up now and then"),
@@ -115,6 +115,12 @@ public enum LockMeters implements MeterDocumentation {
             COUNTER,
             "Locks and sessions that operators ended, servers that they drained, and changes of the cluster",
             Tag.WHAT),
+    CONSOLE_LIMITS(
+            "flom.console.limits",
+            COUNTER,
+            "How often a limit made the console discard timeline data (timeline-spans, timeline-spans-per-name, timeline-open-requests) "
+                    + "or omit the preview of a revocation (release-preview); locks are not affected",
+            Tag.LIMIT),
     EVENT_STREAMS("flom.event.streams", GAUGE, "Streams of events open now"),
     EVENT_STREAMS_LOST(
             "flom.event.streams.lost", COUNTER, "Streams of events that ended because their reader was too slow"),

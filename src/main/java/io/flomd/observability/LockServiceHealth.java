@@ -1,6 +1,7 @@
 package io.flomd.observability;
 
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
@@ -25,13 +26,21 @@ public final class LockServiceHealth implements HealthIndicator {
                 .withDetail("listening", now.listening())
                 .withDetail("draining", now.draining())
                 .withDetail("durability", now.cluster() == null ? "in memory, one node" : "on the disks of a majority");
-        ServiceStatus.Tls tls = now.tls();
+        addTls(health, now.tls());
+        addDiscovery(health, now.discovery());
+        addCluster(health, now.cluster());
+        return health.build();
+    }
+
+    private static void addTls(Health.Builder health, ServiceStatus.@Nullable Tls tls) {
         health.withDetail("tls", tls == null ? "off" : "on");
         if (tls != null) {
             health.withDetail("certificate", String.valueOf(tls.certificate()))
                     .withDetail("certificateExpires", tls.expiry().toString());
         }
-        ServiceStatus.Discovery discovery = now.discovery();
+    }
+
+    private static void addDiscovery(Health.Builder health, ServiceStatus.@Nullable Discovery discovery) {
         if (discovery == null) {
             health.withDetail("discovery", "off");
         } else {
@@ -40,7 +49,9 @@ public final class LockServiceHealth implements HealthIndicator {
                     .withDetail("groupPort", discovery.port())
                     .withDetail("interfaces", discovery.interfaces());
         }
-        ServiceStatus.Cluster cluster = now.cluster();
+    }
+
+    private static void addCluster(Health.Builder health, ServiceStatus.@Nullable Cluster cluster) {
         if (cluster != null) {
             health.withDetail("node", cluster.node())
                     .withDetail("cluster", cluster.unready() == null ? "takes clients" : cluster.unready())
@@ -53,6 +64,5 @@ public final class LockServiceHealth implements HealthIndicator {
                         .withDetail("nodeCertificateExpires", forNodes.expiry().toString());
             }
         }
-        return health.build();
     }
 }

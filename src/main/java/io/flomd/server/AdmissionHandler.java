@@ -43,7 +43,7 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
 
     private final FlomServer server;
     private SourceLimits.@Nullable Permit permit;
-    private @Nullable ScheduledFuture<?> timeLimit;
+    private @Nullable ScheduledFuture<?> timeout;
     private boolean isRejected;
 
     AdmissionHandler(FlomServer server) {
@@ -78,6 +78,11 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
             admit(ctx, info, ClientIdentity.UNKNOWN, server.answers);
             return;
         }
+        startTls(ctx, info, tls);
+    }
+
+    /** Starts the handshake. The connection is admitted when {@link #userEventTriggered} sees it succeed. */
+    private void startTls(ChannelHandlerContext ctx, SessionInfo info, ServerSettings.Tls tls) {
         HandshakeTasks tasks = new HandshakeTasks(server.tlsTasks, ctx.channel().eventLoop());
         SslHandler handler = tls.context().get().newHandler(ctx.alloc(), tasks);
         handler.setHandshakeTimeoutMillis(0);
@@ -91,7 +96,7 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
     private void limitHandshake(ChannelHandlerContext ctx, SessionInfo info, HandshakeTasks tasks) {
         long leftMillis = server.settings.firstMessageTimeout().toMillis() - tasks.clientMillis();
         if (leftMillis > 0) {
-            timeLimit = ctx.channel()
+            timeout = ctx.channel()
                     .eventLoop()
                     .schedule(() -> limitHandshake(ctx, info, tasks), leftMillis, TimeUnit.MILLISECONDS);
         } else {
@@ -105,8 +110,8 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
-        if (timeLimit != null) {
-            timeLimit.cancel(false);
+        if (timeout != null) {
+            timeout.cancel(false);
         }
     }
 

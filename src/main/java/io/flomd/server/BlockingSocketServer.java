@@ -137,7 +137,7 @@ public final class BlockingSocketServer implements AutoCloseable {
 
         Connection(Socket socket) {
             this.socket = socket;
-            this.inbox = new EffectInbox(task -> after(Duration.ZERO, task), () -> false, this::onEffects);
+            this.inbox = new EffectInbox(task -> schedule(Duration.ZERO, task), () -> false, this::onEffects);
         }
 
         private void onEffects() {
@@ -155,12 +155,12 @@ public final class BlockingSocketServer implements AutoCloseable {
                 byte[] buffer = new byte[BUFFER_BYTES];
                 for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
                     byte[] bytes = Arrays.copyOf(buffer, length);
-                    after(Duration.ZERO, () -> begun.onBytes(bytes, 0, bytes.length));
+                    schedule(Duration.ZERO, () -> begun.onBytes(bytes, 0, bytes.length));
                 }
             } catch (IOException reset) {
                 // The client is gone, as after the end of its bytes.
             }
-            after(Duration.ZERO, begun::onInputEnd);
+            schedule(Duration.ZERO, begun::onInputEnd);
         }
 
         @Override
@@ -170,7 +170,7 @@ public final class BlockingSocketServer implements AutoCloseable {
 
         @Override
         @SuppressWarnings("FutureReturnValueIgnored") // run() handles failures
-        public void after(Duration delay, Runnable action) {
+        public void schedule(Duration delay, Runnable action) {
             try {
                 loop.schedule(() -> run(action), delay.toMillis(), TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException stopped) {
@@ -200,8 +200,8 @@ public final class BlockingSocketServer implements AutoCloseable {
         }
 
         @Override
-        public void end(Ending ending) {
-            if (ending != Ending.HALF_CLOSE) {
+        public void close(CloseMode mode) {
+            if (mode != CloseMode.HALF_CLOSE) {
                 close();
                 return;
             }

@@ -5,13 +5,13 @@ import java.time.Duration;
 
 /** Connection to the client of a {@link Conversation}, whose thread alone calls it. Methods must not block. */
 interface ClientLink {
-    enum Ending {
+    enum CloseMode {
         /** After everything was sent. */
         CLOSE,
         /** Like {@link #CLOSE}, but the client may still send until it closes its side or time runs out. */
         HALF_CLOSE,
         /** At once, dropping unsent data. */
-        CUT
+        ABORT
     }
 
     /** Address of the client, for access rules. */
@@ -25,16 +25,16 @@ interface ClientLink {
     }
 
     /** Runs the action on the conversation's thread after this delay. */
-    void after(Duration delay, Runnable action);
+    void schedule(Duration delay, Runnable action);
 
     /** Sends a complete message. Does not modify the array or keep it. */
     void send(byte[] message);
 
     /** Sends nothing more and closes the connection. May be called again with another ending. */
-    void end(Ending ending);
+    void close(CloseMode mode);
 
-    /** Calls {@link Conversation#onTimeLimit} when the time for a first message is over. Replaces an earlier limit. */
-    default void limitTime() {}
+    /** Calls {@link Conversation#onTimeout} when the time for a first message is over. Replaces an earlier limit. */
+    default void startTimeout() {}
 
-    default void unlimitTime() {}
+    default void cancelTimeout() {}
 }

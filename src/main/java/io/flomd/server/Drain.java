@@ -36,28 +36,28 @@ public final class Drain implements SmartLifecycle {
     private final FlomServer server;
     private final Duration timeout;
     private final Meters meters;
-    private final Runnable end;
+    private final Runnable shutdown;
     private final CompletableFuture<Void> answered = new CompletableFuture<>();
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
     private boolean begun;
     private volatile long beginNanos;
-    private volatile boolean isCut;
+    private volatile boolean isImmediate;
     /** Whether the clients are disconnected and the application continues without them. */
-    private volatile boolean isLeft;
+    private volatile boolean clientsDisconnected;
     /** Whether the application ends after the last holder, or is ending. */
-    private final AtomicBoolean isEnding = new AtomicBoolean();
+    private final AtomicBoolean isShuttingDown = new AtomicBoolean();
 
     private volatile boolean running;
 
     /**
      * @param timeout time for holders to finish; 0 means none after a signal, and no limit after {@link #begin}
-     * @param end ends the application; must not block
+     * @param shutdown ends the application; must not block
      */
-    public Drain(FlomServer server, Duration timeout, Meters meters, Runnable end) {
+    public Drain(FlomServer server, Duration timeout, Meters meters, Runnable shutdown) {
         this.server = server;
         this.timeout = timeout;
         this.meters = meters;
-        this.end = end;
+        this.shutdown = shutdown;
         meters.registerLimit(LIMIT);
     }
 
@@ -69,12 +69,12 @@ public final class Drain implements SmartLifecycle {
      */
     public void begin(String reason) {
         beginOnce(SHUTTING_DOWN + reason);
-        if (isEnding.compareAndSet(false, true)) {
+        if (isShuttingDown.compareAndSet(false, true)) {
             CompletableFuture<Void> over = finished.copy();
             if (!timeout.isZero()) {
                 over.completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS);
             }
-            over.thenRun(end);
+            over.thenRun(shutdown);
         }
     }
 
@@ -96,24 +96,24 @@ public final class Drain implements SmartLifecycle {
                         return server.disconnectClients();
                     })
                     .thenRun(() -> {
-                        isLeft = true;
+                        clientsDisconnected = true;
                         // The engine does not report the end of disconnected sessions.
                         finished.complete(null);
                     });
         }
-        return isLeft;
+        return clientsDisconnected;
     }
 
     /** Ends the application now, without answering clients or waiting for holders. Does not block. */
     public void shutDownNow() {
-        isCut = true;
+        isImmediate = true;
         answered.complete(null);
         finished.complete(null);
-        end.run();
+        shutdown.run();
     }
 
     public boolean isDraining() {
-        return server.isDraining() && !isLeft;
+        return server.isDraining() && !clientsDisconnected;
     }
 
     /** Time since draining began, in seconds; 0 while the server accepts clients. */
@@ -144,8 +144,8 @@ public final class Drain implements SmartLifecycle {
     @Override
     public void stop() {
         running = false;
-        isEnding.set(true);
-        if (isCut || isLeft || !server.isRunning()) {
+        isShuttingDown.set(true);
+        if (isImmediate || clientsDisconnected || !server.isRunning()) {
             return;
         }
         beginOnce(SHUTTING_DOWN + "it is stopped");

@@ -16,18 +16,18 @@ final class EffectInbox implements EffectSink {
     /** Oldest effect, if the conversation's thread added it to an empty queue. Used on that thread only. */
     private @Nullable SessionEffect first;
 
-    private final AtomicBoolean called = new AtomicBoolean();
+    private final AtomicBoolean wakeUpPending = new AtomicBoolean();
     private final Executor thread;
     private final BooleanSupplier isOnThread;
-    private final Runnable onCall;
+    private final Runnable onEffects;
     /** Whether the conversation is taking effects out. Used on its thread only. */
-    private boolean attended;
+    private boolean polling;
 
     /** Runs {@code onCall} on the conversation's thread when effects arrive and it is not taking them out. */
-    EffectInbox(Executor thread, BooleanSupplier isOnThread, Runnable onCall) {
+    EffectInbox(Executor thread, BooleanSupplier isOnThread, Runnable onEffects) {
         this.thread = thread;
         this.isOnThread = isOnThread;
-        this.onCall = onCall;
+        this.onEffects = onEffects;
     }
 
     @Override
@@ -38,14 +38,14 @@ final class EffectInbox implements EffectSink {
         } else {
             effects.add(effect);
         }
-        if (onThread && attended) {
+        if (onThread && polling) {
             return;
         }
-        if (called.compareAndSet(false, true)) {
+        if (wakeUpPending.compareAndSet(false, true)) {
             try {
                 thread.execute(() -> {
-                    called.set(false);
-                    onCall.run();
+                    wakeUpPending.set(false);
+                    onEffects.run();
                 });
             } catch (RejectedExecutionException e) {
                 // The server has stopped and closed the connection.
@@ -54,8 +54,8 @@ final class EffectInbox implements EffectSink {
     }
 
     /** Sets whether the caller takes out all effects without being called. Only on the conversation's thread. */
-    void attend(boolean whether) {
-        attended = whether;
+    void setPolling(boolean isPolling) {
+        polling = isPolling;
     }
 
     /** Returns the next effect, or null. Only on the conversation's thread. */

@@ -34,7 +34,7 @@ public final class EventLoops implements LoopResources {
         this.group = new MultiThreadIoEventLoopGroup(count, threads(prefix), transport.handlers()) {
             @Override
             protected IoEventLoop newChild(Executor executor, IoHandlerFactory handlers, Object... none) {
-                return new CalmEventLoop(this, executor, handlers);
+                return new TicklessEventLoop(this, executor, handlers);
             }
         };
     }
@@ -70,8 +70,8 @@ public final class EventLoops implements LoopResources {
      * Event loop that sleeps while nothing is scheduled. Netty's own wakes up every second, and sets a timer before
      * each wait.
      */
-    private static final class CalmEventLoop extends SingleThreadIoEventLoop {
-        CalmEventLoop(IoEventLoopGroup group, Executor executor, IoHandlerFactory handlers) {
+    private static final class TicklessEventLoop extends SingleThreadIoEventLoop {
+        TicklessEventLoop(IoEventLoopGroup group, Executor executor, IoHandlerFactory handlers) {
             super(group, executor, handlers);
         }
 

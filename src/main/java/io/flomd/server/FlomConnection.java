@@ -47,7 +47,7 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
     private final Outbox outbox;
     private final @Nullable UnacknowledgedDataWatch watch;
     private @Nullable Conversation conversation;
-    private @Nullable ScheduledFuture<?> timeLimit;
+    private @Nullable ScheduledFuture<?> timeout;
     private boolean reading;
     /** Whether reading waits for answers. */
     private boolean blocked;
@@ -74,7 +74,7 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
     void begin(Conversation begun) {
         conversation = begun;
         server.conversations.listener().onConnected(info.transport());
-        limitTime();
+        startTimeout();
         continueReading();
     }
 
@@ -136,11 +136,11 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        unlimitTime();
+        cancelTimeout();
         if (watch != null) {
             watch.cancel();
         }
-        conversation().onGone();
+        conversation().onConnectionClosed();
         setBlocked(false);
         outbox.discard();
         server.conversations.listener().onDisconnected(info.transport());
@@ -160,7 +160,7 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
         boolean inUse = conversation().isLive() && conversation().state() != Conversation.State.NEW;
         channel.close();
         if (server.onFailure(info.peerAddress(), cause) && inUse) {
-            lose(Loss.RESET);
+            countLoss(Loss.RESET);
         }
     }
 
@@ -169,12 +169,12 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
      * alive. After a failed write, unread answers show that it was.
      */
     private void onPeerTimeout() {
-        boolean isThere = channel.isOpen() ? watch != null && watch.isPeerAlive() : outbox.hasUnreadAnswers();
-        if (!isThere) {
+        boolean isAlive = channel.isOpen() ? watch != null && watch.isPeerAlive() : outbox.hasUnreadAnswers();
+        if (!isAlive) {
             onVanished();
             return;
         }
-        if (conversation().isLive() && lose(Loss.NOT_READING)) {
+        if (conversation().isLive() && countLoss(Loss.NOT_READING)) {
             warn(
                     "{} reads nothing, its connection is closed and its locks are free: it has had no room for answers for {} s");
         }
@@ -182,14 +182,14 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private void onVanished() {
-        if (conversation().isLive() && lose(Loss.VANISHED)) {
+        if (conversation().isLive() && countLoss(Loss.VANISHED)) {
             warn("{} has vanished, its connection is closed and its locks are free: no sign of it for {} s");
         }
         channel.close();
     }
 
     /** Counts a connection that its client did not want to end. Returns false if it was counted before. */
-    private boolean lose(Loss why) {
+    private boolean countLoss(Loss why) {
         if (lost) {
             return false;
         }
@@ -226,10 +226,10 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
         }
     }
 
-    private void setBlocked(boolean whether) {
-        if (blocked != whether) {
-            blocked = whether;
-            server.largeReads.setBlocked(whether);
+    private void setBlocked(boolean isBlocked) {
+        if (blocked != isBlocked) {
+            blocked = isBlocked;
+            server.largeReads.setBlocked(isBlocked);
         }
     }
 
@@ -240,7 +240,7 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
 
     @Override
     public void onMessage() {
-        permit.ask();
+        permit.countRequest();
     }
 
     @Override
@@ -262,7 +262,7 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     @Override
-    public void after(Duration delay, Runnable action) {
+    public void schedule(Duration delay, Runnable action) {
         channel.eventLoop().schedule(() -> process(same -> action.run()), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
@@ -272,21 +272,21 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     @Override
-    public void end(Ending ending) {
+    public void close(CloseMode mode) {
         server.sessions.remove(conversation().sessionId());
-        outbox.end(ending);
-        limitTime();
+        outbox.close(mode);
+        startTimeout();
     }
 
     @Override
-    public void limitTime() {
-        unlimitTime();
+    public void startTimeout() {
+        cancelTimeout();
         if (channel.isOpen()) {
             long millis = server.settings.firstMessageTimeout().toMillis();
-            timeLimit = channel.eventLoop()
+            timeout = channel.eventLoop()
                     .schedule(
                             () -> guard(() -> {
-                                conversation().onTimeLimit();
+                                conversation().onTimeout();
                                 flush();
                             }),
                             millis,
@@ -295,10 +295,10 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     @Override
-    public void unlimitTime() {
-        if (timeLimit != null) {
-            timeLimit.cancel(false);
-            timeLimit = null;
+    public void cancelTimeout() {
+        if (timeout != null) {
+            timeout.cancel(false);
+            timeout = null;
         }
     }
 

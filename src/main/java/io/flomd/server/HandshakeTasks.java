@@ -12,7 +12,7 @@ final class HandshakeTasks implements Executor {
     private final Executor tasks;
     private final Executor eventLoop;
     private int unfinished;
-    private long clientsTurnNanos = System.nanoTime();
+    private long waitingForClientSinceNanos = System.nanoTime();
 
     HandshakeTasks(Executor tasks, Executor eventLoop) {
         this.tasks = tasks;
@@ -36,19 +36,19 @@ final class HandshakeTasks implements Executor {
         try {
             eventLoop.execute(() -> {
                 unfinished--;
-                clientsTurnNanos = System.nanoTime();
+                waitingForClientSinceNanos = System.nanoTime();
             });
         } catch (RejectedExecutionException e) {
             // The server has stopped and closed the connection.
         }
     }
 
-    boolean areRunning() {
+    boolean isRunning() {
         return unfinished > 0;
     }
 
     /** Time that the server has waited for the client, in milliseconds; 0 while a step runs. */
     long clientMillis() {
-        return areRunning() ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - clientsTurnNanos);
+        return isRunning() ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - waitingForClientSinceNanos);
     }
 }

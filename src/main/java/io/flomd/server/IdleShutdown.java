@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IdleShutdown implements AutoCloseable {
     private final BooleanSupplier isIdle;
-    private final Runnable end;
+    private final Runnable shutdown;
     private final FatalErrorHandler fatalErrors;
     private final ScheduledExecutorService timer;
     private @Nullable ScheduledFuture<?> check;
@@ -23,9 +23,9 @@ public final class IdleShutdown implements AutoCloseable {
     /**
      * Runs {@code end} once. If a check or the shutdown fails, that is a fatal error, so that the process still ends.
      */
-    public IdleShutdown(BooleanSupplier isIdle, Runnable end, FatalErrorHandler fatalErrors) {
+    public IdleShutdown(BooleanSupplier isIdle, Runnable shutdown, FatalErrorHandler fatalErrors) {
         this.isIdle = isIdle;
-        this.end = end;
+        this.shutdown = shutdown;
         this.fatalErrors = fatalErrors;
         this.timer = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("flom-idle-shutdown", true));
     }
@@ -47,7 +47,7 @@ public final class IdleShutdown implements AutoCloseable {
         try {
             if (isIdle.getAsBoolean()) {
                 timer.shutdown();
-                end.run();
+                shutdown.run();
             }
         } catch (RuntimeException | Error e) {
             fatalErrors.onFatalError("the end of an idle server", e);

@@ -21,7 +21,7 @@ final class InputEndDelay extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event instanceof ChannelInputShutdownEvent && tasks.areRunning()) {
+        if (event instanceof ChannelInputShutdownEvent && tasks.isRunning()) {
             ctx.executor().schedule(() -> userEventTriggered(ctx, event), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         } else {
             ctx.fireUserEventTriggered(event);

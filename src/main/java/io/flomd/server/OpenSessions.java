@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Open sessions of this server's connections, without those of other nodes. Thread-safe. */
 final class OpenSessions {
     private final Set<SessionId> open = ConcurrentHashMap.newKeySet();
-    private volatile @Nullable CompletableFuture<Void> none;
+    private volatile @Nullable CompletableFuture<Void> whenEmpty;
 
     void add(SessionId session) {
         open.add(session);
@@ -17,7 +17,7 @@ final class OpenSessions {
 
     void remove(SessionId session) {
         open.remove(session);
-        completeIfNone();
+        completeIfEmpty();
     }
 
     boolean contains(SessionId session) {
@@ -29,15 +29,15 @@ final class OpenSessions {
     }
 
     /** Completed when no session is left. Call it once, after the last one was added. */
-    CompletableFuture<Void> none() {
+    CompletableFuture<Void> whenEmpty() {
         CompletableFuture<Void> completion = new CompletableFuture<>();
-        none = completion;
-        completeIfNone();
+        whenEmpty = completion;
+        completeIfEmpty();
         return completion;
     }
 
-    private void completeIfNone() {
-        CompletableFuture<Void> completion = none;
+    private void completeIfEmpty() {
+        CompletableFuture<Void> completion = whenEmpty;
         if (completion != null && open.isEmpty()) {
             completion.complete(null);
         }

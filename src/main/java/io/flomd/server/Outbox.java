@@ -1,6 +1,6 @@
 package io.flomd.server;
 
-import io.flomd.server.ClientLink.Ending;
+import io.flomd.server.ClientLink.CloseMode;
 import io.flomd.server.ServerListener.Violation;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -15,30 +15,30 @@ import org.jspecify.annotations.Nullable;
 final class Outbox {
     private final Channel channel;
     private final int maxPendingBytes;
-    private final PendingAnswers ofAll;
+    private final PendingAnswers total;
     private final boolean sendsLater;
     /** Answers written since the last flush. */
     private @Nullable ByteBuf unsent;
     /** Size of the last flush, as an estimate for the next one. */
     private int lastBytes;
 
-    private boolean ended;
-    /** Bytes that the peer had not read at the last check, as added to {@link #ofAll}. */
-    private long counted;
+    private boolean closed;
+    /** Bytes that the peer had not read at the last check, as added to {@link #total}. */
+    private long unreadBytes;
 
     private boolean recounting;
 
     /** @param sendsLater as {@link SocketTransport#sendsLater} */
-    Outbox(Channel channel, int maxPendingBytes, PendingAnswers ofAll, boolean sendsLater) {
+    Outbox(Channel channel, int maxPendingBytes, PendingAnswers total, boolean sendsLater) {
         this.channel = channel;
         this.maxPendingBytes = maxPendingBytes;
-        this.ofAll = ofAll;
+        this.total = total;
         this.sendsLater = sendsLater;
     }
 
-    /** Sends the bytes with the next {@link #flush}. Ignored after {@link #end}. */
+    /** Sends the bytes with the next {@link #flush}. Ignored after {@link #close}. */
     void write(byte[] bytes) {
-        if (!ended) {
+        if (!closed) {
             ByteBuf buffer = unsent;
             if (buffer == null) {
                 buffer = channel.alloc().buffer(Math.max(bytes.length, lastBytes));
@@ -77,16 +77,16 @@ final class Outbox {
 
     /** Whether answers were waiting for the socket at the last check. */
     boolean hasUnreadAnswers() {
-        return counted > 0;
+        return unreadBytes > 0;
     }
 
     /** Returns the exceeded limit for unread answers, or null. */
     @Nullable
     Violation overflow() {
-        if (counted > maxPendingBytes) {
+        if (unreadBytes > maxPendingBytes) {
             return Violation.UNREAD_ANSWERS;
         }
-        return counted > 0 && ofAll.isTooMuch(counted) ? Violation.UNREAD_ANSWERS_TOTAL : null;
+        return unreadBytes > 0 && total.mustDisconnect(unreadBytes) ? Violation.UNREAD_ANSWERS_TOTAL : null;
     }
 
     /** Counts unread bytes, and counts again when the peer has read them or is gone. */
@@ -94,9 +94,9 @@ final class Outbox {
     private void count() {
         ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
         long pending = buffer == null ? 0 : buffer.totalPendingWriteBytes();
-        if (pending != counted) {
-            ofAll.add(pending - counted);
-            counted = pending;
+        if (pending != unreadBytes) {
+            total.add(pending - unreadBytes);
+            unreadBytes = pending;
         }
         if (pending > 0 && !recounting) {
             recounting = true;
@@ -110,18 +110,18 @@ final class Outbox {
         }
     }
 
-    /** Ends the connection after all written answers, or at once for {@link Ending#CUT}. */
+    /** Ends the connection after all written answers, or at once for {@link CloseMode#ABORT}. */
     @SuppressWarnings("FutureReturnValueIgnored") // the time limit or the peer ends what fails here
-    void end(Ending ending) {
-        ended = true;
-        if (ending == Ending.CUT) {
+    void close(CloseMode mode) {
+        closed = true;
+        if (mode == CloseMode.ABORT) {
             discard();
             channel.close();
             return;
         }
         flush();
         channel.writeAndFlush(channel.alloc().buffer(0)).addListener(sent -> {
-            if (ending == Ending.HALF_CLOSE && channel instanceof DuplexChannel duplex) {
+            if (mode == CloseMode.HALF_CLOSE && channel instanceof DuplexChannel duplex) {
                 halfClose(duplex);
             } else {
                 channel.close();
@@ -168,7 +168,7 @@ final class Outbox {
         }
 
         /** Whether a client with this many unread bytes must be disconnected. */
-        boolean isTooMuch(long ofOneClient) {
+        boolean mustDisconnect(long ofOneClient) {
             return ofOneClient > evenShare && bytes.get() > maxBytes;
         }
     }

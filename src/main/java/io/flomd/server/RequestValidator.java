@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 record RequestValidator(LeaseBounds bounds) {
     /** @param name resource to lock; null if the name is invalid */
     @Nullable
-    String inLease(LeaseRequestAttributes attributes, @Nullable ResourceName name) {
+    String checkLease(LeaseRequestAttributes attributes, @Nullable ResourceName name) {
         String secret = attributes.secret();
         Long ttl = attributes.ttlMillis();
         if (secret != null && !LeaseSecret.isOne(secret)) {
@@ -37,82 +37,81 @@ record RequestValidator(LeaseBounds bounds) {
         long max = bounds.maxTtl().toMillis();
         return ttl == null || ttl == 0 || (ttl >= min && ttl <= max)
                 ? null
-                : mistake("ttl", ttl, "0, and " + min + " to " + max + " ms (flom.lease.min-ttl, max-ttl)");
+                : error("ttl", ttl, "0, and " + min + " to " + max + " ms (flom.lease.min-ttl, max-ttl)");
     }
 
-    static @Nullable String inNumber(long request) {
-        return request > 0 ? null : mistake("request", request, "1 to " + Long.MAX_VALUE);
+    static @Nullable String checkNumber(long request) {
+        return request > 0 ? null : error("request", request, "1 to " + Long.MAX_VALUE);
     }
 
     @Nullable
-    String inRequest(LockRequest request, LeaseRequestAttributes attributes, ResourceName name) {
-        String inRequest = inLock(request, name);
-        if (inRequest != null) {
-            return inRequest;
+    String checkLeaseLock(LockRequest request, LeaseRequestAttributes attributes, ResourceName name) {
+        String lockError = checkLock(request, name);
+        if (lockError != null) {
+            return lockError;
         }
         List<AcquireRequest> locks = read(request, name).locks();
         if (locks.stream().anyMatch(lock -> lock.mayWait() && !lock.mayCreate())) {
             return "wait=1 with create=0 is not allowed: a lease does not wait until others create a resource";
         }
-        String inTime = inTime("limit", attributes.limitMillis());
-        if (inTime == null) {
-            inTime = inTime("hold", attributes.holdMillis());
+        String timeError = checkDuration("limit", attributes.limitMillis());
+        if (timeError == null) {
+            timeError = checkDuration("hold", attributes.holdMillis());
         }
         for (AcquireRequest lock : locks) {
-            inTime = inTime == null ? inKeep(attributes, lock.resource()) : inTime;
+            timeError = timeError == null ? checkKeep(attributes, lock.resource()) : timeError;
         }
-        return inTime;
+        return timeError;
     }
 
-    private @Nullable String inKeep(LeaseRequestAttributes attributes, ResourceName name) {
+    private @Nullable String checkKeep(LeaseRequestAttributes attributes, ResourceName name) {
         long keep = attributes.keepMillis();
         String instead = LeaseBounds.allowedKeep(keep, attributes.holdMillis(), name);
-        return instead == null ? inTime("keep", keep) : mistake("keep", keep, instead);
+        return instead == null ? checkDuration("keep", keep) : error("keep", keep, instead);
     }
 
-    private @Nullable String inTime(String attribute, long millis) {
+    private @Nullable String checkDuration(String attribute, long millis) {
         long max = bounds.maxHold().toMillis();
         return millis >= 0 && millis <= max
                 ? null
-                : mistake(
-                        attribute, millis, "0 to " + max + " ms (flom.lease.max-hold is " + TimeWithUnit.of(max) + ")");
+                : error(attribute, millis, "0 to " + max + " ms (flom.lease.max-hold is " + TimeWithUnit.of(max) + ")");
     }
 
-    static String mistake(String attribute, long value, String allowed) {
+    static String error(String attribute, long value, String allowed) {
         return attribute
                 + (value == LeaseRequestAttributes.NO_NUMBER ? " is no number" : "=" + value + " is not allowed")
                 + ", allowed is " + allowed;
     }
 
     /** Checks what connections and leases have in common. */
-    static @Nullable String inLock(LockRequest request, ResourceName name) {
+    static @Nullable String checkLock(LockRequest request, ResourceName name) {
         if (name.type().hasModes() && !LockMode.isCode(request.mode())) {
-            return mistake("mode", request.mode(), "0 to 5");
+            return error("mode", request.mode(), "0 to 5");
         } else if (request.quantity() < 0) {
-            return mistake("quantity", request.quantity(), "0 or more");
+            return error("quantity", request.quantity(), "0 or more");
         }
         OptionAttributes options = request.options();
         if (options == null) {
             return null;
         } else if (options.priority() < 0 || options.priority() > AcquireOptions.MAX_PRIORITY) {
-            return mistake("priority", options.priority(), "0 to " + AcquireOptions.MAX_PRIORITY);
+            return error("priority", options.priority(), "0 to " + AcquireOptions.MAX_PRIORITY);
         } else if (options.element() != null && name.type() != ResourceType.SET) {
             return "element is for sets only, as a.b.c";
         }
         if (options.waitedMillis() < 0 || options.waitedMillis() > Integer.MAX_VALUE) {
-            return mistake("waited", options.waitedMillis(), "0 to " + Integer.MAX_VALUE + " ms");
+            return error("waited", options.waitedMillis(), "0 to " + Integer.MAX_VALUE + " ms");
         }
-        String inGroup = inLabel("group", options.group());
-        String inLabels = inGroup == null ? inLabel("element", options.element()) : inGroup;
-        return inLabels == null && options.compound() != null ? inCompound(options.compound()) : inLabels;
+        String groupError = checkLabel("group", options.group());
+        String labelError = groupError == null ? checkLabel("element", options.element()) : groupError;
+        return labelError == null && options.compound() != null ? checkCompound(options.compound()) : labelError;
     }
 
-    private static @Nullable String inCompound(CompoundAttributes attributes) {
+    private static @Nullable String checkCompound(CompoundAttributes attributes) {
         try {
             read(attributes);
             return null;
         } catch (IllegalArgumentException e) {
-            return LeaseAnswers.cut(e.getMessage());
+            return LeaseAnswers.truncate(e.getMessage());
         }
     }
 
@@ -146,7 +145,7 @@ record RequestValidator(LeaseBounds bounds) {
                 parent);
     }
 
-    private static @Nullable String inLabel(String attribute, @Nullable String label) {
+    private static @Nullable String checkLabel(String attribute, @Nullable String label) {
         return label == null || (!label.isEmpty() && label.length() <= AcquireOptions.MAX_LABEL_LENGTH)
                 ? null
                 : attribute + " has " + label.length() + " characters, allowed are 1 to "

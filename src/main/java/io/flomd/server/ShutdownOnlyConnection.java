@@ -26,7 +26,7 @@ final class ShutdownOnlyConnection extends SimpleChannelInboundHandler<ByteBuf> 
     private final SourceLimits.Permit permit;
     private final Runnable reject;
     private final MessageReader reader;
-    private @Nullable ScheduledFuture<?> timeLimit;
+    private @Nullable ScheduledFuture<?> timeout;
 
     /** @param reject closes the connection and logs the reason */
     ShutdownOnlyConnection(
@@ -42,7 +42,7 @@ final class ShutdownOnlyConnection extends SimpleChannelInboundHandler<ByteBuf> 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         long millis = server.settings.firstMessageTimeout().toMillis();
-        timeLimit = ctx.channel().eventLoop().schedule(reject, millis, TimeUnit.MILLISECONDS);
+        timeout = ctx.channel().eventLoop().schedule(reject, millis, TimeUnit.MILLISECONDS);
         ctx.read();
     }
 
@@ -87,8 +87,8 @@ final class ShutdownOnlyConnection extends SimpleChannelInboundHandler<ByteBuf> 
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        if (timeLimit != null) {
-            timeLimit.cancel(false);
+        if (timeout != null) {
+            timeout.cancel(false);
         }
     }
 

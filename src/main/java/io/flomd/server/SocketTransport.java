@@ -2,7 +2,6 @@ package io.flomd.server;
 
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.ServerChannel;
@@ -23,7 +22,6 @@ import io.netty.channel.uring.IoUringServerSocketChannel;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import jdk.net.ExtendedSocketOptions;
 
 /** System interface for sockets, with the options of accepted ones. */
@@ -124,39 +122,5 @@ public enum SocketTransport {
             }
         }
         return options;
-    }
-
-    /**
-     * Reads all requests that a client sent together in one call and answers them together, while few clients wait for
-     * the engine. If many wait, reads are limited to {@link #MAX_BYTES_READ} to save memory. Shared by all plain
-     * connections of a server. Thread-safe.
-     */
-    static final class ReadSizeAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
-        /** About eighty requests. */
-        static final int BYTES = 16_384;
-        /** Maximum number of waiting clients for large reads. */
-        static final int MAX_BLOCKED = 64;
-
-        private final AtomicInteger blockedClients = new AtomicInteger();
-
-        /** Counts a client that waits for its answers, or no longer does. */
-        void setBlocked(boolean whether) {
-            blockedClients.addAndGet(whether ? 1 : -1);
-        }
-
-        int blockedClients() {
-            return blockedClients.get();
-        }
-
-        @Override
-        @SuppressWarnings("deprecation") // all allocators of Netty return this type
-        public Handle newHandle() {
-            return new MaxMessageHandle() {
-                @Override
-                public int guess() {
-                    return blockedClients.get() < MAX_BLOCKED ? BYTES : MAX_BYTES_READ;
-                }
-            };
-        }
     }
 }

@@ -91,7 +91,7 @@ final class SourceLimits {
         private int connections;
         private int handshakes;
         /** Monotonic time at which all requests so far would have arrived at the allowed rate, in nanoseconds. */
-        private long evenNanos = nanoTime.getAsLong();
+        private long theoreticalArrivalNanos = nanoTime.getAsLong();
 
         Source(String key) {
             this.key = key;
@@ -99,11 +99,11 @@ final class SourceLimits {
 
         /** Returns the time until earlier requests no longer count. */
         synchronized long remainingNanos(long nowNanos) {
-            return evenNanos - nowNanos;
+            return theoreticalArrivalNanos - nowNanos;
         }
 
-        synchronized void ask(long nowNanos) {
-            evenNanos = nowNanos + Math.max(0, evenNanos - nowNanos) + nanosPerRequest();
+        synchronized void countRequest(long nowNanos) {
+            theoreticalArrivalNanos = nowNanos + Math.max(0, theoreticalArrivalNanos - nowNanos) + nanosPerRequest();
         }
 
         long pauseNanos(long nowNanos) {
@@ -121,7 +121,7 @@ final class SourceLimits {
         /** Why the connection must be rejected, or null. */
         final @Nullable Rejection rejection;
 
-        private boolean introduced;
+        private boolean hasSentMessage;
         private boolean left;
 
         private Permit(@Nullable Source source, @Nullable Rejection rejection) {
@@ -130,17 +130,17 @@ final class SourceLimits {
         }
 
         void onFirstMessage() {
-            if (source != null && !introduced) {
+            if (source != null && !hasSentMessage) {
                 synchronized (sources) {
-                    introduced = true;
+                    hasSentMessage = true;
                     source.handshakes--;
                 }
             }
         }
 
-        void ask() {
+        void countRequest() {
             if (source != null && bounds.maxRequestsPerSecond() > 0) {
-                source.ask(nanoTime.getAsLong());
+                source.countRequest(nanoTime.getAsLong());
             }
         }
 

@@ -116,21 +116,7 @@ final class ApiBody {
             parser.nextToken();
             while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
                 name = parser.currentName();
-                JsonToken value = parser.nextToken();
-                if (value == JsonToken.START_ARRAY && route.maxValues(ApiRoute.Location.BODY, name) > 1) {
-                    value = parser.nextToken();
-                    while (value.isScalarValue() && value != JsonToken.VALUE_NULL) {
-                        values.add(name, parser.getString());
-                        value = parser.nextToken();
-                    }
-                    if (value != JsonToken.END_ARRAY) {
-                        throw ApiProblem.parameter(name, value.asString() + "…", "a list of texts");
-                    }
-                } else if (value.isStructStart()) {
-                    throw ApiProblem.parameter(name, value.asString() + "…", "a text, a number, true or false");
-                } else if (value != JsonToken.VALUE_NULL) {
-                    values.add(name, parser.getString());
-                }
+                readMember(parser, name, route.maxValues(ApiRoute.Location.BODY, name) > 1, values);
                 name = BODY;
             }
             if (parser.nextToken() != null) {
@@ -139,6 +125,26 @@ final class ApiBody {
             return values;
         } catch (JacksonException noJson) {
             throw ApiProblem.parameter(name, excerpt(json), ALLOWED);
+        }
+    }
+
+    /** Adds the value of one member, or each item if the member is an array. Ignores a member that is null. */
+    private static void readMember(
+            JsonParser parser, String name, boolean allowsArray, MultiValueMap<String, String> values) {
+        JsonToken value = parser.nextToken();
+        if (value == JsonToken.START_ARRAY && allowsArray) {
+            value = parser.nextToken();
+            while (value.isScalarValue() && value != JsonToken.VALUE_NULL) {
+                values.add(name, parser.getString());
+                value = parser.nextToken();
+            }
+            if (value != JsonToken.END_ARRAY) {
+                throw ApiProblem.parameter(name, value.asString() + "…", "a list of texts");
+            }
+        } else if (value.isStructStart()) {
+            throw ApiProblem.parameter(name, value.asString() + "…", "a text, a number, true or false");
+        } else if (value != JsonToken.VALUE_NULL) {
+            values.add(name, parser.getString());
         }
     }
 

@@ -21,11 +21,11 @@ public final class ApiJson {
     }
 
     public static String write(Object answer) {
-        return visible(MAPPER.writeValueAsString(answer));
+        return escapeInvisible(MAPPER.writeValueAsString(answer));
     }
 
     /** Escapes characters that could move the cursor or turn text around, in JSON without whitespace. */
-    public static String visible(String json) {
+    public static String escapeInvisible(String json) {
         if (json.codePoints().noneMatch(EscapedText::isShapeless)) {
             return json;
         }

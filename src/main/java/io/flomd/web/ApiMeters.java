@@ -22,6 +22,7 @@ public final class ApiMeters implements Consumer<HttpEvent> {
         count(HttpEvent.WRONG_TOKEN, meters, LockMeters.HTTP_REFUSED, "wrong-token");
         count(HttpEvent.FORBIDDEN, meters, LockMeters.HTTP_REFUSED, "forbidden");
         count(HttpEvent.SLOW_READER, meters, LockMeters.EVENT_STREAMS_LOST);
+        count(HttpEvent.PREVIEW_TOO_LARGE, meters, LockMeters.CONSOLE_LIMITS, "release-preview");
         limit(HttpEvent.TOO_MANY_WRONG_TOKENS, meters, "max-wrong-tokens");
         limit(HttpEvent.TOO_MANY_POLLS, meters, "max-polls");
         limit(HttpEvent.TOO_MANY_STREAMS, meters, "max-event-streams");

@@ -34,7 +34,7 @@ public final class ApiRequest {
     }
 
     /** Reads the parameters in the path, the query and the headers. None may be unknown or repeated. */
-    void takeHead() {
+    void readPathQueryAndHeaders() {
         given.put(Location.PATH, MultiValueMap.fromSingleValue(request.pathVariables()));
         take(Location.QUERY, request.queryParams());
         MultiValueMap<String, String> headers = new LinkedMultiValueMap<>();

@@ -154,7 +154,7 @@ public final class ApiRoute {
     }
 
     /** Sets a handler that runs on the event loop. */
-    public ApiRoute answersDirectly(Function<ApiRequest, Mono<Reply>> answer) {
+    public ApiRoute answersOnEventLoop(Function<ApiRequest, Mono<Reply>> answer) {
         execution = Execution.EVENT_LOOP;
         handler = answer;
         return this;

@@ -103,7 +103,7 @@ public final class ApiRoutes {
             case EVENT_LOOP -> Schedulers.fromExecutor(apiRequest.channel().eventLoop());
         };
         return Mono.defer(() -> {
-                    apiRequest.takeHead();
+                    apiRequest.readPathQueryAndHeaders();
                     checkRole(route, apiRequest.caller());
                     return route.readsBody()
                             ? ApiBody.read(request.exchange().getRequest(), route)
@@ -135,14 +135,14 @@ public final class ApiRoutes {
         Mono<Reply> answer = route.handler.apply(apiRequest);
         if (route.execution == Execution.EVENT_LOOP) {
             answer = answer.publishOn(scheduler)
-                    .doOnSubscribe(begun -> HttpConnectionLimiter.answerIsAwaited(apiRequest.channel()))
-                    .doFinally(over -> HttpConnectionLimiter.answerIsThere(apiRequest.channel()));
+                    .doOnSubscribe(begun -> HttpConnectionLimiter.beginLongWait(apiRequest.channel()))
+                    .doFinally(over -> HttpConnectionLimiter.endLongWait(apiRequest.channel()));
         }
         return answer.flatMap(reply -> reply.body() instanceof Flux<?> events
                 ? begin(route, reply.status())
                         .body((response, context) -> write(events.cast(String.class), response)
-                                .doOnSubscribe(begun -> HttpConnectionLimiter.answerIsAwaited(apiRequest.channel()))
-                                .doFinally(over -> HttpConnectionLimiter.answerIsThere(apiRequest.channel())))
+                                .doOnSubscribe(begun -> HttpConnectionLimiter.beginLongWait(apiRequest.channel()))
+                                .doFinally(over -> HttpConnectionLimiter.endLongWait(apiRequest.channel())))
                 : begin(route, reply.status()).bodyValue(ApiJson.write(reply.body())));
     }
 

@@ -64,7 +64,7 @@ public final class BrowserSecurityFilter implements WebFilter {
         ServerHttpRequest request = exchange.getRequest();
         HEADERS.forEach(exchange.getResponse().getHeaders()::set);
         for (String host : request.getHeaders().getOrDefault(HttpHeaders.HOST, List.of())) {
-            if (!isAnswered(host)) {
+            if (!isAllowedHost(host)) {
                 listener.accept(HttpEvent.UNKNOWN_HOST);
                 return PlainTextError.write(
                         exchange.getResponse(),
@@ -83,7 +83,7 @@ public final class BrowserSecurityFilter implements WebFilter {
         return chain.filter(exchange);
     }
 
-    private boolean isAnswered(String host) {
+    private boolean isAllowedHost(String host) {
         String name = NAME_SUFFIX.matcher(host).replaceFirst("");
         boolean bracketed = name.startsWith("[") && name.endsWith("]");
         String address = bracketed ? name.substring(1, name.length() - 1) : name;
@@ -101,11 +101,11 @@ public final class BrowserSecurityFilter implements WebFilter {
             // For a browser, services at other ports of this host are the same site.
             case "same-site", "cross-site" ->
                 !(method.equals(HttpMethod.GET) && "navigate".equals(headers.getFirst("Sec-Fetch-Mode")));
-            default -> !isOwn(headers.getOrigin(), headers.getFirst(HttpHeaders.HOST));
+            default -> !isSameOrigin(headers.getOrigin(), headers.getFirst(HttpHeaders.HOST));
         };
     }
 
-    private static boolean isOwn(@Nullable String origin, @Nullable String host) {
+    private static boolean isSameOrigin(@Nullable String origin, @Nullable String host) {
         return origin == null || origin.replaceFirst("^https?://", "").equalsIgnoreCase(host);
     }
 }

@@ -41,11 +41,11 @@ import reactor.netty.NettyPipeline;
  * request, because many clients can connect at once.
  *
  * <p>A connection is not idle while the service works on an answer, which may take minutes. If its client awaits an
- * event, it is not counted either. The code that lets clients wait calls {@link #answerIsAwaited}, and limits their
+ * event, it is not counted either. The code that lets clients wait calls {@link #beginLongWait}, and limits their
  * number.
  */
 public final class HttpConnectionLimiter {
-    private static final long NEW_NANOS = 1_000_000_000;
+    private static final long GRACE_NANOS = 1_000_000_000;
 
     /** Linux error number of a connection that the system has given up. */
     private static final int ETIMEDOUT = 110;
@@ -89,11 +89,11 @@ public final class HttpConnectionLimiter {
         }
     }
 
-    public static void answerIsAwaited(Channel channel) {
+    public static void beginLongWait(Channel channel) {
         setAwaiting(channel, true);
     }
 
-    public static void answerIsThere(Channel channel) {
+    public static void endLongWait(Channel channel) {
         setAwaiting(channel, false);
     }
 
@@ -110,23 +110,12 @@ public final class HttpConnectionLimiter {
 
     /**
      * Closes the connection that has been idle longest. If none may be closed yet, tries again after
-     * {@link #NEW_NANOS}.
+     * {@link #GRACE_NANOS}.
      */
     @SuppressWarnings("FutureReturnValueIgnored") // the result of closing is not needed
     private void makeRoom(Watch newest, boolean isNew) {
         boolean isFull = open.size() > max + maxAwaiting;
-        long nowNanos = System.nanoTime();
-        Watch longestIdle = null;
-        for (Watch watch : open) {
-            long idleNanos = nowNanos - watch.lastNanos;
-            boolean mayGo = !(isNew && watch == newest)
-                    && !watch.answers.get()
-                    && !watch.awaits.get()
-                    && (isFull || watch.hasRequested || idleNanos >= NEW_NANOS);
-            if (mayGo && (longestIdle == null || idleNanos > nowNanos - longestIdle.lastNanos)) {
-                longestIdle = watch;
-            }
-        }
+        Watch longestIdle = findLongestIdle(isNew ? newest : null, isFull);
         if (longestIdle == null && isFull) {
             longestIdle = newest;
         }
@@ -136,7 +125,7 @@ public final class HttpConnectionLimiter {
                     makeRoom(newest, false);
                 }
             };
-            newest.channel.eventLoop().schedule(again, NEW_NANOS, TimeUnit.NANOSECONDS);
+            newest.channel.eventLoop().schedule(again, GRACE_NANOS, TimeUnit.NANOSECONDS);
         } else if (open.remove(longestIdle)) {
             // Closing takes a moment, but the connection no longer counts.
             onTooMany.run();
@@ -144,6 +133,28 @@ public final class HttpConnectionLimiter {
         }
     }
 
+    /**
+     * Returns the longest-idle connection that may be closed, or null if there is none.
+     *
+     * @param isFull whether connections may be closed even if their grace period is not over
+     */
+    private @Nullable Watch findLongestIdle(@Nullable Watch exempt, boolean isFull) {
+        long nowNanos = System.nanoTime();
+        Watch longestIdle = null;
+        for (Watch watch : open) {
+            long idleNanos = nowNanos - watch.lastNanos;
+            boolean mayClose = watch != exempt
+                    && !watch.answers.get()
+                    && !watch.awaits.get()
+                    && (isFull || watch.hasRequested || idleNanos >= GRACE_NANOS);
+            if (mayClose && (longestIdle == null || idleNanos > nowNanos - longestIdle.lastNanos)) {
+                longestIdle = watch;
+            }
+        }
+        return longestIdle;
+    }
+
+    /** Tracks the state of one connection, and closes it after the idle timeout. */
     @SuppressWarnings("FutureReturnValueIgnored") // the result of closing is not needed
     private final class Watch extends IdleStateHandler {
         private final Channel channel;
@@ -200,7 +211,7 @@ public final class HttpConnectionLimiter {
             super.channelInactive(context);
         }
 
-        /** Clears the counts, because later calls of {@link #answerIsThere} do not find this handler. */
+        /** Clears the counts, because later calls of {@link #endLongWait} do not find this handler. */
         @Override
         public void handlerRemoved(ChannelHandlerContext context) throws Exception {
             isRemoved = true;

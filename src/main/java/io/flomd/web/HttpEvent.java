@@ -17,6 +17,8 @@ public enum HttpEvent {
     TOO_MANY_POLLS,
     TOO_MANY_STREAMS,
 
+    /** The preview of a revocation was omitted because too many locks and requests are involved. */
+    PREVIEW_TOO_LARGE,
     STREAM_OPENED,
     STREAM_CLOSED,
     /** An event stream was closed because its client reads too slowly. */

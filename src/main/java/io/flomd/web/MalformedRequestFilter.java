@@ -27,7 +27,7 @@ public final class MalformedRequestFilter implements WebFilter {
 
     @Override
     public Mono<Void> filter(ServerWebExchange exchange, WebFilterChain chain) {
-        if (!isClear(exchange.getRequest())) {
+        if (!hasValidAccept(exchange.getRequest())) {
             return PlainTextError.write(
                     exchange.getResponse(),
                     HttpStatus.NOT_ACCEPTABLE,
@@ -42,7 +42,7 @@ public final class MalformedRequestFilter implements WebFilter {
                 : answer;
     }
 
-    private static boolean isClear(ServerHttpRequest request) {
+    private static boolean hasValidAccept(ServerHttpRequest request) {
         try {
             return request.getHeaders().getAccept().size() <= MAX_TYPES;
         } catch (IllegalArgumentException malformed) {

@@ -61,7 +61,14 @@ public final class OpenApi {
             operation.put("description", "For the role " + route.role.word());
             operation.putArray("security").addObject().putArray("token").add(route.role.word());
         }
-        ArrayNode parameters = operation.putArray("parameters");
+        describeParameters(route, operation.putArray("parameters"));
+        if (!route.parameters(Location.BODY).isEmpty()) {
+            describeBody(route.parameters(Location.BODY), operation.putObject("requestBody"));
+        }
+        describeResponses(route, operation.putObject("responses"));
+    }
+
+    private static void describeParameters(ApiRoute route, ArrayNode parameters) {
         for (Location location : List.of(Location.PATH, Location.QUERY, Location.HEADER)) {
             for (ApiParameter<?> parameter : route.parameters(location)) {
                 parameters
@@ -74,10 +81,9 @@ public final class OpenApi {
                         .set("schema", parameter.schema());
             }
         }
-        if (!route.parameters(Location.BODY).isEmpty()) {
-            describe(route.parameters(Location.BODY), operation.putObject("requestBody"));
-        }
-        ObjectNode responses = operation.putObject("responses");
+    }
+
+    private void describeResponses(ApiRoute route, ObjectNode responses) {
         MediaType answered = route.isStream ? MediaType.TEXT_EVENT_STREAM : MediaType.APPLICATION_JSON;
         for (ApiRoute.Answer answer : route.answers) {
             content(
@@ -111,7 +117,7 @@ public final class OpenApi {
     }
 
     /** Describes a form, and a JSON object with the same members. */
-    private static void describe(List<ApiParameter<?>> parameters, ObjectNode body) {
+    private static void describeBody(List<ApiParameter<?>> parameters, ObjectNode body) {
         ObjectNode schema = ApiParameter.schema("object");
         ObjectNode properties = schema.putObject("properties");
         ArrayNode required = schema.putArray("required");

@@ -23,21 +23,21 @@ record ReferenceRules(List<String> texts) {
                     .skip(1)
                     .map(word -> word.split("=", 2))
                     .collect(Collectors.toMap(parts -> parts[0], parts -> List.of(parts[1].split("\\|"))));
-            if (isAbout(allows, conditions, request)) {
+            if (matches(allows, conditions, request)) {
                 return new AccessDecision(allows, "" + i);
             }
         }
         return new AccessDecision(true, "");
     }
 
-    private static boolean isAbout(boolean allows, Map<String, List<String>> conditions, AccessRequest request) {
+    private static boolean matches(boolean allows, Map<String, List<String>> conditions, AccessRequest request) {
         String action = request.action().name().toLowerCase(Locale.ROOT);
         boolean named = conditions.containsKey("what");
         boolean what = named
                 ? conditions.get("what").contains(action)
                 : !(allows && List.of("shutdown", "priority", "replace").contains(action));
         return what
-                && any(conditions, "from", value -> isFrom(value, request.subject()))
+                && any(conditions, "from", value -> matchesAddress(value, request.subject()))
                 && any(
                         conditions,
                         "principal",
@@ -54,10 +54,11 @@ record ReferenceRules(List<String> texts) {
                         "modes",
                         value -> request.mode() != null
                                 && value.equals(request.mode().name()))
-                && isOfResource(allows, conditions, request);
+                && matchesResource(allows, conditions, request);
     }
 
-    private static boolean isOfResource(boolean allows, Map<String, List<String>> conditions, AccessRequest request) {
+    private static boolean matchesResource(
+            boolean allows, Map<String, List<String>> conditions, AccessRequest request) {
         if (!conditions.containsKey("resource")) {
             return true;
         }
@@ -85,7 +86,7 @@ record ReferenceRules(List<String> texts) {
                 || conditions.get(condition).stream().anyMatch(holds);
     }
 
-    private static boolean isFrom(String network, AccessSubject subject) {
+    private static boolean matchesAddress(String network, AccessSubject subject) {
         if (network.equals("unix") || subject.isUnix()) {
             return network.equals("unix") && subject.isUnix();
         }

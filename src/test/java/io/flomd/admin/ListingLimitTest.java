@@ -24,8 +24,7 @@ class ListingLimitTest {
     })
     void aListingCountsUntilItIsRead(String path, boolean limited) {
         AtomicInteger refused = new AtomicInteger();
-        LockRoutes.ListingLimit limit =
-                new LockRoutes.ListingLimit(new ManagementPath("/manage/"), 1, refused::incrementAndGet);
+        ListingLimit limit = new ListingLimit(new ManagementPath("/manage/"), 1, refused::incrementAndGet);
         Disposable unread =
                 limit.filter(exchange("/locks"), passed -> Mono.never()).subscribe();
         MockServerWebExchange next = exchange(path);

@@ -117,11 +117,11 @@ class ListingTest {
         String longName = "x".repeat(4000);
         ManyLocks.lock(session, longName);
         IntStream.range(0, 5).forEach(i -> ManyLocks.lock(session, "y" + i));
-        ManyLocks.lock(session, "y".repeat(ListingFormat.TextListing.MAX_WIDTH));
-        ManyLocks.lock(session, "y".repeat(ListingFormat.TextListing.MAX_WIDTH + 1));
+        ManyLocks.lock(session, "y".repeat(TextListing.MAX_WIDTH));
+        ManyLocks.lock(session, "y".repeat(TextListing.MAX_WIDTH + 1));
         List<String> lines = listed(ListingFormat.TEXT).lines().toList();
         assertThat(lines).hasSize(9);
-        int type = ListingFormat.TextListing.MAX_WIDTH + 2;
+        int type = TextListing.MAX_WIDTH + 2;
         for (String line : lines.subList(2, 8)) {
             assertThat(line).hasSizeLessThan(200);
             assertThat(line.substring(type)).startsWith("simple");

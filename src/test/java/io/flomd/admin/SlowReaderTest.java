@@ -54,8 +54,7 @@ class SlowReaderTest {
         for (int i = 0; i < RESOURCES; i++) {
             ManyLocks.lock(session, "r" + (100_000 + i) + tail);
         }
-        LockRoutes.ListingLimit limit =
-                new LockRoutes.ListingLimit(new ManagementPath("/actuator"), MOST, refused::incrementAndGet);
+        ListingLimit limit = new ListingLimit(new ManagementPath("/actuator"), MOST, refused::incrementAndGet);
         server = HttpServer.create()
                 .host("127.0.0.1")
                 .port(0)

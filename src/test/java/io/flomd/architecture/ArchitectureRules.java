@@ -42,7 +42,7 @@ public final class ArchitectureRules {
                     "admin",
                     Set.of("resource", "table", "engine", "cluster", "journal", "observability", "web", "leaseapi")),
             Map.entry("raft", Set.of("engine", "cluster")),
-            Map.entry("observability", Set.of("resource", "table", "engine", "cluster")),
+            Map.entry("observability", Set.of("resource", "table", "engine", "cluster", "journal")),
             Map.entry("client", Set.of("resource", "wire", "tls", "http", "json")),
             Map.entry("tls", Set.of("resource")),
             Map.entry("access", Set.of("resource", "table")),

@@ -24,7 +24,7 @@ class JournalTest {
     private final EffectRingBuffer tape = new EffectRingBuffer();
     private long nowMicros = 1_000_000;
     private final EngineClock clock = () -> nowMicros;
-    private final Journal journal = new Journal(tape, clock, table::counts, KEPT, 0);
+    private final Journal journal = new Journal(tape, clock, table::counts, KEPT, 0, limit -> {});
     private long sessions;
 
     private void apply(LockCommand command) {
@@ -44,7 +44,7 @@ class JournalTest {
     void eventsAreNumberedAndSayWhoItWas() {
         lock("a");
         journal.read();
-        List<JournalEvent> events = journal.from(0, 10);
+        List<JournalEvent> events = journal.eventsFrom(0, 10);
         assertThat(events).extracting(JournalEvent::id).containsExactly(0L, 1L, 2L);
         JournalEvent.OfTable granted = (JournalEvent.OfTable) events.get(1);
         assertThat(granted.effect()).isInstanceOf(LockEffect.Granted.class);
@@ -52,21 +52,21 @@ class JournalTest {
                 .isNotNull()
                 .extracting(SessionInfo::peerAddress)
                 .isEqualTo("192.0.2.1:1");
-        assertThat(journal.from(2, 10)).hasSize(1);
-        assertThat(journal.end()).isEqualTo(3);
+        assertThat(journal.eventsFrom(2, 10)).hasSize(1);
+        assertThat(journal.nextEventId()).isEqualTo(3);
     }
 
     @Test
     void onlySoManyAreKept() {
-        while (journal.end() < KEPT) {
+        while (journal.nextEventId() < KEPT) {
             lock("a");
             journal.read();
         }
-        assertThat(journal.from(0, Integer.MAX_VALUE)).hasSizeLessThanOrEqualTo(KEPT);
+        assertThat(journal.eventsFrom(0, Integer.MAX_VALUE)).hasSizeLessThanOrEqualTo(KEPT);
         lock("a");
         journal.read();
-        assertThat(journal.from(0, Integer.MAX_VALUE)).hasSize(KEPT);
-        assertThat(journal.from(0, 1).get(0).id()).isEqualTo(journal.end() - KEPT);
+        assertThat(journal.eventsFrom(0, Integer.MAX_VALUE)).hasSize(KEPT);
+        assertThat(journal.eventsFrom(0, 1).get(0).id()).isEqualTo(journal.nextEventId() - KEPT);
     }
 
     @Test
@@ -77,24 +77,25 @@ class JournalTest {
             commands += 3;
         }
         journal.read();
-        assertThat(journal.from(0, 1).get(0).id()).isGreaterThan(EffectRingBuffer.CAPACITY / 4L);
-        assertThat(journal.of(ResourceName.of("a")).completeSinceMicros()).isEqualTo(nowMicros);
+        assertThat(journal.eventsFrom(0, 1).get(0).id()).isGreaterThan(EffectRingBuffer.CAPACITY / 4L);
+        assertThat(journal.history(ResourceName.of("a")).completeSinceMicros()).isEqualTo(nowMicros);
     }
 
     @Test
     void aHistorySaysFromWhenOnItIsComplete() {
         lock("old");
         journal.read();
-        assertThat(journal.of(ResourceName.of("old")).completeSinceMicros()).isEqualTo(1_000_000);
+        assertThat(journal.history(ResourceName.of("old")).completeSinceMicros())
+                .isEqualTo(1_000_000);
         nowMicros += 5_000_000;
         for (int i = 0; i < KEPT; i++) {
             lock("r" + i);
             journal.read();
         }
-        History forgotten = journal.of(ResourceName.of("old"));
+        History forgotten = journal.history(ResourceName.of("old"));
         assertThat(forgotten.events()).isEmpty();
         assertThat(forgotten.completeSinceMicros()).isGreaterThanOrEqualTo(1_000_000);
-        History latest = journal.of(ResourceName.of("r" + (KEPT - 1)));
+        History latest = journal.history(ResourceName.of("r" + (KEPT - 1)));
         assertThat(latest.events()).hasSize(3);
         assertThat(((JournalEvent.OfTable) latest.events().get(0)).effect()).isInstanceOf(LockEffect.Released.class);
     }
@@ -106,7 +107,7 @@ class JournalTest {
             lock("busy");
             journal.read();
         }
-        History history = journal.of(ResourceName.of("busy"));
+        History history = journal.history(ResourceName.of("busy"));
         assertThat(history.events()).hasSize(ResourceHistories.MAX_PER_RESOURCE);
         assertThat(history.completeSinceMicros())
                 .isEqualTo(history.events().get(history.events().size() - 1).atMicros());

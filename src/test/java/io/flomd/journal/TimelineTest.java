@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.flomd.journal.Span.End;
 import io.flomd.journal.Span.Kind;
+import io.flomd.observability.Meters;
+import io.flomd.observability.TimelineMeters;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.AcquireOptions;
@@ -18,9 +20,12 @@ import io.flomd.table.SessionInfo;
 import io.flomd.table.TableZone;
 import io.flomd.testing.CompoundTraces;
 import io.flomd.testing.Seeds;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class TimelineTest {
@@ -32,7 +37,9 @@ class TimelineTest {
     private final LockTable table = new LockTable(LockLimits.INITIAL, TableZone.UTC, 1);
     private final EffectRingBuffer buffer = new EffectRingBuffer();
     private long now = BEGIN;
-    private final Journal journal = new Journal(buffer, () -> now, table::counts, MAX_SPANS, 0);
+    private final MeterRegistry registry = new SimpleMeterRegistry();
+    private final Journal journal =
+            new Journal(buffer, () -> now, table::counts, MAX_SPANS, 0, new TimelineMeters(new Meters(registry)));
     private long sessions;
 
     private void apply(LockCommand command) {
@@ -131,11 +138,42 @@ class TimelineTest {
     }
 
     @Test
+    void countsDroppedSpansWhenOneNameExceedsItsLimit() {
+        for (int i = 0; i < Timelines.MAX_PER_NAME; i++) {
+            run("/busy", SECOND);
+        }
+        assertThat(limitCount("timeline-spans-per-name")).isZero();
+
+        run("/busy", SECOND);
+
+        assertThat(limitCount("timeline-spans-per-name")).isEqualTo(1);
+        assertThat(limitCount("timeline-spans")).isZero();
+    }
+
+    @Test
+    void countsEvictionsWhenAllNamesExceedTheTotalLimit() {
+        for (int i = 0; i < MAX_SPANS / 2; i++) {
+            run("/name" + i, SECOND);
+        }
+        assertThat(limitCount("timeline-spans")).isZero();
+
+        run("/last", SECOND);
+
+        assertThat(limitCount("timeline-spans")).isEqualTo(1);
+        assertThat(limitCount("timeline-spans-per-name")).isZero();
+        assertThat(limitCount("timeline-open-requests")).isZero();
+    }
+
+    private double limitCount(String limit) {
+        return registry.get("flom.console.limits").tag("limit", limit).counter().count();
+    }
+
+    @Test
     void spansHaveTheRequestedNamesAndNoRequestIsRememberedAfterItsEnd() {
         Seeds.check(100, CompoundTraces::of, trace -> {
             LockTable traced = trace.newTable();
             List<Span> spans = new ArrayList<>();
-            SpanRecorder recorder = new SpanRecorder(spans::add);
+            SpanRecorder recorder = new SpanRecorder(spans::add, () -> {});
             List<LockCommand> commands = new ArrayList<>(trace.commands());
             commands.addAll(trace.closing());
             for (LockCommand command : commands) {
@@ -143,7 +181,7 @@ class TimelineTest {
                         .map(effect -> effect instanceof LockEffect.OfPart part ? part.effect() : effect)
                         .toList();
                 recorder.begin(command, effects);
-                effects.forEach(effect -> recorder.take(command, effect, null));
+                effects.forEach(effect -> recorder.record(command, effect, null));
                 recorder.end();
             }
             assertThat(recorder.openRequests()).isZero();
@@ -155,13 +193,16 @@ class TimelineTest {
 
     @Test
     void theRequestsOfTheQuietestSessionAreForgottenAtTheLimit() {
-        OpenRequests requests = new OpenRequests();
+        AtomicInteger evictions = new AtomicInteger();
+        OpenRequests requests = new OpenRequests(evictions::incrementAndGet);
         OpenRequests.Request request = new OpenRequests.Request(request("a", true, "why"), 0);
         for (int i = 1; i <= OpenRequests.MAX; i++) {
             requests.add(new SessionId(0, i), 1, request);
         }
         assertThat(requests.size()).isEqualTo(OpenRequests.MAX);
+        assertThat(evictions).hasValue(0);
         requests.add(new SessionId(1, 1), 1, request);
+        assertThat(evictions).hasValue(1);
         assertThat(requests.size()).isEqualTo(OpenRequests.MAX);
         assertThat(requests.find(new SessionId(0, 1), 1)).isNull();
     }

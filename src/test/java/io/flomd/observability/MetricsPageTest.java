@@ -45,9 +45,9 @@ public class MetricsPageTest {
     void thePageAboutTracesNamesEachObservationAndKeyAndTheVersionOfTheLibraries() throws IOException {
         String page = Files.readString(Path.of("src", "docs", "operating.md"));
         assertThat(page)
-                .contains("`" + LockTraces.LockTrace.WAIT + "`", "`" + LockTraces.LockTrace.HOLD + "`")
+                .contains("`" + LockTrace.WAIT + "`", "`" + LockTrace.HOLD + "`")
                 .contains("<version>" + SpringBootVersion.getVersion() + "</version>");
-        for (LockTraces.LockTrace.Key key : LockTraces.LockTrace.Key.values()) {
+        for (LockTrace.Key key : LockTrace.Key.values()) {
             assertThat(page).contains("`" + key.asString() + "`");
         }
     }

@@ -34,8 +34,8 @@ class TableScanGaugesTest {
                 table, clock, new DeadlineTimer(clock), 0, (command, effects) -> {}, (where, cause) -> {})) {
             List<Runnable> looks = new ArrayList<>();
             AtomicLong nanos = new AtomicLong();
-            LockTableGauges.TableScanGauges gauges = new LockTableGauges.TableScanGauges(
-                    new Meters(registry), engine, clock, List.of(PATH), looks::add, nanos::get);
+            TableScanGauges gauges =
+                    new TableScanGauges(new Meters(registry), engine, clock, List.of(PATH), looks::add, nanos::get);
             assertThat(gauges).isNotNull();
             acquire(engine, "/a/b/c");
             acquire(engine, "/a/b/d");
@@ -71,8 +71,7 @@ class TableScanGaugesTest {
         };
         try (StandaloneEngine engine = new StandaloneEngine(
                 table, clock, new DeadlineTimer(clock), 0, (command, effects) -> {}, (where, cause) -> {})) {
-            assertThat(new LockTableGauges.TableScanGauges(
-                            new Meters(registry), engine, clock, List.of(PATH), worker, () -> 0))
+            assertThat(new TableScanGauges(new Meters(registry), engine, clock, List.of(PATH), worker, () -> 0))
                     .isNotNull();
             assertThat(gauge("flom.resource.holders")).isZero();
             hasThread.set(true);

@@ -91,7 +91,7 @@ final class ScriptServer implements AutoCloseable, EngineClock {
         http.serve(LockApi.routes(
                 engine,
                 this,
-                new Journal(new EffectRingBuffer(), this, engine::counts, 100, 1),
+                new Journal(new EffectRingBuffer(), this, engine::counts, 100, 1, limit -> {}),
                 revocations,
                 new LockApi.ServiceFacts(
                         "test", 0, Instant.EPOCH, true, null, () -> true, () -> false, reason -> {}, () -> null),

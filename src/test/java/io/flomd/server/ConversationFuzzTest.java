@@ -43,7 +43,7 @@ class ConversationFuzzTest extends FuzzHarness {
                 PlayedConnection.accept(engine, new SessionInfo("tcp", "client:1", null, 0), 64, transport));
         client.onBytes(input);
         transport.run();
-        client.onGone();
+        client.onConnectionClosed();
         transport.run();
         require(broken.isEmpty(), "the engine goes on, and not " + broken);
         require(transport.isFinished, "the connection ends");

@@ -94,7 +94,7 @@ class ConversationTest {
         client.say(lock("a"));
         deliverAll();
         client.answers();
-        client.conversation.onGone();
+        client.conversation.onConnectionClosed();
         deliver(effects.size() - 1);
         assertThat(client.answers()).isEmpty();
         deliverAll();
@@ -223,8 +223,8 @@ class ConversationTest {
 
     @Test
     void theTimeLimitEndsAConversationWithoutARequestOnce() {
-        client.conversation.onTimeLimit();
-        client.conversation.onTimeLimit();
+        client.conversation.onTimeout();
+        client.conversation.onTimeout();
         deliverAll();
         assertThat(client.answers()).containsExactly("close");
         assertThat(seen).containsExactly("offence FIRST_MESSAGE_TIMEOUT");
@@ -234,7 +234,7 @@ class ConversationTest {
     void aStepThatItsStateDoesNotAllowIsNotMade() {
         client.conversation.onSessionEnded();
         assertThat(client.answers()).containsExactly("close");
-        assertThatThrownBy(() -> client.conversation.become(Conversation.State.SERVING))
+        assertThatThrownBy(() -> client.conversation.transitionTo(Conversation.State.SERVING))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessage("a conversation that is ENDING cannot become SERVING");
     }
@@ -363,7 +363,7 @@ class ConversationTest {
         }
 
         @Override
-        public void after(Duration delay, Runnable action) {
+        public void schedule(Duration delay, Runnable action) {
             later.add(action);
         }
 
@@ -382,14 +382,14 @@ class ConversationTest {
         }
 
         @Override
-        public void end(Ending ending) {
+        public void close(CloseMode ending) {
             shown.add(ending.name().toLowerCase(Locale.ROOT).replace('_', ' '));
         }
 
         @Override
-        public void limitTime() {}
+        public void startTimeout() {}
 
         @Override
-        public void unlimitTime() {}
+        public void cancelTimeout() {}
     }
 }

@@ -32,11 +32,11 @@ class EffectInboxTest {
             EffectInbox[] inbox = new EffectInbox[1];
             inbox[0] = new EffectInbox(loop, () -> Thread.currentThread() == onLoop, () -> {
                 assertThat(Thread.currentThread()).isSameAs(onLoop);
-                inbox[0].attend(true);
+                inbox[0].setPolling(true);
                 for (SessionEffect next = inbox[0].poll(); next != null; next = inbox[0].poll()) {
                     batch.add(number(next));
                 }
-                inbox[0].attend(false);
+                inbox[0].setPolling(false);
                 taken.addAll(batch);
                 batch.clear();
             });
@@ -61,10 +61,10 @@ class EffectInboxTest {
     void aConversationIsCalledOnceAndOnlyIfItDoesNotAttend() {
         List<Runnable> tasks = new ArrayList<>();
         EffectInbox inbox = new EffectInbox(tasks::add, () -> true, () -> {});
-        inbox.attend(true);
+        inbox.setPolling(true);
         inbox.accept(effect(0));
         assertThat(tasks).isEmpty();
-        inbox.attend(false);
+        inbox.setPolling(false);
         inbox.accept(effect(1));
         inbox.accept(effect(2));
         assertThat(tasks).hasSize(1);

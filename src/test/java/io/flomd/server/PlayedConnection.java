@@ -74,7 +74,7 @@ public final class PlayedConnection implements ClientLink {
                 TestServer.LEASES);
         connection.conversation = new Conversation(
                 context, new LockAnswers("server"), info, identity, connection, connection.inbox, session);
-        connection.limitTime();
+        connection.startTimeout();
         return connection;
     }
 
@@ -83,7 +83,7 @@ public final class PlayedConnection implements ClientLink {
     }
 
     /** Called when the client sends nothing more. */
-    public void onGone() {
+    public void onConnectionClosed() {
         conversation().onInputEnd();
     }
 
@@ -98,7 +98,7 @@ public final class PlayedConnection implements ClientLink {
     }
 
     @Override
-    public void after(Duration delay, Runnable action) {
+    public void schedule(Duration delay, Runnable action) {
         transport.after(delay.toNanos() / 1_000, action);
     }
 
@@ -108,28 +108,28 @@ public final class PlayedConnection implements ClientLink {
     }
 
     @Override
-    public void end(Ending ending) {
+    public void close(CloseMode ending) {
         transport.finish();
-        if (ending == Ending.HALF_CLOSE) {
-            limitTime();
+        if (ending == CloseMode.HALF_CLOSE) {
+            startTimeout();
         } else {
-            unlimitTime();
+            cancelTimeout();
         }
     }
 
     @Override
-    public void limitTime() {
+    public void startTimeout() {
         long limit = ++timeLimits;
         transport.after(TIME_LIMIT_MICROS, () -> {
             if (limit == timeLimits) {
-                unlimitTime();
-                conversation().onTimeLimit();
+                cancelTimeout();
+                conversation().onTimeout();
             }
         });
     }
 
     @Override
-    public void unlimitTime() {
+    public void cancelTimeout() {
         timeLimits++;
     }
 

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.flomd.engine.EffectSink;
 import io.flomd.engine.EngineDecorator;
 import io.flomd.engine.LockSession;
-import io.flomd.server.SocketTransport.ReadSizeAllocator;
 import io.flomd.table.SessionInfo;
 import java.time.Duration;
 import java.util.ArrayList;

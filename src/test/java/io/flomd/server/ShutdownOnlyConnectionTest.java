@@ -94,7 +94,7 @@ class ShutdownOnlyConnectionTest {
         try (TestClient late = server.connect()) {
             await().until(() -> server.server.open.get() == 2);
             holder.unlock("held");
-            assertThat(server.server.sessions.none()).succeedsWithin(Duration.ofMinutes(1));
+            assertThat(server.server.sessions.whenEmpty()).succeedsWithin(Duration.ofMinutes(1));
         }
     }
 }

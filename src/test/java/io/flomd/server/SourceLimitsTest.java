@@ -111,18 +111,18 @@ class SourceLimitsTest {
         SourceLimits.Permit other = limits.enter(address("192.0.2.7"));
         for (int i = 0; i < 4; i++) {
             assertThat(other.pauseNanos()).isZero();
-            (i % 2 == 0 ? one : other).ask();
+            (i % 2 == 0 ? one : other).countRequest();
         }
         assertThat(one.pauseNanos()).isEqualTo(250_000_000);
         assertThat(limits.enter(address("192.0.2.8")).pauseNanos()).isZero();
         nanos.addAndGet(250_000_000);
         assertThat(one.pauseNanos()).isZero();
-        one.ask();
+        one.countRequest();
         assertThat(one.pauseNanos()).isEqualTo(250_000_000);
         nanos.addAndGet(TimeUnit.HOURS.toNanos(1));
         for (int i = 0; i < 4; i++) {
             assertThat(one.pauseNanos()).as("a long rest allows no more").isZero();
-            one.ask();
+            one.countRequest();
         }
         assertThat(one.pauseNanos()).isPositive();
     }
@@ -132,7 +132,7 @@ class SourceLimitsTest {
         AtomicLong nanos = new AtomicLong();
         SourceLimits limits = new SourceLimits(new ServerSettings.PerSource(0, 0, 1), nanos::get);
         SourceLimits.Permit first = limits.enter(address("192.0.2.7"));
-        first.ask();
+        first.countRequest();
         first.leave();
         SourceLimits.Permit second = limits.enter(address("192.0.2.7"));
         assertThat(second.pauseNanos()).isPositive();
@@ -148,14 +148,14 @@ class SourceLimitsTest {
         SourceLimits limits = new SourceLimits(new ServerSettings.PerSource(0, 0, 10), nanos::get);
         SourceLimits.Permit busy = limits.enter(address("192.0.2.7"));
         for (int i = 0; i < 10_000; i++) {
-            busy.ask();
+            busy.countRequest();
             if (i % 100 == 0) {
                 // A client that connects again for each lock.
                 busy.leave();
                 busy = limits.enter(address("192.0.2.7"));
             }
             SourceLimits.Permit once = limits.enter(address("10.0." + i / 250 + "." + i % 250));
-            once.ask();
+            once.countRequest();
             once.leave();
             nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(1));
         }

@@ -93,7 +93,7 @@ class UnixSocketFileTest {
     void aShortPathNeedsNoOtherFolderToWriteTo() throws IOException {
         Path socket = folder.resolve("s");
         leaveBehind(socket);
-        UnixSocketListener.SocketFile file = new UnixSocketListener.SocketFile(socket, folder.resolve("none"));
+        SocketFile file = new SocketFile(socket, folder.resolve("none"));
         try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             file.publish("rwx------", bound -> server.bind(UnixDomainSocketAddress.of(bound)));
             assertThat(answers(socket)).isTrue();

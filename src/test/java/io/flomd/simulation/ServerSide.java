@@ -256,13 +256,13 @@ final class ServerSide implements Servers {
 
         @Override
         public void onFinished() {
-            connection.onGone();
+            connection.onConnectionClosed();
         }
 
         @Override
         public void onCut() {
             links.remove(peer);
-            connection.onGone();
+            connection.onConnectionClosed();
         }
     }
 }

@@ -27,7 +27,7 @@ class AwaitedAnswersTest {
     private final Sinks.One<ApiRoute.Reply> answer = Sinks.one();
     private final ApiRoute wait = ApiRoute.get("/wait", "wait", "Waits")
             .answer(HttpStatus.OK, "The answer", String.class)
-            .answersDirectly(request -> answer.asMono().doOnSubscribe(begun -> waiting.incrementAndGet()));
+            .answersOnEventLoop(request -> answer.asMono().doOnSubscribe(begun -> waiting.incrementAndGet()));
     private final ApiRoute work = ApiRoute.get("/work", "work", "Takes its time")
             .blocking()
             .answersLater(

@@ -34,7 +34,7 @@ class BodyParametersTest {
             .header(HEADER)
             .body(NAME, COUNT, FLAG)
             .answer(HttpStatus.CREATED, "Taken", Map.class)
-            .answersDirectly(request -> Mono.just(new ApiRoute.Reply(HttpStatus.CREATED, echo(request)))));
+            .answersOnEventLoop(request -> Mono.just(new ApiRoute.Reply(HttpStatus.CREATED, echo(request)))));
 
     private static Map<String, Object> echo(ApiRequest request) {
         Map<String, Object> given = new LinkedHashMap<>();

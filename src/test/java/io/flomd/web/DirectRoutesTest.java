@@ -22,7 +22,7 @@ class DirectRoutesTest {
         return ApiRoute.post("/wait", "wait", "Waits")
                 .problems(ProblemType.NOT_CHANGED)
                 .answer(HttpStatus.OK, "The answer", String.class)
-                .answersDirectly(handler);
+                .answersOnEventLoop(handler);
     }
 
     private static ApiRoute.Reply reply(Object body) {

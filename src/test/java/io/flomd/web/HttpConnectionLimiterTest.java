@@ -54,7 +54,7 @@ class HttpConnectionLimiterTest {
         EmbeddedChannel gone = connect();
         Channel seen = seenBefore(gone.pipeline().get("flomd-http-connections"));
         gone.close();
-        HttpConnectionLimiter.answerIsAwaited(seen);
+        HttpConnectionLimiter.beginLongWait(seen);
         connect();
         assertThat(tooMany).hasValue(0);
         connect();
@@ -78,7 +78,7 @@ class HttpConnectionLimiterTest {
                         @Override
                         protected void initChannel(Channel channel) {
                             limiter.watch(channel);
-                            HttpConnectionLimiter.answerIsAwaited(channel);
+                            HttpConnectionLimiter.beginLongWait(channel);
                             accepted.complete(channel);
                         }
                     })

@@ -82,7 +82,7 @@ record AuditLog(
     }
 
     void drained(Caller caller, String reason) {
-        begins(caller, "drains this server", reason);
+        logStart(caller, "drains this server", reason);
         note(HttpEvent.CHANGED_SERVER, "draining", caller.signedReason(reason));
     }
 
@@ -91,7 +91,7 @@ record AuditLog(
     }
 
     /** Logs the start of a change, which may take minutes and may be refused, in words after the operator's name. */
-    void begins(Caller caller, String what, String reason) {
+    void logStart(Caller caller, String what, String reason) {
         LOG.atWarn()
                 .addKeyValue("operator", caller.name())
                 .log("{} at {} {}: {}", caller.name(), caller.address(), what, reason);

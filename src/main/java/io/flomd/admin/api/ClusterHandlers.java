@@ -21,7 +21,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /** Shows and changes the nodes of the cluster. Each node accepts changes, and responds when they are made. */
-record ClusterHandlers(@Nullable ClusterPart part, AuditLog changes) {
+record ClusterHandlers(@Nullable ClusterPart part, AuditLog audit) {
     private static final int MAX_NAME = 63;
     private static final ApiParameter<String> NAME =
             ApiParameter.text("name", "Name of a node", MAX_NAME).asRequired();
@@ -143,9 +143,9 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog changes) {
                     ClusterPart changed = cluster();
                     String reason = request.get(ReleaseHandlers.REASON);
                     return Mono.fromCallable(() -> {
-                                changes.begins(request.caller(), what, reason);
+                                audit.logStart(request.caller(), what, reason);
                                 change.make(changed.log(), request);
-                                changes.clusterChanged(request.caller(), what, reason);
+                                audit.clusterChanged(request.caller(), what, reason);
                                 return report(changed);
                             })
                             .onErrorMap(

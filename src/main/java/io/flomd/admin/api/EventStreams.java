@@ -31,7 +31,7 @@ final class EventStreams {
     /** Maximum number of events that a stream sends in a period; others are only counted. */
     static final int MAX_PER_PERIOD = 100;
     /** Number of earlier events for a new reader, whose screen would be empty without them. */
-    static final int FIRST = 50;
+    static final int BACKLOG = 50;
     /** Time after which a stream ends if its client reads nothing. */
     static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
@@ -93,7 +93,7 @@ final class EventStreams {
                 .concatMap(tick -> Flux.fromIterable(position.advance()), 1);
         // The client learns from the first bytes that the response has begun.
         return Flux.concat(Flux.just(BEGIN), events)
-                .takeUntil(text -> position.over)
+                .takeUntil(text -> position.done)
                 .doFinally(end -> listener.accept(HttpEvent.STREAM_CLOSED));
     }
 
@@ -101,21 +101,21 @@ final class EventStreams {
         private final Predicate<JournalEvent> wanted;
         private long next;
         /** Whether the reader knows events that are not in this journal. */
-        private boolean isFromElsewhere;
+        private boolean isFromOtherJournal;
 
         private long statsMicros;
         private long readNanos = nanoTime.getAsLong();
-        private boolean over;
+        private boolean done;
 
         Position(Predicate<JournalEvent> wanted, @Nullable Long after) {
             this.wanted = wanted;
-            long begin = journal.begin();
-            long end = journal.end();
+            long begin = journal.firstEventId();
+            long end = journal.nextEventId();
             if (after != null && after >= begin - 1 && after < end) {
                 next = after + 1;
             } else {
-                isFromElsewhere = after != null;
-                next = Math.max(begin, end - FIRST);
+                isFromOtherJournal = after != null;
+                next = Math.max(begin, end - BACKLOG);
             }
         }
 
@@ -123,7 +123,7 @@ final class EventStreams {
         List<String> advance() {
             long now = nanoTime.getAsLong();
             if (now - readNanos > READ_TIMEOUT.toNanos()) {
-                over = true;
+                done = true;
                 listener.accept(HttpEvent.SLOW_READER);
                 return List.of(": too slow\n\n");
             }
@@ -135,14 +135,14 @@ final class EventStreams {
         }
 
         private void events(StringBuilder text) {
-            long end = journal.end();
-            if (isFromElsewhere) {
-                isFromElsewhere = false;
-                gap(text, new ApiModel.Gap(next - journal.begin(), true));
+            long end = journal.nextEventId();
+            if (isFromOtherJournal) {
+                isFromOtherJournal = false;
+                gap(text, new ApiModel.Gap(next - journal.firstEventId(), true));
             }
             long missed = 0;
             int shown = 0;
-            for (JournalEvent event : journal.from(next, Integer.MAX_VALUE)) {
+            for (JournalEvent event : journal.eventsFrom(next, Integer.MAX_VALUE)) {
                 if (event.id() > next) {
                     missed += event.id() - next;
                 }

@@ -2,7 +2,6 @@ package io.flomd.admin.api;
 
 import io.flomd.admin.Claim;
 import io.flomd.admin.Claim.SessionClient;
-import io.flomd.admin.api.ClientFilter.ClientProgram;
 import io.flomd.journal.JournalEvent;
 import io.flomd.journal.LockStats;
 import io.flomd.journal.Span;

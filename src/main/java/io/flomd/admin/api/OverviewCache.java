@@ -26,11 +26,11 @@ final class OverviewCache<T> {
     /** Maximum age of an overview, so that users do not search for locks that are gone. */
     static final Duration MAX_AGE = Duration.ofSeconds(5);
     /** Minimum time between two scans of the whole table, which find changes that were not reported. */
-    private static final Duration WHOLE_PERIOD = Duration.ofMinutes(1);
+    private static final Duration FULL_SCAN_PERIOD = Duration.ofMinutes(1);
     /** Minimum time between two scans of the whole table, as a multiple of the duration of the last one. */
-    private static final int WHOLE_PAUSE_FACTOR = 99;
+    private static final int FULL_SCAN_PAUSE_FACTOR = 99;
     /** Time after which an unused overview is released, because it may be large. */
-    private static final Duration UNUSED = Duration.ofSeconds(10);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
 
     private final Supplier<Overview<T>> source;
     private final Scheduler worker;
@@ -40,17 +40,17 @@ final class OverviewCache<T> {
     private boolean isSmall = true;
 
     private long freshUntilNanos;
-    private long wholeUntilNanos;
-    private long askedNanos;
+    private long nextFullScanNanos;
+    private long lastUseNanos;
 
     /** Overview whose scan is not complete. */
     private @Nullable Overview<T> next;
     /** Whether the current scan covers the whole table. */
-    private boolean isWhole;
+    private boolean isFullScan;
 
     private long scanNanos;
 
-    private @Nullable Disposable forgetting;
+    private @Nullable Disposable eviction;
 
     /** Uses a source that begins a scan of the whole table, and a worker with one thread. */
     OverviewCache(Supplier<Overview<T>> source, Scheduler worker, LongSupplier nanoTime) {
@@ -62,19 +62,19 @@ final class OverviewCache<T> {
     /** Returns the latest overview, which is incomplete only if there is no complete one yet. */
     Overview<T> get() {
         long now = nanoTime.getAsLong();
-        askedNanos = now;
+        lastUseNanos = now;
         Overview<T> known = latest;
         if (known != null && now - freshUntilNanos < 0) {
             return known;
         }
         Overview<T> current = next;
         if (current == null) {
-            Overview<T> changes = known == null || now - wholeUntilNanos >= 0 ? null : known.changes();
-            isWhole = changes == null;
+            Overview<T> changes = known == null || now - nextFullScanNanos >= 0 ? null : known.changes();
+            isFullScan = changes == null;
             current = changes == null ? source.get() : changes;
             next = current;
             scanNanos = 0;
-            proceed(current, isWhole && !isSmall ? SLICE : MAX_WAIT);
+            proceed(current, isFullScan && !isSmall ? SLICE : MAX_WAIT);
         }
         Overview<T> found = latest;
         return found == null ? current : found;
@@ -86,7 +86,7 @@ final class OverviewCache<T> {
         long spent = 0;
         try {
             while (!current.isComplete() && spent < max.toNanos()) {
-                current.step();
+                current.scanNextPage();
                 spent = nanoTime.getAsLong() - begin;
             }
         } catch (RuntimeException | Error e) {
@@ -105,26 +105,26 @@ final class OverviewCache<T> {
         long end = nanoTime.getAsLong();
         freshUntilNanos =
                 end + (scanNanos > SLICE.toNanos() ? Math.min(scanNanos * PAUSE_FACTOR, MAX_AGE.toNanos()) : 0);
-        if (isWhole) {
+        if (isFullScan) {
             isSmall = scanNanos < MAX_WAIT.toNanos();
-            wholeUntilNanos = end + Math.max(WHOLE_PERIOD.toNanos(), scanNanos * WHOLE_PAUSE_FACTOR);
+            nextFullScanNanos = end + Math.max(FULL_SCAN_PERIOD.toNanos(), scanNanos * FULL_SCAN_PAUSE_FACTOR);
         }
-        if (forgetting == null) {
-            forgetLater();
+        if (eviction == null) {
+            scheduleEviction();
         }
     }
 
-    private void forgetLater() {
-        forgetting = worker.schedule(this::forget, UNUSED.toMillis(), TimeUnit.MILLISECONDS);
+    private void scheduleEviction() {
+        eviction = worker.schedule(this::evictIfUnused, IDLE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private void forget() {
-        if (nanoTime.getAsLong() - askedNanos >= UNUSED.toNanos()) {
+    private void evictIfUnused() {
+        if (nanoTime.getAsLong() - lastUseNanos >= IDLE_TIMEOUT.toNanos()) {
             latest = null;
             isSmall = true;
-            forgetting = null;
+            eviction = null;
         } else {
-            forgetLater();
+            scheduleEviction();
         }
     }
 
@@ -145,7 +145,7 @@ final class OverviewCache<T> {
         boolean isComplete();
 
         /** Reads the next page. The scan must not be complete. */
-        void step();
+        void scanNextPage();
 
         /**
          * Begins a scan of the rows that changed since this scan began. The new scan updates the rows of this overview.

@@ -40,8 +40,8 @@ record PageOrder<T, K extends Comparable<K>>(
             List.of("asc", "desc"));
 
     static <T, K extends Comparable<K>> PageOrder<T, K> of(
-            ApiRequest request, ApiParameter<PageOrder<T, K>> sort, PageOrder<T, K> usual) {
-        PageOrder<T, K> order = request.find(sort).orElse(usual);
+            ApiRequest request, ApiParameter<PageOrder<T, K>> sort, PageOrder<T, K> defaultOrder) {
+        PageOrder<T, K> order = request.find(sort).orElse(defaultOrder);
         boolean descending = request.find(DIRECTION).map("desc"::equals).orElse(order.number != null);
         return new PageOrder<>(order.word, order.number, order.key, order.reader, descending);
     }
@@ -61,36 +61,42 @@ record PageOrder<T, K extends Comparable<K>>(
         return number == null ? 0 : number.applyAsLong(item);
     }
 
-    /** Returns the requested page. The rows must be in the order of their keys. */
+    /**
+     * Returns the requested page. The rows must be sorted by key. A bounded heap selects the page, so the rows are
+     * never sorted as a whole.
+     */
     Page<T> page(ApiRequest request, Collection<T> rows, Predicate<T> wanted) {
         int max = ResourceHandlers.limit(request);
         Predicate<T> after = request.find(Cursor.PARAMETER).map(this::after).orElse(item -> true);
-        boolean inOrder = number == null && !descending;
-        PriorityQueue<T> first = new PriorityQueue<>(max + 1, reversed());
+        boolean isPresorted = number == null && !descending;
+        PriorityQueue<T> heap = new PriorityQueue<>(max + 1, reversed());
         int total = 0;
-        boolean more = false;
+        boolean hasMore = false;
         for (T item : rows) {
             if (wanted.test(item)) {
                 total++;
-                if (!(inOrder && more) && after.test(item)) {
-                    T last = first.size() < max ? null : first.element();
-                    more |= last != null;
-                    // Most items are only compared, because adding and removing each one takes many times as long.
-                    if (last == null || (!inOrder && compare(item, last) < 0)) {
-                        first.add(item);
-                        if (last != null) {
-                            first.remove();
-                        }
-                    }
+                // Presorted rows that follow a full page only need to be counted.
+                if (!(isPresorted && hasMore) && after.test(item)) {
+                    hasMore |= heap.size() == max;
+                    offer(heap, max, item);
                 }
             }
         }
-        String next = null;
-        if (more) {
-            T last = first.element();
-            next = new Cursor(numberOf(last), key.apply(last).toString()).toString();
+        return new Page<>(heap.stream().sorted(this).toList(), total, hasMore ? cursorAfter(heap.element()) : null);
+    }
+
+    /** Keeps the first {@code max} items in the heap, whose head is the last of them. */
+    private void offer(PriorityQueue<T> heap, int max, T item) {
+        if (heap.size() < max) {
+            heap.add(item);
+        } else if (compare(item, heap.element()) < 0) {
+            heap.add(item);
+            heap.remove();
         }
-        return new Page<>(first.stream().sorted(this).toList(), total, next);
+    }
+
+    private String cursorAfter(T item) {
+        return new Cursor(numberOf(item), key.apply(item).toString()).toString();
     }
 
     private Predicate<T> after(Cursor cursor) {

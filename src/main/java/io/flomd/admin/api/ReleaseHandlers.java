@@ -18,6 +18,7 @@ import io.flomd.table.ViewQuery;
 import io.flomd.web.ApiParameter;
 import io.flomd.web.ApiProblem;
 import io.flomd.web.ApiRoute;
+import io.flomd.web.HttpEvent;
 import io.flomd.web.ProblemType;
 import io.flomd.web.credential.Caller;
 import io.flomd.web.credential.Role;
@@ -30,7 +31,7 @@ import java.util.function.Function;
 import reactor.core.publisher.Mono;
 
 /** Revokes locks and ends sessions, and shows in advance what a revocation would do. */
-record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog changes) {
+record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
     /** Timeout for the engine's confirmation, which may need several nodes. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     /** Maximum number of holders or waiters that each list of a preview names. */
@@ -99,6 +100,7 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog changes) {
         ModelWriter writer = new ModelWriter(nowMicros);
         TableExcerpt excerpt = engine.query(table -> ReleasePreview.copy(table, holder));
         if (excerpt == null) {
+            audit.listener().accept(HttpEvent.PREVIEW_TOO_LARGE);
             return new ApiModel.Grant(resource.text(), writer.holder(found), List.of(), true, null);
         }
         ReleasePreview preview = ReleasePreview.of(excerpt, holder, nowMicros);
@@ -113,13 +115,17 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog changes) {
                         .map(waiter -> writer.waiter(waiter, preview.positions().get(waiter.lock()), null))
                         .toList(),
                 false,
-                new ConsoleModel.Outcome(
-                        preview.disconnects(),
-                        holders(preview.alsoReleased(), writer),
-                        waiters(preview.granted(), writer),
-                        waiters(preview.cancelled(), writer),
-                        holders(preview.holders(), writer),
-                        waiters(preview.waiters(), writer)));
+                outcome(preview, writer));
+    }
+
+    private static ConsoleModel.Outcome outcome(ReleasePreview preview, ModelWriter writer) {
+        return new ConsoleModel.Outcome(
+                preview.disconnects(),
+                holders(preview.alsoReleased(), writer),
+                waiters(preview.granted(), writer),
+                waiters(preview.cancelled(), writer),
+                holders(preview.holders(), writer),
+                waiters(preview.waiters(), writer));
     }
 
     private static ConsoleModel.Holders holders(List<Claim> claims, ModelWriter writer) {
@@ -143,7 +149,7 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog changes) {
         ApiModel.Holder released = new ModelWriter(clock.nowMicros()).holder(found);
         String signedReason = caller.signedReason(reason);
         CompletableFuture<List<LockEffect>> done =
-                changes.revocations().expect(holder.session(), holder.request(), signedReason);
+                audit.revocations().expect(holder.session(), holder.request(), signedReason);
         engine.revoke(holder.session(), holder.name(), holder.request(), signedReason);
         return confirmed(done, effects -> {
             // The lock may be a part of a request that still waits for others, and is refused now.
@@ -154,7 +160,7 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog changes) {
                 throw ApiProblem.of(
                         ProblemType.NO_SUCH_LOCK, "token", released.token(), "the lock was released meanwhile");
             }
-            changes.released(caller, found, reason);
+            audit.released(caller, found, reason);
             SeveralLocks.revokeOthers(engine, holder, signedReason);
             return new ApiModel.ReleasedGrant(released, granted(effects));
         });
@@ -162,7 +168,7 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog changes) {
 
     private Mono<ApiModel.EndedSession> end(SessionId id, String reason, Caller caller) {
         String signedReason = caller.signedReason(reason);
-        CompletableFuture<List<LockEffect>> done = changes.revocations().expect(id, signedReason);
+        CompletableFuture<List<LockEffect>> done = audit.revocations().expect(id, signedReason);
         engine.revoke(id, signedReason);
         return confirmed(done, effects -> {
             if (effects.stream()
@@ -174,7 +180,7 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog changes) {
                     .filter(effect -> effect instanceof LockEffect.Released lock
                             && lock.session().equals(id))
                     .count();
-            changes.ended(caller, id, released, reason);
+            audit.ended(caller, id, released, reason);
             return new ApiModel.EndedSession(id.toString(), released);
         });
     }
@@ -187,15 +193,15 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog changes) {
      */
     private <T> Mono<T> confirmed(CompletableFuture<List<LockEffect>> done, Function<List<LockEffect>, T> response) {
         return Mono.fromFuture(done)
-                .publishOn(changes.worker())
+                .publishOn(audit.worker())
                 .timeout(
                         TIMEOUT,
                         Mono.error(() -> ApiProblem.of(
                                 ProblemType.NOT_CONFIRMED,
                                 "not confirmed within " + TIMEOUT.toSeconds()
                                         + " s; check whether the change was made")),
-                        changes.worker())
-                .doFinally(over -> changes.revocations().forget(done))
+                        audit.worker())
+                .doFinally(over -> audit.revocations().forget(done))
                 .map(response)
                 // An operator who disconnects does not keep the change from being recorded.
                 .cache();

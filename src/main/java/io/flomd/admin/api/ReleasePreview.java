@@ -104,20 +104,12 @@ record ReleasePreview(
     private static ReleasePreview compare(Contents before, Contents after, LockView.Holder lock, boolean disconnects) {
         Set<Long> tokens = new HashSet<>();
         Set<RequestView.Id> requests = new HashSet<>();
-        Map<Key, Claim> held = new HashMap<>();
         for (Claim holder : after.holders) {
             tokens.add(holder.lock().token());
             requests.add(holder.requestId());
-            held.put(Key.of(holder), holder);
         }
         after.waiters.forEach(waiter -> requests.add(waiter.requestId()));
-        List<Claim> granted = new ArrayList<>();
-        for (Claim waiter : before.waiters) {
-            Claim holder = held.get(Key.of(waiter));
-            if (holder != null) {
-                granted.add(new Claim(waiter.lock(), waiter.client(), holder.request()));
-            }
-        }
+        List<Claim> granted = grantedWaiters(before, after);
         // A kept child that moves to its own name, and a provisional lock that is acquired again, get new tokens.
         Predicate<Claim> continues = holder -> tokens.contains(holder.lock().token())
                 || ((holder.lock().session().isKept() || holder.isProvisional())
@@ -135,6 +127,20 @@ record ReleasePreview(
                 select(after.holders, isRelated.and(holder -> !served.contains(Key.of(holder)))),
                 select(after.waiters, isRelated),
                 before.positions);
+    }
+
+    /** Returns the requests that waited before the revocation and hold their lock after it. */
+    private static List<Claim> grantedWaiters(Contents before, Contents after) {
+        Map<Key, Claim> held = new HashMap<>();
+        after.holders.forEach(holder -> held.put(Key.of(holder), holder));
+        List<Claim> granted = new ArrayList<>();
+        for (Claim waiter : before.waiters) {
+            Claim holder = held.get(Key.of(waiter));
+            if (holder != null) {
+                granted.add(new Claim(waiter.lock(), waiter.client(), holder.request()));
+            }
+        }
+        return granted;
     }
 
     private static List<Claim> select(List<Claim> claims, Predicate<Claim> wanted) {

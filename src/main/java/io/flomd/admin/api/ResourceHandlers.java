@@ -129,7 +129,7 @@ record ResourceHandlers(LockEngine engine, EngineClock clock, Journal journal, O
         ModelWriter writer = new ModelWriter(clock.nowMicros(), name);
         Content content = new Content(writer, cursor == null ? 0 : positionOf(cursor));
         content.read(engine, name, after, limit(request));
-        History history = cursor == null ? journal.of(name) : null;
+        History history = cursor == null ? journal.history(name) : null;
         if (history != null && history.events().isEmpty() && content.isEmpty()) {
             throw ApiProblem.of(ProblemType.NO_SUCH_RESOURCE, "name", name.text(), name + " does not exist");
         }

@@ -89,7 +89,7 @@ final class ResourceOverview implements Overview<ResourceRow> {
     }
 
     @Override
-    public void step() {
+    public void scanNextPage() {
         ResourceName name = changed.peek();
         if (name != null && !pages.hasNext()) {
             pages = new TablePages(engine, ViewQuery.ofName(name, PAGE));

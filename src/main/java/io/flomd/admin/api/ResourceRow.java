@@ -88,10 +88,10 @@ final class ResourceRow {
             noteLinks(page, holder.session(), holder.request());
             clients.add(Objects.requireNonNull(page.sessions().get(holder.session())));
             if (firstHolders.size() < MAX_SHOWN) {
-                firstHolders.add(lasting(Claim.of(holder, page)));
+                firstHolders.add(withoutLeaseExpiry(Claim.of(holder, page)));
             } else if (name.type() == ResourceType.HIERARCHICAL && others.size() < MAX_SEARCHED && awaited.isEmpty()) {
                 others = others.isEmpty() ? new ArrayList<>() : others;
-                others.add(lasting(Claim.of(holder, page)));
+                others.add(withoutLeaseExpiry(Claim.of(holder, page)));
             }
         }
         part.waiters().forEach(waiter -> add(waiter, page));
@@ -105,7 +105,7 @@ final class ResourceRow {
         notePath(waiter.name());
         noteLinks(page, waiter.session(), waiter.request());
         if (firstWaiters.size() < MAX_SHOWN) {
-            firstWaiters.add(lasting(Claim.of(waiter, page)));
+            firstWaiters.add(withoutLeaseExpiry(Claim.of(waiter, page)));
         }
         Awaited path = awaited(waiter, page);
         if (path != null) {
@@ -125,13 +125,14 @@ final class ResourceRow {
         if (awaited.size() == MAX_PATHS) {
             return null;
         }
-        Claim first = lasting(Claim.of(waiter, page));
+        Claim first = withoutLeaseExpiry(Claim.of(waiter, page));
         List<Claim> blockers = Stream.of(firstHolders, others)
                 .flatMap(List::stream)
                 .filter(held -> WaitGraph.blocks(held.lock(), first.lock()))
                 .toList();
-        boolean areAll = firstHolders.size() + others.size() == holders;
-        Awaited path = new Awaited(first, blockers.isEmpty() ? null : blockers.get(0), areAll ? blockers.size() : null);
+        boolean searchedAll = firstHolders.size() + others.size() == holders;
+        Awaited path =
+                new Awaited(first, blockers.isEmpty() ? null : blockers.get(0), searchedAll ? blockers.size() : null);
         awaited.add(path);
         return path;
     }
@@ -160,7 +161,7 @@ final class ResourceRow {
     }
 
     /** Removes the time at which a lease expires, because it changes while the resource does not. */
-    private static Claim lasting(Claim claim) {
+    private static Claim withoutLeaseExpiry(Claim claim) {
         SessionClient client = claim.client();
         return client == null || client.session().isKept()
                 ? claim

@@ -29,7 +29,7 @@ record ServiceHandlers(
         Journal journal,
         OverviewCache<ResourceRow> overview,
         LockApi.ServiceFacts facts,
-        AuditLog changes) {
+        AuditLog audit) {
     private static final long DEFAULT_NODES = 100;
     private static final ApiParameter<Long> NODES =
             ApiParameter.number("limit", "Maximum number of sessions and resources, 100 by default", 1, 500);
@@ -63,7 +63,7 @@ record ServiceHandlers(
     private ApiModel.Draining drain(ApiRequest request) {
         String reason = request.get(ReleaseHandlers.REASON);
         if (!facts.isDraining().getAsBoolean()) {
-            changes.drained(request.caller(), reason);
+            audit.drained(request.caller(), reason);
             facts.drain().accept(request.caller().signedReason(reason));
         }
         return new ApiModel.Draining(true);

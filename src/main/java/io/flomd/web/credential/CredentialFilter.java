@@ -77,7 +77,7 @@ public record CredentialFilter(
                 .flatMap(known -> pause(address).thenReturn(known))
                 .onErrorResume(
                         CredentialFilter::isWrong,
-                        wrong -> guesses.wrong(address, token)
+                        wrong -> guesses.recordFailure(address, token)
                                 ? pause(address).then(Mono.error(new LockedException("too many wrong tokens")))
                                 : Mono.error(wrong));
     }
@@ -110,7 +110,7 @@ public record CredentialFilter(
         if (provider == null) {
             return Mono.error(new BadCredentialsException("the token is nobody's"));
         }
-        return limited(provider, PROVIDER_TIMEOUT)
+        return withTimeout(provider, PROVIDER_TIMEOUT)
                 .authenticate(new BearerTokenAuthenticationToken(token))
                 .map(who -> {
                     Set<Role> roles = EnumSet.noneOf(Role.class);
@@ -122,7 +122,7 @@ public record CredentialFilter(
     }
 
     /** Returns a provider that fails if this one does not answer in time. */
-    static ReactiveAuthenticationManager limited(ReactiveAuthenticationManager provider, Duration limit) {
+    static ReactiveAuthenticationManager withTimeout(ReactiveAuthenticationManager provider, Duration limit) {
         return given -> provider.authenticate(given)
                 .timeout(
                         limit,

@@ -33,11 +33,11 @@ public final class LocalOperatorToken {
     /** Keeps the name that earlier releases used, because logging settings may refer to it. */
     private static final Logger LOG = LoggerFactory.getLogger("io.flomd.admin.credential.LocalOperatorToken");
 
-    private static final int USUAL_PORT = 8080;
-    private static final Executor LATER = CompletableFuture.delayedExecutor(1, TimeUnit.HOURS);
+    private static final int DEFAULT_PORT = 8080;
+    private static final Executor IN_ONE_HOUR = CompletableFuture.delayedExecutor(1, TimeUnit.HOURS);
     private static final int RANDOM_BYTES = 32;
     /** Directory that systemd creates for a unit with {@code RuntimeDirectory=flomd}. */
-    private static final Path OF_SYSTEMD = Path.of("/run/flomd");
+    private static final Path SYSTEMD_DIRECTORY = Path.of("/run/flomd");
 
     private static final FileAttribute<Set<PosixFilePermission>> OWN_FOLDER = permissions("rwx------");
     private static final FileAttribute<Set<PosixFilePermission>> OWN_FILE = permissions("rw-------");
@@ -62,7 +62,7 @@ public final class LocalOperatorToken {
      */
     public static List<Path> defaultFolders() {
         Path ofUser = Path.of(System.getProperty("java.io.tmpdir"), "flomd-" + user());
-        return Files.isDirectory(OF_SYSTEMD) ? List.of(OF_SYSTEMD, ofUser) : List.of(ofUser);
+        return Files.isDirectory(SYSTEMD_DIRECTORY) ? List.of(SYSTEMD_DIRECTORY, ofUser) : List.of(ofUser);
     }
 
     /** Returns the user id if Java knows no name (a question mark), as in some pods. */
@@ -92,8 +92,8 @@ public final class LocalOperatorToken {
             write(httpPort);
             LOG.info(
                     "to see and end locks run, on this host or in this container: flom --console{}",
-                    httpPort == USUAL_PORT ? "" : " --show-url=http://127.0.0.1:" + httpPort);
-            LATER.execute(this::renewAgain);
+                    httpPort == DEFAULT_PORT ? "" : " --show-url=http://127.0.0.1:" + httpPort);
+            IN_ONE_HOUR.execute(this::renewAgain);
         } catch (IOException e) {
             LOG.warn(
                     "flom --console and flom --release have no token of this service, because it cannot be written ({});"
@@ -112,7 +112,7 @@ public final class LocalOperatorToken {
         } catch (IOException e) {
             LOG.warn("the token for flom --console and flom --release cannot be written again: {}", e.getMessage());
         }
-        LATER.execute(this::renewAgain);
+        IN_ONE_HOUR.execute(this::renewAgain);
     }
 
     /**

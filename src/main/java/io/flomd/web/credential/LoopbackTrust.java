@@ -44,10 +44,10 @@ public final class LoopbackTrust {
     Caller caller(ServerWebExchange exchange) {
         ServerHttpRequest request = exchange.getRequest();
         // If the framework takes the address from a header, it removes the header and does not resolve the address.
-        boolean isNamed =
+        boolean isFromHeader =
                 request.getRemoteAddress() != null && request.getRemoteAddress().isUnresolved();
         InetAddress address = Caller.addressOf(exchange);
-        if (!isOn || isNamed || !LOCAL_SOURCES.contains(address)) {
+        if (!isOn || isFromHeader || !LOCAL_SOURCES.contains(address)) {
             return Caller.anonymous(exchange, Set.of());
         }
         String header = forwardingHeader(request.getHeaders());

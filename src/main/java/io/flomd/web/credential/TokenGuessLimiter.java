@@ -91,7 +91,7 @@ public final class TokenGuessLimiter {
     }
 
     /** Counts a wrong token. Returns whether it exceeds the limit. */
-    synchronized boolean wrong(InetAddress address, String token) {
+    synchronized boolean recordFailure(InetAddress address, String token) {
         Source source = current(address);
         if (source == null) {
             source = new Source(nanoTime.getAsLong());

@@ -428,7 +428,7 @@ class ApiAnswersTest {
     void aDrainIsAnEventWithItsOperatorAndReason() {
         ask("POST", "/drain?reason=a%20new%20kernel", 200);
         assertThat(api.seen).contains("changed server", "a new kernel (operator)");
-        assertThat(api.journal.from(0, 10))
+        assertThat(api.journal.eventsFrom(0, 10))
                 .extracting(ModelWriter::event)
                 .extracting(ApiModel.Event::kind, ApiModel.Event::reason)
                 .containsExactly(tuple("draining", "a new kernel (operator)"));

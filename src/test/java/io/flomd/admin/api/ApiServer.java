@@ -161,7 +161,7 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
                             .filter(LockEffect.Granted.class::isInstance)
                             .count());
                 });
-        journal = new Journal(effectBuffer, EngineClock.WALL, server.engine::counts, 1_000, FIRST_EVENT);
+        journal = new Journal(effectBuffer, EngineClock.WALL, server.engine::counts, 1_000, FIRST_EVENT, limit -> {});
         leases = new TrackingEngine(server.engine);
         routes = LockApi.routes(
                 leases,

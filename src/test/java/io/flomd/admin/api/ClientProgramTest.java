@@ -2,7 +2,6 @@ package io.flomd.admin.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flomd.admin.api.ClientFilter.ClientProgram;
 import io.flomd.table.SessionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -31,7 +31,7 @@ class ClusterHandlersTest {
     }
 
     private String events() {
-        return api.journal.from(0, 1_000).toString();
+        return api.journal.eventsFrom(0, 1_000).toString();
     }
 
     @Test

@@ -26,7 +26,7 @@ class EventStreamsTest {
     private final ApiServer api = new ApiServer();
     private final Scheduler worker = Schedulers.newSingle("events-test", true);
     private final AtomicLong nanos = new AtomicLong();
-    private final long first = api.journal.begin();
+    private final long first = api.journal.firstEventId();
     private final EventStreams streams = new EventStreams(api.journal, api, 2, nanos::get);
 
     @AfterEach
@@ -75,10 +75,10 @@ class EventStreamsTest {
 
     @Test
     void newClientsBeginWithTheLastEvents() {
-        while (api.journal.end() <= first + EventStreams.FIRST) {
+        while (api.journal.nextEventId() <= first + EventStreams.BACKLOG) {
             lock("a");
         }
-        long shown = api.journal.end() - EventStreams.FIRST;
+        long shown = api.journal.nextEventId() - EventStreams.BACKLOG;
         assertThat(open(null, null).blockFirst(LONG))
                 .contains("\nid: " + shown + "\n")
                 .doesNotContain("id: " + first + "\n", "event: gap");
@@ -86,10 +86,10 @@ class EventStreamsTest {
 
     @Test
     void whatIsLeftOutIsSaid() {
-        while (api.journal.end() <= first + 1_000) {
+        while (api.journal.nextEventId() <= first + 1_000) {
             lock("a");
         }
-        long end = api.journal.end();
+        long end = api.journal.nextEventId();
         String text = open(null, first - 1).blockFirst(LONG);
         assertThat(text.lines().filter("event: granted"::equals)).hasSizeLessThan(EventStreams.MAX_PER_PERIOD);
         assertThat(text)
@@ -145,7 +145,7 @@ class EventStreamsTest {
         lock("/a");
         lock("/a/b/c");
         lock("/a/x");
-        assertThat(api.journal.from(first, 100).stream()
+        assertThat(api.journal.eventsFrom(first, 100).stream()
                         .filter(EventStreams.wanted(null, null, path))
                         .map(event -> event.resource().text())
                         .distinct())

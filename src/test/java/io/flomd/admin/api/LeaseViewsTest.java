@@ -102,7 +102,7 @@ class LeaseViewsTest {
         assertThat(history("/vanished").stream().map(event -> event.get("kind").asString()))
                 .as("the latest first")
                 .containsSubsequence("released", "expired", "granted");
-        assertThat(server.journal.from(0, Integer.MAX_VALUE))
+        assertThat(server.journal.eventsFrom(0, Integer.MAX_VALUE))
                 .as("the lease itself")
                 .map(ModelWriter::event)
                 .anyMatch(event -> event.kind().equals("expired")

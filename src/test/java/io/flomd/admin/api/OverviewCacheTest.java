@@ -44,7 +44,7 @@ class OverviewCacheTest implements Scheduler {
         }
 
         @Override
-        public void step() {
+        public void scanNextPage() {
             if (failure instanceof Error error) {
                 throw error;
             } else if (failure instanceof RuntimeException exception) {

@@ -64,6 +64,21 @@ class ReleaseOutcomeTest {
         return String.join(", ", lists);
     }
 
+    @Test
+    void omitsPreviewAndReportsItWhenTooManyLocksAreInvolved() {
+        for (int i = 1; i < ReleasePreview.MAX_COPIED; i++) {
+            ApiServer.lock(api.session("192.0.2.1:" + i), "shared", LockMode.PR);
+        }
+        String token = tokenOf("shared");
+        assertThat(get("/locks/" + token).has("outcome")).isTrue();
+        assertThat(api.seen).doesNotContain("preview too large");
+
+        ApiServer.lock(api.session("192.0.2.2:1"), "shared", LockMode.PR);
+
+        assertThat(get("/locks/" + token).has("outcome")).isFalse();
+        assertThat(api.seen).containsOnlyOnce("preview too large");
+    }
+
     /** Clients a, b, c and d make the requests in this order, and the lock of a is revoked. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """

@@ -54,7 +54,7 @@ class ResourceOverviewTest {
 
         Locks(Trace trace) {
             table = trace.newTable();
-            journal = new Journal(effectBuffer, clock, table::counts, 10, 0);
+            journal = new Journal(effectBuffer, clock, table::counts, 10, 0, limit -> {});
             engine = (LockEngine) Proxy.newProxyInstance(
                     getClass().getClassLoader(),
                     new Class<?>[] {LockEngine.class},
@@ -77,7 +77,7 @@ class ResourceOverviewTest {
 
     private static Overview<ResourceRow> complete(@Nullable Overview<ResourceRow> overview) {
         while (!Objects.requireNonNull(overview).isComplete()) {
-            overview.step();
+            overview.scanNextPage();
         }
         return overview;
     }
@@ -96,7 +96,7 @@ class ResourceOverviewTest {
             Locks locks = new Locks(trace);
             Overview<ResourceRow> known = locks.whole(locks.journal);
             // The changes of a journal can be read only once, so this scan has its own journal.
-            Journal other = new Journal(new EffectRingBuffer(), locks.clock, locks.table::counts, 10, 0);
+            Journal other = new Journal(new EffectRingBuffer(), locks.clock, locks.table::counts, 10, 0, limit -> {});
             int commands = 0;
             for (LockCommand command : trace.commands()) {
                 // Clients identify themselves before they request a lock.

@@ -87,7 +87,7 @@ class CredentialFilterTest {
     void anIdentityProviderThatIsSilentDelaysNobodyForLong() {
         ReactiveAuthenticationManager silent = given -> Mono.never();
         MockServerWebExchange exchange =
-                ask(filter("", CredentialFilter.limited(silent, Duration.ofMillis(1))), "Bearer a.good.token");
+                ask(filter("", CredentialFilter.withTimeout(silent, Duration.ofMillis(1))), "Bearer a.good.token");
         await().until(() -> HttpStatus.SERVICE_UNAVAILABLE.equals(status(exchange)));
     }
 

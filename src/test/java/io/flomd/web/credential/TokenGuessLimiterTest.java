@@ -31,34 +31,34 @@ class TokenGuessLimiterTest {
 
     @Test
     void theDifferentOnesOfANetworkAreCountedTogetherForAMinute() {
-        assertThat(guesses.wrong(one, "a")).isFalse();
+        assertThat(guesses.recordFailure(one, "a")).isFalse();
         assertThat(pause(neighbour)).isZero();
-        assertThat(guesses.wrong(neighbour, "b")).isFalse();
+        assertThat(guesses.recordFailure(neighbour, "b")).isFalse();
         assertThat(pause(one)).isEqualTo(PAUSE);
-        assertThat(guesses.wrong(one, "c")).isTrue();
+        assertThat(guesses.recordFailure(one, "c")).isTrue();
         assertThat(pause(address("192.0.2.1"))).isZero();
         nanos.set(TokenGuessLimiter.PERIOD.toNanos() - 1);
         assertThat(pause(one)).isEqualTo(PAUSE);
         nanos.incrementAndGet();
         assertThat(pause(one)).isZero();
-        assertThat(guesses.wrong(one, "c")).isFalse();
+        assertThat(guesses.recordFailure(one, "c")).isFalse();
     }
 
     @Test
     void repeatedTokensAreNoGuesses() {
         for (int i = 0; i < 10; i++) {
-            assertThat(guesses.wrong(one, "replaced")).isFalse();
+            assertThat(guesses.recordFailure(one, "replaced")).isFalse();
         }
         assertThat(pause(one)).isZero();
-        guesses.wrong(one, "b");
-        assertThat(guesses.wrong(one, "replaced")).isFalse();
+        guesses.recordFailure(one, "b");
+        assertThat(guesses.recordFailure(one, "replaced")).isFalse();
         assertThat(pause(one)).isEqualTo(PAUSE);
     }
 
     @Test
     void guessesThatComeAtOnceAreNoFaster() {
-        guesses.wrong(one, "a");
-        guesses.wrong(one, "b");
+        guesses.recordFailure(one, "a");
+        guesses.recordFailure(one, "b");
         for (int i = 1; i <= TokenGuessLimiter.MAX_PER_PAUSE; i++) {
             assertThat(guesses.beginPause(one)).isEqualTo(PAUSE);
         }
@@ -77,12 +77,12 @@ class TokenGuessLimiterTest {
     void soManyTokensOfASourceAreRemembered() {
         TokenGuessLimiter many = new TokenGuessLimiter(TokenGuessLimiter.MAX_TOKENS + 2, PAUSE, nanos::get);
         for (int i = 0; i < TokenGuessLimiter.MAX_TOKENS; i++) {
-            many.wrong(one, "guess" + i);
-            many.wrong(one, "guess" + i);
+            many.recordFailure(one, "guess" + i);
+            many.recordFailure(one, "guess" + i);
         }
-        assertThat(many.wrong(one, "x")).isFalse();
-        assertThat(many.wrong(one, "x")).isFalse();
-        assertThat(many.wrong(one, "x")).isTrue();
-        assertThat(many.wrong(one, "guess0")).isFalse();
+        assertThat(many.recordFailure(one, "x")).isFalse();
+        assertThat(many.recordFailure(one, "x")).isFalse();
+        assertThat(many.recordFailure(one, "x")).isTrue();
+        assertThat(many.recordFailure(one, "guess0")).isFalse();
     }
 }

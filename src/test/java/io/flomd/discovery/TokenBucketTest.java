@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class RateLimitTest {
+class TokenBucketTest {
     private static final long MILLI = 1_000_000;
     private static final long START = Long.MAX_VALUE - 20 * MILLI; // the nano clock may overflow in the middle
 
-    private final ReplyLimiter.RateLimit limit = new ReplyLimiter.RateLimit(100, 5, START);
+    private final TokenBucket limit = new TokenBucket(100, 5, START);
 
     @Test
     void allowsABurstAndNotOneMore() {

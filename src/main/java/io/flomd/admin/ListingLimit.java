@@ -1,0 +1,56 @@
+package io.flomd.admin;
+
+import static org.springframework.web.reactive.function.server.RequestPredicates.path;
+
+import io.flomd.web.ManagementPath;
+import io.flomd.web.PlainTextError;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.server.PathContainer;
+import org.springframework.web.server.ServerWebExchange;
+import org.springframework.web.server.WebFilter;
+import org.springframework.web.server.WebFilterChain;
+import org.springframework.web.util.pattern.PathPattern;
+import org.springframework.web.util.pattern.PathPatternParser;
+import reactor.core.publisher.Mono;
+
+/** Limits the number of concurrent listings, because each uses memory until its client has read it. */
+public final class ListingLimit implements WebFilter {
+    private final List<PathPattern> listings;
+    private final int max;
+    private final Semaphore free;
+    private final Runnable onReached;
+
+    /**
+     * @param management path of the management endpoints, one of which lists locks
+     * @param onReached called for each refused request
+     */
+    public ListingLimit(ManagementPath management, int max, Runnable onReached) {
+        this.listings = List.of(PathPatternParser.defaultInstance.parse("/locks/**"), management.below("/locks/**"));
+        this.max = max;
+        this.free = new Semaphore(max);
+        this.onReached = onReached;
+    }
+
+    @Override
+    public Mono<Void> filter(ServerWebExchange exchange, WebFilterChain chain) {
+        PathContainer path = exchange.getRequest().getPath().pathWithinApplication();
+        return listings.stream().anyMatch(listing -> listing.matches(path))
+                ? Mono.defer(() -> limited(exchange, chain))
+                : chain.filter(exchange);
+    }
+
+    private Mono<Void> limited(ServerWebExchange exchange, WebFilterChain chain) {
+        if (!free.tryAcquire()) {
+            onReached.run();
+            exchange.getResponse().getHeaders().set(HttpHeaders.RETRY_AFTER, "1");
+            return PlainTextError.write(
+                    exchange.getResponse(),
+                    HttpStatus.SERVICE_UNAVAILABLE,
+                    "flom.http.max-listings = " + max + ": too many listings are being read; try again");
+        }
+        return chain.filter(exchange).doFinally(end -> free.release());
+    }
+}

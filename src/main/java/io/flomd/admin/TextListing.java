@@ -1,0 +1,151 @@
+package io.flomd.admin;
+
+import io.flomd.admin.Claim.SessionClient;
+import io.flomd.resource.EscapedText;
+import io.flomd.table.AcquireOptions;
+import io.flomd.table.LockView;
+import io.flomd.table.SessionInfo;
+import io.flomd.web.ApiJson;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes locks as a table, in parts. The first part has the header, and columns never get narrower. Only the rows of
+ * one page are in memory.
+ */
+final class TextListing implements BiFunction<LockPages.Page, Boolean, String> {
+    private static final List<String> HEAD =
+            List.of("RESOURCE TYPE STATE MODE QUANTITY ELEMENT TOKEN SESSION CLIENT MACHINE SINCE".split(" "));
+    private static final String NONE = "-";
+
+    private static final int MINUTE = 60;
+    private static final int HOUR = 3_600;
+
+    private static final int GAP = 2;
+    /** Maximum width of a column; longer values shift only their own line. Addresses, peer ids and times fit. */
+    static final int MAX_WIDTH = 48;
+
+    private final List<List<String>> rows = new ArrayList<>();
+    private final int[] widths = new int[HEAD.size() + 2];
+    private boolean begun;
+    private boolean namesNodes;
+
+    @Override
+    public String apply(LockPages.Page report, Boolean isLast) {
+        rows.clear();
+        boolean isFirst = !begun;
+        if (isFirst) {
+            begun = true;
+            namesNodes = !report.nodeNames().isEmpty();
+            add("NODE", "PROCESS", HEAD);
+        }
+        for (Iterator<LockPages.Page.Row> resources = report.resources().iterator(); resources.hasNext(); ) {
+            LockPages.Page.Row row = resources.next();
+            String type = row.resource().type().word();
+            row.holders()
+                    .forEach(holder ->
+                            add(holder, report, type, holder.lock().session().isKept() ? "kept" : "holds"));
+            row.waiters().forEach(waiter -> add(waiter, report, type, "waits"));
+            if (row.isUnused() && (resources.hasNext() || !report.isContinued())) {
+                List<String> cells = new ArrayList<>(Collections.nCopies(HEAD.size(), NONE));
+                cells.set(0, visible(row.resource().name().text()));
+                cells.set(1, type);
+                cells.set(2, "unused");
+                add(null, null, cells);
+            }
+        }
+        report.awaitingCreation().forEach(waiter -> add(waiter, report, NONE, "awaits creation"));
+        return isFirst && report.cutOffMicros() > 0
+                ? "This node is cut off from its cluster. These are the locks of "
+                        + left(report.cutOffMicros() / 1_000_000) + " ago.\n" + text()
+                : text();
+    }
+
+    private void add(@Nullable String node, @Nullable String process, List<String> cells) {
+        List<String> row = new ArrayList<>(cells);
+        if (namesNodes) {
+            row.add(visible(node));
+        }
+        // Scripts can split lines at blanks, because only the last column can contain them.
+        row.add(visible(process));
+        rows.add(row);
+    }
+
+    private void add(Claim claim, LockPages.Page report, String type, String state) {
+        LockView.Holder lock = claim.lock();
+        SessionClient who = Objects.requireNonNull(claim.client());
+        SessionInfo client = who.info();
+        add(
+                report.node(claim),
+                process(who, report, lock.options()),
+                List.of(
+                        visible(lock.name().text()),
+                        type,
+                        state,
+                        lock.mode().name(),
+                        lock.quantity() == 0 ? NONE : Integer.toString(lock.quantity()),
+                        visible(lock.element()),
+                        lock.token() == 0 ? NONE : Long.toString(lock.token()),
+                        lock.session().toString(),
+                        client.peerAddress(),
+                        visible(client.peerId()),
+                        ApiJson.time(lock.sinceMicros())));
+    }
+
+    /** Returns the process, with the purpose of its request and the remaining time of a lease or kept lock. */
+    private static @Nullable String process(SessionClient client, LockPages.Page report, AcquireOptions options) {
+        String process = client.info().process();
+        String purpose = Stream.of(
+                        options.reason(),
+                        options.priority() == 0 ? null : "priority " + options.priority(),
+                        options.group() == null ? null : "group " + options.group())
+                .filter(Objects::nonNull)
+                .collect(Collectors.joining(", "));
+        String name = purpose.isEmpty() ? process : (process == null ? "" : process + " ") + "(" + purpose + ")";
+        Long untilMicros = client.untilMicros();
+        if (untilMicros == null) {
+            return name;
+        }
+        String left = left(Math.max(0, untilMicros - report.atMicros()) / 1_000_000);
+        return (name == null ? "" : name + " ")
+                + (client.session().isKept() ? "(free in " + left + ")" : "(lease, " + left + " left)");
+    }
+
+    private static String left(long seconds) {
+        if (seconds < 2 * MINUTE) {
+            return seconds + " s";
+        }
+        return seconds < 2 * HOUR ? seconds / MINUTE + " min" : seconds / HOUR + " h";
+    }
+
+    /** Escapes control characters, which clients can send and a terminal would execute. */
+    private static String visible(@Nullable String text) {
+        return text == null || text.isEmpty() ? NONE : EscapedText.of(text);
+    }
+
+    private String text() {
+        for (List<String> row : rows) {
+            for (int column = 0; column < row.size(); column++) {
+                widths[column] = Math.max(
+                        widths[column], Math.min(MAX_WIDTH, row.get(column).length()));
+            }
+        }
+        StringBuilder text = new StringBuilder();
+        for (List<String> row : rows) {
+            int last = row.size() - 1;
+            for (int column = 0; column < last; column++) {
+                String cell = row.get(column);
+                text.append(cell).append(" ".repeat(Math.max(0, widths[column] - cell.length()) + GAP));
+            }
+            text.append(row.get(last)).append('\n');
+        }
+        return text.toString();
+    }
+}

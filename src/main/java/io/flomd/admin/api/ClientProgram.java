@@ -1,0 +1,41 @@
+package io.flomd.admin.api;
+
+import io.flomd.table.SessionInfo;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parts of a client's process in the form {@code anna@web1 backup.sh[4711]}. What the client says is not verified.
+ *
+ * @param host null if the client names none
+ * @param pid null if the text was cut off before it
+ */
+record ClientProgram(
+        String user,
+        @Nullable String host,
+        String command,
+        @Nullable Long pid) {
+    private static final Pattern FORM =
+            // Names of users may contain an @, names of hosts may not.
+            Pattern.compile("(?:([^ ]+)@([^ @]*)|([^ @]+)) ([^ ]+?)(?:\\[([0-9]{1,18})])?");
+
+    /** Returns null if the text has another form, for example the name of a lease. */
+    static @Nullable ClientProgram of(@Nullable String process) {
+        Matcher parts = FORM.matcher(process == null ? "" : process);
+        if (process == null || !parts.matches()) {
+            return null;
+        }
+        String user = parts.group(1) == null ? parts.group(3) : parts.group(1);
+        String host = parts.group(2);
+        String pid = parts.group(5);
+        boolean isCut = process.length() >= SessionInfo.MAX_PROCESS_LENGTH;
+        return pid == null && !isCut
+                ? null
+                : new ClientProgram(
+                        user,
+                        host == null || host.isEmpty() ? null : host,
+                        parts.group(4),
+                        pid == null ? null : Long.valueOf(pid));
+    }
+}

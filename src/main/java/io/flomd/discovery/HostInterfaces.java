@@ -1,0 +1,68 @@
+package io.flomd.discovery;
+
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Snapshot of this host's interfaces.
+ *
+ * @param joinable interfaces that can join a group of the address family, by index
+ * @param existing indexes of all interfaces, up or down
+ * @param names names of the interfaces that are up, for messages
+ */
+record HostInterfaces(
+        List<NetworkInterface> joinable, Set<Integer> existing, Set<InetAddress> addresses, List<String> names) {
+    /** @param only name of the only interface that may join; null for all */
+    static HostInterfaces scan(boolean ipv6, @Nullable String only) throws SocketException {
+        List<NetworkInterface> joinable = new ArrayList<>();
+        Set<Integer> existing = new HashSet<>();
+        Set<InetAddress> addresses = new HashSet<>();
+        List<String> names = new ArrayList<>();
+        // Linux allows 20 memberships per socket. Loopback and network cards have the lowest indexes, so they come
+        // before the many interfaces of containers.
+        List<NetworkInterface> inOrder = NetworkInterface.networkInterfaces()
+                .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
+                .toList();
+        for (NetworkInterface candidate : inOrder) {
+            existing.add(candidate.getIndex());
+            List<InetAddress> own = candidate.inetAddresses().toList();
+            addresses.addAll(own);
+            boolean hasFamily = own.stream().anyMatch(address -> address instanceof Inet6Address == ipv6);
+            try {
+                if (candidate.isUp()) {
+                    names.add(candidate.getName());
+                    // Linux delivers multicast on loopback, although it lacks the flag.
+                    boolean isWanted = only == null
+                            ? candidate.supportsMulticast() || candidate.isLoopback()
+                            : only.equals(candidate.getName());
+                    if (hasFamily && isWanted) {
+                        joinable.add(candidate);
+                    }
+                }
+            } catch (SocketException gone) {
+                // The interface has disappeared since it was listed, so it counts as down.
+            }
+        }
+        return new HostInterfaces(
+                List.copyOf(joinable), Set.copyOf(existing), Set.copyOf(addresses), List.copyOf(names));
+    }
+
+    /** Whether no interface has an address of this family, except for loopback, which every host has. */
+    boolean lacks(boolean ipv6) {
+        return addresses.stream()
+                .noneMatch(address -> !address.isLoopbackAddress() && address instanceof Inet6Address == ipv6);
+    }
+
+    /** Whether a program on this host sent a datagram with this source. */
+    boolean isOwn(InetAddress source) {
+        return source.isLoopbackAddress() || addresses.contains(source);
+    }
+}

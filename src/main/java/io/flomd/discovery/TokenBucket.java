@@ -1,0 +1,39 @@
+package io.flomd.discovery;
+
+/**
+ * Token bucket: allows {@code burst} events at once, then {@code perSecond} evenly.
+ *
+ * <p>Times are monotonic nanoseconds, such as {@link System#nanoTime}, and may overflow. Not thread-safe.
+ */
+final class TokenBucket {
+    private static final long SECOND_NANOS = 1_000_000_000L;
+
+    private final long eventNanos;
+    private final int burst;
+    private long fullAtNanos;
+
+    TokenBucket(int perSecond, int burst, long nowNanos) {
+        this.eventNanos = SECOND_NANOS / perSecond;
+        this.burst = burst;
+        this.fullAtNanos = nowNanos;
+    }
+
+    boolean allows(long nowNanos) {
+        return nanosUntil(1, nowNanos) == 0;
+    }
+
+    /** Returns the time until this many events are allowed at once; 0 if they are now. */
+    long nanosUntil(int events, long nowNanos) {
+        return Math.max(0, fullAtNanos - nowNanos - (burst - events) * eventNanos);
+    }
+
+    /** Counts an event, even beyond the limit. */
+    void spend(long nowNanos) {
+        fullAtNanos = (isFull(nowNanos) ? nowNanos : fullAtNanos) + eventNanos;
+    }
+
+    /** Whether the bucket is full, so that it equals a new one. */
+    boolean isFull(long nowNanos) {
+        return fullAtNanos - nowNanos <= 0;
+    }
+}

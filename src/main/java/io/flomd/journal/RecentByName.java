@@ -1,0 +1,114 @@
+package io.flomd.journal;
+
+import io.flomd.resource.ResourceName;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the most recent items of each resource name, within a limit per name and a limit for all names together. When
+ * the total limit is exceeded, all items of the least recently used name are evicted. The class also tracks the time up
+ * to which items may be missing, so that readers can say how far back their answer is complete. Not thread-safe.
+ */
+final class RecentByName<T> {
+    /** The items of one name. */
+    static final class Entry<T> {
+        /** Oldest first. */
+        final Deque<T> items = new ArrayDeque<>(1);
+
+        /** Time of the last item that was dropped because of the limit per name; 0 if none was. */
+        long droppedMicros;
+    }
+
+    private final int maxTotal;
+    private final int maxPerName;
+    private final ToLongFunction<T> timeMicros;
+    private final Runnable onNameLimit;
+    private final Runnable onTotalLimit;
+
+    /** In access order, least recently used name first. */
+    private final Map<ResourceName, Entry<T>> byName = new LinkedHashMap<>(16, 0.75f, true);
+
+    private int size;
+    private long completeSinceMicros;
+
+    /**
+     * @param timeMicros returns the time of an item, in microseconds since the epoch
+     * @param beginMicros time at which recording starts
+     * @param onNameLimit called for each item that is dropped because of the limit per name
+     * @param onTotalLimit called for each eviction that the total limit causes
+     */
+    RecentByName(
+            int maxTotal,
+            int maxPerName,
+            ToLongFunction<T> timeMicros,
+            long beginMicros,
+            Runnable onNameLimit,
+            Runnable onTotalLimit) {
+        this.maxTotal = maxTotal;
+        this.maxPerName = maxPerName;
+        this.timeMicros = timeMicros;
+        this.completeSinceMicros = beginMicros;
+        this.onNameLimit = onNameLimit;
+        this.onTotalLimit = onTotalLimit;
+    }
+
+    void add(ResourceName name, T item) {
+        Entry<T> entry = byName.computeIfAbsent(name, absent -> new Entry<>());
+        entry.items.addLast(item);
+        size++;
+        if (entry.items.size() > maxPerName) {
+            entry.droppedMicros = timeMicros.applyAsLong(entry.items.removeFirst());
+            size--;
+            onNameLimit.run();
+        }
+        if (size > maxTotal) {
+            evict();
+            onTotalLimit.run();
+        }
+    }
+
+    /** Evicts the least recently used name. If only one name is left, evicts just its oldest item. */
+    private void evict() {
+        Iterator<Entry<T>> eldest = byName.values().iterator();
+        Deque<T> items = eldest.next().items;
+        if (byName.size() == 1) {
+            markMissing(timeMicros.applyAsLong(items.removeFirst()));
+            size--;
+        } else {
+            markMissing(timeMicros.applyAsLong(items.getLast()));
+            size -= items.size();
+            eldest.remove();
+        }
+    }
+
+    /** Records that items of any name up to this time may be missing. */
+    void markMissing(long untilMicros) {
+        completeSinceMicros = Math.max(completeSinceMicros, untilMicros);
+    }
+
+    /** Returns the time after which no item is missing, except for items dropped because of the limit per name. */
+    long completeSinceMicros() {
+        return completeSinceMicros;
+    }
+
+    /** Returns the items of the name, or null if it has none. This counts as a use of the name. */
+    @Nullable
+    Entry<T> get(ResourceName name) {
+        return byName.get(name);
+    }
+
+    /** Returns the items of all matching names. This does not count as a use of the names. */
+    List<Entry<T>> matching(Predicate<ResourceName> names) {
+        return byName.entrySet().stream()
+                .filter(entry -> names.test(entry.getKey()))
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+}

@@ -1,0 +1,107 @@
+package io.flomd.leaseapi;
+
+import io.flomd.engine.LeaseBounds;
+import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceName;
+import io.flomd.resource.ResourceType;
+import io.flomd.table.AcquireOptions;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.Compound;
+import io.flomd.table.LockTimes;
+import io.flomd.table.Parent;
+import io.flomd.table.RequestPart;
+import io.flomd.web.ApiProblem;
+import io.flomd.web.ApiRequest;
+import io.flomd.web.ProblemType;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Builds a request for the lock table from the parameters of an HTTP request, and checks that they are consistent. */
+record LockRequestReader(LeaseParameters parameters, ApiRequest request) {
+    /** @throws ApiProblem if the parameters do not fit together */
+    AcquireRequest acquireRequest(List<ResourceName> names, boolean takesOver, @Nullable String reason) {
+        List<Parent> parents = takesOver || request.find(LeaseParameters.UNDER).isEmpty()
+                ? List.of()
+                : request.getAll(LeaseParameters.UNDER);
+        checkDisjoint(names);
+        AcquireOptions options = new AcquireOptions(
+                request.find(LeaseParameters.PRIORITY).orElse(0L).intValue(),
+                request.find(LeaseParameters.GROUP).orElse(null),
+                request.find(LeaseParameters.ELEMENT).orElse(null),
+                reason,
+                takesOver);
+        checkElement(options.element(), names);
+        AcquireRequest first = lockOf(names.get(0)).with(options);
+        if (names.size() == 1 && parents.isEmpty()) {
+            return first;
+        } else if (parents.size() > 1 && parents.size() != names.size()) {
+            throw ApiProblem.parameter(
+                    "under", parents.size() + " values", "one for all resources, or one for each of them");
+        }
+        List<RequestPart> parts = new ArrayList<>();
+        for (int i = 0; i < names.size(); i++) {
+            Parent parent = parents.isEmpty() ? null : parents.get(i % parents.size());
+            parts.add(RequestPart.of(lockOf(names.get(i)).with(options), parent));
+        }
+        return AcquireRequest.of(new Compound(parts), first.mayWait(), null, options);
+    }
+
+    /** @throws ApiProblem if a lock is named twice or contains another one */
+    private static void checkDisjoint(List<ResourceName> names) {
+        for (int i = 0; i < names.size(); i++) {
+            for (int j = 0; j < names.size(); j++) {
+                if (i != j && names.get(j).isSameOrBelow(names.get(i))) {
+                    String outer = names.get(i).text();
+                    String inner = names.get(j).text();
+                    throw ApiProblem.of(
+                            ProblemType.BAD_PARAMETER,
+                            "resource",
+                            inner,
+                            outer.equals(inner)
+                                    ? "resource: '" + inner + "' is there twice; write it once"
+                                    : "resource: '" + outer + "' contains '" + inner + "'; write only '" + outer + "'");
+                }
+            }
+        }
+    }
+
+    private AcquireRequest lockOf(ResourceName name) {
+        return new AcquireRequest(
+                name,
+                request.find(LeaseParameters.MODE).orElse(LockMode.EX),
+                request.find(LeaseParameters.QUANTITY).orElse(1L).intValue(),
+                !request.find(parameters.wait).orElse(Duration.ZERO).isZero(),
+                true,
+                (int) request.find(LeaseParameters.LIFESPAN)
+                        .orElse(Duration.ZERO)
+                        .toMillis());
+    }
+
+    private static void checkElement(@Nullable String element, List<ResourceName> names) {
+        for (ResourceName name : names) {
+            if (element != null
+                    && !(name.type() == ResourceType.SET
+                            && List.of(name.body().split("\\.")).contains(element))) {
+                throw ApiProblem.parameter("element", element, "an element of the set that resource names");
+            }
+        }
+    }
+
+    LockTimes times(List<ResourceName> names) {
+        Duration keep = request.find(parameters.keep).orElse(Duration.ZERO);
+        Duration hold = request.find(parameters.hold).orElse(Duration.ZERO);
+        for (ResourceName name : names) {
+            String instead = LeaseBounds.allowedKeep(keep.toMillis(), hold.toMillis(), name);
+            if (instead != null) {
+                throw ApiProblem.parameter("keep", keep.toMillis() + "ms", instead);
+            }
+        }
+        return new LockTimes(micros(request.find(parameters.wait).orElse(Duration.ZERO)), micros(hold), micros(keep));
+    }
+
+    private static long micros(Duration time) {
+        return time.toNanos() / 1_000;
+    }
+}

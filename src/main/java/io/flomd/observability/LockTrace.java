@@ -1,0 +1,115 @@
+package io.flomd.observability;
+
+import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.SessionId;
+import io.flomd.table.SessionInfo;
+import io.micrometer.common.docs.KeyName;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.transport.Kind;
+import io.micrometer.observation.transport.ReceiverContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Observations of one lock: the wait, and the hold as its child, so that both belong to one trace. Their names and keys
+ * are an interface for searches in traces. Not thread-safe.
+ */
+final class LockTrace {
+    /** From the request to the grant, or to its end without one. */
+    static final String WAIT = "flom.lock.wait";
+    /** From the grant to the end of the lock. */
+    static final String HOLD = "flom.lock.hold";
+
+    private static final String TRACEPARENT = "traceparent";
+
+    enum Key implements KeyName {
+        /** {@link io.flomd.resource.ResourceType#word()}. */
+        TYPE,
+        /** NL, CR, CW, PR, PW or EX; EX for resources without modes. */
+        MODE,
+        /**
+         * Result. Of a wait: {@code granted}, {@code abandoned} by the client, {@code lost} with this node's connection
+         * to its cluster, or the reason of a refusal. Of a hold: {@code released}, {@code revoked} by an operator, or
+         * {@code lost} with the connection.
+         */
+        OUTCOME,
+        RESOURCE,
+        PEER,
+        /** Name in the client's certificate; absent without one. */
+        PRINCIPAL,
+        /** Session id, as in the log and the API. */
+        SESSION,
+        /** Fencing token; only for a hold. */
+        TOKEN;
+
+        @Override
+        public String asString() {
+            return "flom." + MeterNames.of(this);
+        }
+    }
+
+    private final ObservationRegistry registry;
+    private final SessionInfo client;
+    private final SessionId session;
+    private final AcquireRequest request;
+    private final String traceparent;
+    /** Observation of the wait; after the grant, that of the hold. */
+    private Observation current = Observation.NOOP;
+
+    private boolean isGranted;
+
+    /** @param traceparent trace that the wait belongs to; null for none */
+    LockTrace(
+            ObservationRegistry registry,
+            SessionInfo client,
+            SessionId session,
+            AcquireRequest request,
+            @Nullable String traceparent) {
+        this.registry = registry;
+        this.client = client;
+        this.session = session;
+        this.request = request;
+        this.traceparent = traceparent == null ? "" : traceparent;
+    }
+
+    void begin() {
+        ReceiverContext<String> context = new ReceiverContext<>(
+                (carrier, key) -> key.equalsIgnoreCase(TRACEPARENT) && !carrier.isEmpty() ? carrier : null,
+                Kind.SERVER);
+        context.setCarrier(traceparent);
+        current = start(WAIT, context);
+    }
+
+    /** Records the grant; later calls have no effect. */
+    void granted(long token) {
+        if (isGranted) {
+            return;
+        }
+        isGranted = true;
+        Observation wait = current;
+        end("granted");
+        Observation.Context context = new Observation.Context();
+        context.setParentObservation(wait);
+        context.addHighCardinalityKeyValue(Key.TOKEN.withValue(Long.toString(token)));
+        current = start(HOLD, context);
+    }
+
+    void end(String outcome) {
+        current.lowCardinalityKeyValue(Key.OUTCOME.withValue(outcome));
+        current.stop();
+    }
+
+    private Observation start(String name, Observation.Context context) {
+        ResourceName resource = request.resource();
+        context.addLowCardinalityKeyValue(Key.TYPE.withValue(resource.type().word()));
+        context.addLowCardinalityKeyValue(Key.MODE.withValue(request.mode().name()));
+        context.addHighCardinalityKeyValue(Key.RESOURCE.withValue(resource.text()));
+        context.addHighCardinalityKeyValue(Key.PEER.withValue(client.peerAddress()));
+        context.addHighCardinalityKeyValue(Key.SESSION.withValue(session.toString()));
+        if (client.principal() != null) {
+            context.addHighCardinalityKeyValue(Key.PRINCIPAL.withValue(client.principal()));
+        }
+        return Observation.start(name, () -> context, registry);
+    }
+}

@@ -1,0 +1,152 @@
+package io.flomd.observability;
+
+import io.flomd.engine.EngineClock;
+import io.flomd.engine.LockEngine;
+import io.flomd.engine.TablePages;
+import io.flomd.resource.ResourceName;
+import io.flomd.table.LockView;
+import io.flomd.table.ViewQuery;
+import io.flomd.table.ViewQuery.Part;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gauges for values that the table does not count: the oldest lock, the longest queue, and resources that the
+ * configuration names. They need a scan of the table, page by page, so that lock clients do not wait. Reading a gauge
+ * returns the last result and starts the next scan.
+ */
+public final class TableScanGauges {
+    /** See {@link ViewQuery#limit()}. */
+    private static final int PAGE = 25;
+
+    /** Gauges that are read within this time share a scan. */
+    private static final Duration MIN_SCAN_INTERVAL = Duration.ofSeconds(1);
+    /** Minimum pause between two scans, as a multiple of the duration of the last scan. */
+    private static final int PAUSE_FACTOR = 9;
+
+    /** Keeps the name that earlier releases used, because logging settings may refer to it. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.flomd.observability.LockTableGauges$TableScanGauges");
+
+    private final LockEngine engine;
+    private final Executor worker;
+    private final LongSupplier nanoTime;
+    private final Map<ResourceName, Counts> named = new HashMap<>();
+    private final AtomicBoolean scanning = new AtomicBoolean();
+    private volatile long validUntilNanos;
+    private volatile long longestQueue;
+    private volatile long oldestHoldMicros = Long.MAX_VALUE;
+
+    private record Counts(AtomicLong holders, AtomicLong waiters) {}
+
+    /** Registers gauges for these names, too. The worker runs each scan on another thread. */
+    public TableScanGauges(
+            Meters meters,
+            LockEngine engine,
+            EngineClock clock,
+            Collection<ResourceName> names,
+            Executor worker,
+            LongSupplier nanoTime) {
+        this.engine = engine;
+        this.worker = worker;
+        this.nanoTime = nanoTime;
+        this.validUntilNanos = nanoTime.getAsLong();
+        gauge(meters, LockMeters.LONGEST_QUEUE, () -> longestQueue);
+        gauge(meters, LockMeters.OLDEST_HOLDER, () -> LockTableGauges.secondsSince(oldestHoldMicros, clock));
+        for (ResourceName name : names) {
+            Counts counts = new Counts(new AtomicLong(), new AtomicLong());
+            named.put(name, counts);
+            gauge(meters, LockMeters.RESOURCE_HOLDERS, counts.holders::get, name.text());
+            gauge(meters, LockMeters.RESOURCE_WAITERS, counts.waiters::get, name.text());
+        }
+    }
+
+    private void gauge(Meters meters, LockMeters meter, Supplier<Number> value, String... tagValues) {
+        meters.gauge(
+                meter,
+                () -> {
+                    Number known = value.get();
+                    scanIfDue();
+                    return known;
+                },
+                tagValues);
+    }
+
+    /** Starts a scan, unless one is running or was just done. */
+    private void scanIfDue() {
+        if (nanoTime.getAsLong() - validUntilNanos >= 0 && scanning.compareAndSet(false, true)) {
+            try {
+                worker.execute(this::runScan);
+            } catch (RuntimeException | OutOfMemoryError e) {
+                // The system may have no thread left at the moment; the next reader tries again.
+                scanning.set(false);
+                LOG.warn("the scan of the table could not start: {}", e.toString());
+            }
+        }
+    }
+
+    private void runScan() {
+        long begin = nanoTime.getAsLong();
+        try {
+            scan();
+        } catch (RuntimeException e) {
+            LOG.error("the scan of the table failed; clients are still served", e);
+        } finally {
+            long end = nanoTime.getAsLong();
+            validUntilNanos = end + Math.max(MIN_SCAN_INTERVAL.toNanos(), (end - begin) * PAUSE_FACTOR);
+            scanning.set(false);
+        }
+    }
+
+    private void scan() {
+        long oldest = Long.MAX_VALUE;
+        long longest = 0;
+        long queueLength = 0;
+        ResourceName last = null;
+        TablePages pages = new TablePages(engine, ViewQuery.all(PAGE).only(Part.RESOURCES));
+        while (pages.hasNext()) {
+            for (LockView.Resource resource : pages.next().view().resources()) {
+                for (LockView.Holder holder : resource.holders()) {
+                    oldest = Math.min(oldest, holder.sinceMicros());
+                }
+                // A queue may continue on the next page.
+                queueLength = (resource.name().equals(last) ? queueLength : 0)
+                        + resource.waiters().size();
+                last = resource.name();
+                longest = Math.max(longest, queueLength);
+            }
+        }
+        oldestHoldMicros = oldest;
+        longestQueue = longest;
+        named.forEach(this::count);
+    }
+
+    /** Counts holders and waiters of one resource; for a path, including those below it. */
+    private void count(ResourceName name, Counts counts) {
+        long holders = 0;
+        long waiters = 0;
+        TablePages pages = new TablePages(engine, ViewQuery.ofName(name, PAGE));
+        while (pages.hasNext()) {
+            LockView view = pages.next().view();
+            for (LockView.Resource resource : view.resources()) {
+                holders += resource.holders().stream()
+                        .filter(holder -> holder.name().isSameOrBelow(name))
+                        .count();
+                waiters += resource.waiters().stream()
+                        .filter(waiter -> waiter.name().isSameOrBelow(name))
+                        .count();
+            }
+            waiters += view.awaitingCreation().size();
+        }
+        counts.holders.set(holders);
+        counts.waiters.set(waiters);
+    }
+}

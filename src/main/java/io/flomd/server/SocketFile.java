@@ -1,0 +1,177 @@
+package io.flomd.server;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * File of a Unix domain socket. It appears only when the socket is ready, and never replaces one on which another
+ * server listens.
+ *
+ * <p>The socket is bound in a folder that only this user can enter, so that no client connects before its permissions
+ * are right. Not thread-safe. Other processes may publish the same file at any time.
+ */
+final class SocketFile {
+    private static final Logger LOG = LoggerFactory.getLogger(UnixSocketListener.class);
+
+    /** Longest path to which the JDK connects and the system binds: one byte less than the system's limit. */
+    private static final int MAX_BYTES = 106;
+
+    private static final int TYPE_MASK = 0170000;
+    private static final int SOCKET = 0140000;
+
+    private final Path path;
+    private final Path temporary;
+    /** Folder for links with short names; null if none was needed. */
+    private @Nullable Path links;
+    /** Device and inode of the published file, or null. */
+    private @Nullable Object published;
+
+    /**
+     * @param temporary folder for links, used only for long paths, because many containers can write only to the
+     *     socket's folder
+     */
+    SocketFile(Path path, Path temporary) {
+        this.path = path.toAbsolutePath();
+        this.temporary = temporary;
+    }
+
+    interface Binder {
+        /** Binds a socket to this file, which does not exist yet, and listens. */
+        void bind(Path file) throws IOException;
+    }
+
+    /** Binds a socket and publishes it with these permissions, unless another server listens there. */
+    void publish(String permissions, Binder binder) throws IOException {
+        Path folder = Files.createTempDirectory(parent(), ".flomd-");
+        try {
+            Path socket = folder.resolve("s");
+            binder.bind(isLong(socket) ? link("d", folder).resolve("s") : socket);
+            Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString(permissions));
+            removeStale(folder.resolve("old"));
+            published = key(socket);
+            // Unlike a rename, this fails if another server was faster.
+            Files.createLink(path, socket);
+        } catch (FileAlreadyExistsException e) {
+            throw inUse();
+        } finally {
+            delete(folder, "s", "old");
+            if (links != null) {
+                delete(links, "d", "path", "old");
+                links = null;
+            }
+        }
+    }
+
+    /**
+     * Creates a short name for a long path. The system limits the length of the given path, not that of a link's
+     * target.
+     */
+    private Path link(String name, Path file) throws IOException {
+        Path parent = links;
+        if (parent == null) {
+            parent = Files.createTempDirectory(temporary, "flomd-");
+            links = parent;
+        }
+        return Files.createSymbolicLink(parent.resolve(name), file);
+    }
+
+    private static boolean isLong(Path file) {
+        return file.toString().getBytes(StandardCharsets.UTF_8).length > MAX_BYTES;
+    }
+
+    private static void delete(Path folder, String... files) throws IOException {
+        for (String file : files) {
+            Files.deleteIfExists(folder.resolve(file));
+        }
+        Files.delete(folder);
+    }
+
+    /** Removes the published file unless another server has replaced it. */
+    void remove() {
+        try {
+            if (published != null && published.equals(key(path))) {
+                Files.delete(path);
+            }
+        } catch (NoSuchFileException goneAlready) {
+            return;
+        } catch (IOException e) {
+            LOG.warn("cannot remove socket {}: {}", path, e.toString());
+        }
+    }
+
+    /** Removes a socket without a listener. Leaves any other file. */
+    private void removeStale(Path aside) throws IOException {
+        if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+            return;
+        }
+        Object mode = Files.getAttribute(path, "unix:mode", LinkOption.NOFOLLOW_LINKS);
+        if ((((Integer) mode) & TYPE_MASK) != SOCKET) {
+            throw new ListenException(
+                    "cannot listen on socket " + path + ": there is a file that is no socket; remove it or set"
+                            + " flom.daemon.socket-name",
+                    new IOException("not a socket"));
+        }
+        if (isListenedOn(isLong(path) ? link("path", path) : path)) {
+            throw inUse();
+        }
+        try {
+            Files.move(path, aside);
+        } catch (NoSuchFileException removedByAnother) {
+            return;
+        }
+        if (isListenedOn(isLong(aside) ? link("old", aside) : aside)) {
+            // Another server has replaced the stale socket in the meantime, so its file is restored.
+            Files.createLink(path, aside);
+            throw inUse();
+        }
+        LOG.info("replacing the socket {} that a server left behind", path);
+    }
+
+    /** Whether a server listens on the socket. Only a refused connection proves that there is none. */
+    private boolean isListenedOn(Path socket) {
+        try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+            probe.configureBlocking(false);
+            probe.connect(UnixDomainSocketAddress.of(socket));
+            return true;
+        } catch (ConnectException refused) {
+            return false;
+        } catch (IOException e) {
+            if (Files.notExists(socket)) {
+                return false;
+            }
+            throw new ListenException(
+                    "cannot listen on socket " + path + ": it cannot be told whether another server listens there (" + e
+                            + ")",
+                    e);
+        }
+    }
+
+    private ListenException inUse() {
+        return new ListenException(
+                "cannot listen on socket " + path + ": another server listens there", new IOException("in use"));
+    }
+
+    private static @Nullable Object key(Path file) throws IOException {
+        return Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+                .fileKey();
+    }
+
+    private Path parent() {
+        Path parent = path.getParent();
+        return parent == null ? Path.of("/") : parent;
+    }
+}
