@@ -1,7 +1,7 @@
 package io.flomd.admin;
 
 import io.flomd.admin.Claim.SessionClient;
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import io.flomd.table.AcquireOptions;
 import io.flomd.table.LockView;
 import io.flomd.table.SessionInfo;

@@ -4,7 +4,7 @@ import io.flomd.engine.EngineClock;
 import io.flomd.engine.LockEngine;
 import io.flomd.engine.OtherPool;
 import io.flomd.leaseapi.TakeOverAudit.TakeOver;
-import io.flomd.resource.Traceparent;
+import io.flomd.text.Traceparent;
 import io.flomd.table.AcquireOptions;
 import io.flomd.table.AcquireRequest;
 import io.flomd.table.LeaseStatus;
@@ -106,7 +106,7 @@ final class LeaseAcquisition {
     private void checkTableLevel(boolean isSequential) {
         // SeveralLocks needs level 3. Below it, a lease would treat the very high request numbers of SeveralLocks as
         // the client's latest numbers.
-        String why = engine.whyNotYet(isSequential ? wanted.locks().get(0).with(SeveralLocks.OPTIONS) : wanted);
+        String why = engine.whyUnsupported(isSequential ? wanted.locks().get(0).with(SeveralLocks.OPTIONS) : wanted);
         if (why != null) {
             throw ApiProblem.of(ProblemType.NOT_READY, why);
         }
@@ -150,19 +150,19 @@ final class LeaseAcquisition {
     /** @param replies one reply, or one for each lock that {@link SeveralLocks} has requested */
     private ApiRoute.Reply respond(List<LeaseReply> replies) {
         LeaseReply last = replies.get(replies.size() - 1);
-        if (last.standing() == LeaseStatus.HELD) {
+        if (last.status() == LeaseStatus.HELD) {
             return LeaseResponses.held(
                     replies.stream().flatMap(reply -> reply.locks().stream()).toList(),
                     last,
                     resources.warning(),
                     name -> OtherPool.warning(
                             name, engine, other -> settings.access().maySee(call.subject(), other)));
-        } else if (last.standing() == LeaseStatus.UNKNOWN) {
+        } else if (last.status() == LeaseStatus.UNKNOWN) {
             // The client continues at another node.
             settings.traces().onSessionEnded(last.session());
         }
         Obstacle obstacle = engine.query(table -> table.obstacle(wanted, last.session()::equals));
-        if (last.standing() != LeaseStatus.WAITING) {
+        if (last.status() != LeaseStatus.WAITING) {
             throw LeaseResponses.failed(last, wanted, obstacle, call.endReason(last.request()));
         } else if (wanted.options().takesOver()
                 && !last.locks().get(0).options().takesOver()) {

@@ -58,7 +58,7 @@ record LeaseCall(LockEngine engine, EngineClock clock, ApiRequest request, Lease
 
     /** Fails with an {@link ApiProblem} if the server shuts down and the request, or for 0 the lease, is new. */
     void checkNotDraining(long number) {
-        if (engine.isTooLateFor(key, number)) {
+        if (engine.isRefusedWhileDraining(key, number)) {
             throw LeaseResponses.shuttingDown();
         }
     }
@@ -103,7 +103,7 @@ record LeaseCall(LockEngine engine, EngineClock clock, ApiRequest request, Lease
                 .then(Mono.just(lost.stream()
                         .map(lock -> new LeaseModel.LostLock(
                                 SeveralLocks.clientNumber(lock.request()),
-                                MeterNames.of(lock.standing()),
+                                MeterNames.of(lock.status()),
                                 endReason(lock.request())))
                         .distinct()
                         .toList()));

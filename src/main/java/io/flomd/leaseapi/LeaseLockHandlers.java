@@ -85,7 +85,7 @@ record LeaseLockHandlers(
                 .flatMap(reply -> call.severalLocks(number)
                         .release()
                         .map(parts -> LeaseResponses.released(parts.stream()
-                                .filter(part -> part.standing() != LeaseStatus.RELEASED)
+                                .filter(part -> part.status() != LeaseStatus.RELEASED)
                                 .findFirst()
                                 .orElse(reply))));
     }

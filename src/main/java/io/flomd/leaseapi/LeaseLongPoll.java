@@ -103,11 +103,11 @@ final class LeaseLongPoll {
     }
 
     private void onReply(LeaseHandle open, LeaseReply reply) {
-        if (reply.standing() == LeaseStatus.WAITING && pollMillis > 0) {
+        if (reply.status() == LeaseStatus.WAITING && pollMillis > 0) {
             keepWaiting(open, reply);
-        } else if (waiting != null && reply.standing() == LeaseStatus.RENEWED) {
+        } else if (waiting != null && reply.status() == LeaseStatus.RENEWED) {
             renewal = loop.schedule(open::renew, reply.leftMicros() / RENEWALS_PER_TTL, TimeUnit.MICROSECONDS);
-        } else if (reply.standing() == LeaseStatus.UNKNOWN) {
+        } else if (reply.status() == LeaseStatus.UNKNOWN) {
             answer(reply);
         } else {
             answerIfValid(open, reply);

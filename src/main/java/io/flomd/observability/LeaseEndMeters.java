@@ -71,7 +71,7 @@ public final class LeaseEndMeters implements EngineObserver {
             onEnd(ended, clients.remove(lease));
         } else if (command instanceof LeaseCommand.Open opened
                 && effect instanceof LockEffect.LeaseReply reply
-                && reply.standing() == LeaseStatus.OPENED) {
+                && reply.status() == LeaseStatus.OPENED) {
             clients.put(lease, opened.info());
         }
     }
