@@ -217,7 +217,7 @@ class ConversationTest {
         client.conversation.onUnreadAnswers(ServerListener.Violation.UNREAD_ANSWERS);
         assertThat(client.answers()).isEmpty();
         deliverAll();
-        assertThat(client.answers()).containsExactly("cut");
+        assertThat(client.answers()).containsExactly("abort");
         assertThat(seen).containsExactly("offence UNREAD_ANSWERS");
     }
 
