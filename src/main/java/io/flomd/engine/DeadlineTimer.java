@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class DeadlineTimer implements EngineTimer {
     /** Maximum time between two readings of the clock, which may jump. */
     private static final long MAX_PAUSE_MICROS = 1_000_000;
-    /** Below this time a difference in speed is negligible. */
+    /** Waits shorter than this are not corrected for the speed of the clock, because the error is negligible. */
     private static final long SHORT_MICROS = 1_000;
 
     private final ScheduledThreadPoolExecutor executor;
@@ -20,7 +20,7 @@ public final class DeadlineTimer implements EngineTimer {
     private Runnable onDue = () -> {};
     private @Nullable ScheduledFuture<?> scheduled;
     private @Nullable Wait currentWait;
-    /** Written with the monitor of this timer. */
+    /** Written only while this timer's monitor is held. */
     private volatile long deadlineMicros = Long.MAX_VALUE;
 
     private final class Wait implements Runnable {
@@ -97,7 +97,10 @@ public final class DeadlineTimer implements EngineTimer {
         currentWait = next;
     }
 
-    /** Returns the shortest time until the deadline, because the clock may run fast. */
+    /**
+     * Returns how long to sleep. This is a little less than the remaining time, because the engine's clock may run
+     * fast.
+     */
     static long waitMicros(long leftMicros) {
         return leftMicros < SHORT_MICROS
                 ? leftMicros

@@ -16,19 +16,29 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waiting requests that may be the latest one in a deadlock cycle.
+ * Tracks the waiting requests that may be the newest request of a deadlock cycle.
  *
- * <p>A cycle closes when its latest request begins to wait, or while that request waits. So each request is checked
- * when it begins to wait, and again while the table finds it at risk. Not thread-safe.
+ * <p>A cycle forms either when its newest request begins to wait, or later while that request is waiting. Each request
+ * is therefore checked when it begins to wait, and then repeatedly for as long as the table reports a risk. Not
+ * thread-safe.
  */
 final class DeadlockCandidates {
-    /** Age at which a deadlock is ended. The table may not know yet that a client has withdrawn a request. */
+    /**
+     * How long a deadlock must persist before it is broken. A client may have cancelled a request without the table
+     * knowing it yet.
+     */
     static final Duration CONFIRM_TIME = Duration.ofMillis(40);
-    /** Age at which a possible deadlock is reported: a cycle with unknown tasks may resolve without help. */
+    /**
+     * How long a possible deadlock must persist before it is reported. A cycle with unknown tasks may resolve by
+     * itself.
+     */
     static final Duration LONG_CONFIRM_TIME = Duration.ofSeconds(9);
     /** Interval between two checks of an {@linkplain Candidate#isUrgent urgent} request. */
     static final Duration INTERVAL = Duration.ofMillis(20);
-    /** Interval between two checks of other requests, and the time that a command has to end a deadlock. */
+    /**
+     * Interval between two checks of a request that is not urgent. It is also the time allowed for breaking a deadlock
+     * before the next attempt.
+     */
     static final Duration LONG_INTERVAL = Duration.ofMillis(500);
     /** Above this number of candidates, only urgent ones are added. */
     static final int MAX_POSSIBLE = 10_000;
@@ -41,14 +51,14 @@ final class DeadlockCandidates {
     private final DeadlockDetector.Listener listener;
     private final int maxPossible;
     private final Map<WaitEvent, Candidate> candidates = new LinkedHashMap<>();
-    /** Whether requests may wait that were never checked here. */
+    /** Whether there may be waiting requests that this instance has never checked. */
     private boolean mustCheckAll;
 
     private static final class Candidate {
         /** Deadlock that the last check found, if any. */
         private @Nullable Deadlock deadlock;
 
-        /** Whether a known task may bring the request into a deadlock. */
+        /** Whether the table has reported {@link Risk#CERTAIN}, so that the request is checked frequently. */
         private boolean isUrgent;
 
         private long sinceNanos;
@@ -138,7 +148,7 @@ final class DeadlockCandidates {
     }
 
     /**
-     * Checks the request, and ends or reports its deadlock if that is old enough.
+     * Checks the request, and breaks or reports its deadlock if it has persisted long enough.
      *
      * @return whether to check the request again
      */
@@ -176,7 +186,8 @@ final class DeadlockCandidates {
         if (ended != null && ended.deadlock != null) {
             listener.onEnded(ended.deadlock);
         }
-        // Before table level 3, the command may have refused another request than the one it names.
+        // Check all candidates again: below table level 3, the command may have refused a different request than the
+        // one it names.
         candidates.values().forEach(candidate -> candidate.dueNanos = Math.min(candidate.dueNanos, nowNanos));
     }
 }

@@ -17,24 +17,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds deadlocks and ends them. Checks each request shortly after it has begun to wait, on its own thread, when most
- * waits are over. A lock that no client waits for costs nothing.
+ * Detects deadlocks and breaks them. A background thread checks each request shortly after it begins to wait, by which
+ * time most waits are already over. Uncontended locks cause no work.
  */
 public final class DeadlockDetector implements EngineObserver, AutoCloseable {
-    /** Maximum number of notes between two searches. If there are more, all waiting requests are checked. */
+    /** Maximum number of queued events. If the queue overflows, the next search checks all waiting requests. */
     static final int MAX_EVENTS = 10_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(DeadlockDetector.class);
-    /** Time between the first note and the search. */
+    /** Delay between the first event and the search. */
     private static final Duration PAUSE = Duration.ofMillis(10);
 
     private final Action action;
     private final BlockingQueue<WaitEvent> events;
-    /** Whether requests may wait without a note, so that the next search must check all. */
+    /** Whether events may have been missed, so that the next search must check all waiting requests. */
     volatile boolean missed;
 
     private volatile boolean closed;
-    /** The detector's thread while it waits for a note; null otherwise. */
+    /** The detector's thread while it waits for an event; null otherwise. */
     private volatile @Nullable Thread idle;
 
     private @Nullable Thread thread;
@@ -50,7 +50,7 @@ public final class DeadlockDetector implements EngineObserver, AutoCloseable {
         /** Called when the deadlock's latest request was refused. */
         void onEnded(Deadlock deadlock);
 
-        /** Called once for a possible deadlock, and for one that the detector must not end. */
+        /** Called once for a possible deadlock, and for one that the detector is configured not to break. */
         void onReported(Deadlock deadlock);
 
         /** Called when the search for a request's deadlock took too many steps. */
@@ -85,7 +85,7 @@ public final class DeadlockDetector implements EngineObserver, AutoCloseable {
         }
     }
 
-    /** Earlier commands of the cluster were not observed, so requests may wait without a note. */
+    /** Triggers a full check, because this node has not observed the earlier commands of the cluster. */
     @Override
     public void onNode(int node) {
         missed = true;
@@ -139,7 +139,7 @@ public final class DeadlockDetector implements EngineObserver, AutoCloseable {
     }
 
     /**
-     * Waits for a note, or until the next candidate is due. Pauses at least as long as the last search took, because
+     * Waits for an event, or until the next candidate is due. Pauses at least as long as the last search took, because
      * clients need the lock table, too.
      */
     private void pause(long nanos, long workedNanos) {

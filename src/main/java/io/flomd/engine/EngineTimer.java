@@ -15,7 +15,7 @@ public interface EngineTimer extends AutoCloseable {
      */
     void set(long deadlineMicros);
 
-    /** Called when the callback has begun, so that {@link #set} schedules another one. */
+    /** Called when the callback has begun, so that the next {@link #set} schedules a new callback. */
     void fired();
 
     /** Stops all callbacks, except for one that has already begun. */

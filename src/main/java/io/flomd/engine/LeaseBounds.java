@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Limits for what clients may request of leases.
  *
  * @param minTtl minimum time that a lease lives without a heartbeat
- * @param maxTtl maximum of that time
+ * @param maxTtl maximum time that a lease lives without a heartbeat
  * @param maxHold maximum time for waiting, holding or keeping a lock
  */
 public record LeaseBounds(Duration minTtl, Duration maxTtl, Duration maxHold) {

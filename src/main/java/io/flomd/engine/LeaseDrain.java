@@ -50,7 +50,7 @@ final class LeaseDrain {
         completeIfNoLeases();
     }
 
-    /** Drains each lease again that holds less, has a new waiting request, or was just opened. */
+    /** Drains a lease again whenever it has released a lock, queued a new request or just been opened. */
     void onApplied(List<LockEffect> effects) {
         for (LockEffect effect : effects) {
             LeaseKey key = changes(effect) ? table.leaseKey(effect.session()) : null;

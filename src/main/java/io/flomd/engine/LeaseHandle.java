@@ -16,7 +16,10 @@ public interface LeaseHandle extends AutoCloseable {
     /** Opens the lease unless it exists; see {@link io.flomd.table.LeaseCommand.Open}. */
     void open(SessionInfo info, Duration ttl);
 
-    /** Like {@link #open}, but also shortens the time to live. Only if {@link LockEngine#knowsCompounds}. */
+    /**
+     * Like {@link #open}, but also shortens the time to live. It may be called only if
+     * {@link LockEngine#knowsCompounds} is true.
+     */
     void openOrShorten(SessionInfo info, Duration ttl);
 
     void renew();

@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Secret of a lease. The client chooses it, and every client that knows it controls the locks. So no secret is ever
- * logged or shown, not even a wrong one.
+ * Secret of a lease. The client chooses it, and every client that knows it controls the locks. A secret must therefore
+ * never be logged or displayed, even if it is invalid.
  */
 public final class LeaseSecret {
     public static final String FORM = "[A-Za-z0-9_-]{22,64}";

@@ -33,11 +33,11 @@ public interface LockSession {
     /**
      * Releases a lock or withdraws its request, without an answer.
      *
-     * @param rollback whether the value of a transactional sequence is given out again
+     * @param rollback whether the value of a transactional sequence is issued again
      */
     void release(ResourceName resource, boolean rollback);
 
-    /** Thread-safe. */
+    /** Returns whether effects may be sent to the client. Unlike the other methods, this one is thread-safe. */
     Validity validity();
 
     /**

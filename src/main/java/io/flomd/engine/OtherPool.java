@@ -11,12 +11,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a pool that a client may take for the granted one, such as {@code licences[2]} for {@code licences[3]}, or a
- * set with the same first element. Each of them hands out all of its own units.
+ * Warns when a client is granted a pool while a similarly named pool is in use, such as {@code licences[2]} and
+ * {@code licences[3]}, or two sets with the same first element. Such pools are independent, so together they admit more
+ * holders than the user probably intends.
  */
 public final class OtherPool {
     private static final int MAX_SCANNED_POOLS = 4;
-    /** Size of a page that shows whether a pool is held. */
+    /** Page size that is large enough to show whether a pool has holders. */
     private static final int PAGE_SIZE = 8;
 
     private static final int MAX_NAME_LENGTH = 100;

@@ -5,8 +5,8 @@ import java.util.function.LongSupplier;
 
 /**
  * A clock that never goes back. It starts at the wall-clock time, advances with the monotonic clock, and slews towards
- * the wall clock by at most one part in {@link #SLEW_PARTS}. So timeouts keep their length, within that part, when the
- * wall clock is set.
+ * the wall clock by at most one part in {@link #SLEW_PARTS}. Timeouts therefore keep approximately their length when
+ * the wall clock is set.
  *
  * <p>It jumps only if the wall clock is ahead by more than {@link #STEP} for {@link #CONFIRM_TIME}: the host slept or
  * started with a wrong time, and slewing would take days. In a cluster the other members must also confirm the new
@@ -21,7 +21,9 @@ public class SlewingClock implements EngineClock {
     public static final Duration CONFIRM_TIME = Duration.ofMinutes(1);
 
     private static final long STEP_MICROS = STEP.toMillis() * 1_000;
-    /** Largest difference between a confirmed time and the wall clock, which covers the round trip. */
+    /**
+     * Maximum difference between a confirmed time and the wall clock. It allows for the round trip of the confirmation.
+     */
     private static final long CONFIRMATION_MICROS = 5_000_000;
 
     private static final long MICRO_NANOS = 1_000;
@@ -92,7 +94,7 @@ public class SlewingClock implements EngineClock {
         }
         farAhead = isFarAhead;
         if (isFarAhead && needsConfirmation) {
-            // Slewing would also approach a time that is not confirmed.
+            // Do not slew either, because the wall-clock time is not confirmed yet.
             behindMicros = 0;
         } else if (isJumpDue()) {
             micros += behindMicros;
@@ -124,7 +126,7 @@ public class SlewingClock implements EngineClock {
         }
     }
 
-    /** Advances to this time if it is later, because clients have seen it. */
+    /** Advances the clock to the given time if that is later. It is used for times that clients have already seen. */
     public synchronized void advanceTo(long laterMicros) {
         micros = Math.max(nowMicros(), laterMicros);
     }

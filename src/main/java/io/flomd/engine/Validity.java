@@ -4,10 +4,10 @@ package io.flomd.engine;
 public enum Validity {
     VALID,
     /**
-     * The node may have slept. Keep the effects and ask again soon: the engine is asking the other nodes whether its
-     * clients still have their locks.
+     * The node may have been suspended, and is checking with the other nodes whether its clients still hold their
+     * locks. The caller must hold back the effects and ask again soon.
      */
     UNCONFIRMED,
-    /** The client was lost, and others may have its locks. Its last effect follows and says so. */
+    /** The client has lost its session, and others may hold its locks. A final effect that reports this will follow. */
     OUTDATED
 }

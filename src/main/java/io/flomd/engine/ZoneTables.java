@@ -21,8 +21,9 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Makes the time zone of a lock table: offsets from 1970 to 2099 by the JDK's rules, and the short names that C prints,
- * from {@code zone-names.txt}. Offsets without a name are written as numbers, as in C: {@code +0530}.
+ * Builds the {@link TableZone} for a lock table. The offsets from 1970 to 2099 come from the JDK's rules, and the
+ * abbreviations that C prints come from {@code zone-names.txt}. An offset without an abbreviation is written as a
+ * number, as in C: {@code +0530}.
  */
 public final class ZoneTables {
     private static final Instant FIRST = Instant.EPOCH;

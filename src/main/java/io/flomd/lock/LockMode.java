@@ -1,7 +1,7 @@
 package io.flomd.lock;
 
 /**
- * Lock modes for programs that use commit 90356f7 of the client library.
+ * Lock modes for programs that use release 0.1 of the client library.
  *
  * @deprecated use {@link io.flomd.resource.LockMode}, which the library returns
  */

@@ -3,7 +3,7 @@ package io.flomd.lock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resource name for programs that use commit 90356f7 of the client library.
+ * Resource name for programs that use release 0.1 of the client library.
  *
  * @deprecated use {@link io.flomd.resource.ResourceName}, which the library returns
  */

@@ -1,7 +1,7 @@
 package io.flomd.lock;
 
 /**
- * Resource types for programs that use commit 90356f7 of the client library.
+ * Resource types for programs that use release 0.1 of the client library.
  *
  * @deprecated use {@link io.flomd.resource.ResourceType}
  */

@@ -11,16 +11,16 @@ import java.util.TreeSet;
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */
 public final class AmbiguousSet {
-    /** Last words of file and host names. */
-    static final Set<String> ENDINGS = words(
+    /** Common file extensions and top-level domains. */
+    private static final Set<String> ENDINGS = words(
             "bak bash bat bin cfg class cmd conf config cron csv dat db dump env exe gz html img ini iso jar java js json key",
             "ksh lck lock log md old out pem php pid pl properties py rb run service sh sock sql sqlite tar temp tgz timer",
             "tmp toml ts txt war xml xz yaml yml zip zsh",
             "app biz cloud com corp dev edu example gov home info internal invalid io lan local localdomain mil net org",
             "private test at au be br ca ch cn cz de dk es eu fi fr ie in it jp kr mx nl no nz pt ru se uk us");
 
-    /** First words of class names. */
-    static final Set<String> BEGINNINGS = words("com org net io");
+    /** Common first segments of Java package names. */
+    private static final Set<String> BEGINNINGS = words("com org net io");
 
     private AmbiguousSet() {}
 

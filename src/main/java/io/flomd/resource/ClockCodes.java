@@ -4,7 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Codes in the format of a timestamp that change at least once an hour. As in FLoM, a plain text search finds them.
+ * The conversion codes of a timestamp format whose output changes at least once an hour. As in FLoM, they are found by
+ * a plain substring search.
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */

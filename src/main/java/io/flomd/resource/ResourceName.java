@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Name of a resource: bytes that match one of the six patterns of FLoM's grammar, compared byte by byte.
  *
- * <p>Unlike in the original, the whole name must match and not only one of its lines, and a number in brackets must fit
- * in 32 bits.
+ * <p>Unlike in the original FLoM, the whole name must match and not only one of its lines, and a number in brackets
+ * must fit in 32 bits.
  */
 public final class ResourceName implements Comparable<ResourceName> {
     /**
@@ -16,7 +16,8 @@ public final class ResourceName implements Comparable<ResourceName> {
      * that name related paths never wait for each other.
      */
     public static final Comparator<ResourceName> ACQUISITION_ORDER = new Comparator<>() {
-        // No lambda, because flom needs this class while another thread still prepares the JVM for its first one.
+        // This is not a lambda, because the flom command loads this class at startup and would have to wait for the JVM
+        // to initialize lambdas.
         @Override
         public int compare(ResourceName one, ResourceName other) {
             return one.bytes.replace('/', '\0').compareTo(other.bytes.replace('/', '\0'));
@@ -100,7 +101,7 @@ public final class ResourceName implements Comparable<ResourceName> {
         return type == ResourceType.SEQUENCE && bytes.charAt(1) == 'S';
     }
 
-    /** Returns 0 for other types than paths. */
+    /** Returns the number of levels of a path, or 0 for other types. */
     public int levels() {
         int levels = 0;
         if (type == ResourceType.HIERARCHICAL) {
@@ -111,7 +112,9 @@ public final class ResourceName implements Comparable<ResourceName> {
         return levels;
     }
 
-    /** The first level of a path, otherwise this name. */
+    /**
+     * Returns the name of the resource to which this name belongs: the first level of a path, or otherwise this name.
+     */
     public ResourceName resource() {
         int secondSlash = type == ResourceType.HIERARCHICAL ? bytes.indexOf('/', 1) : -1;
         return secondSlash < 0
@@ -139,11 +142,11 @@ public final class ResourceName implements Comparable<ResourceName> {
     }
 
     /**
-     * Returns the name that excludes other clients under a lock on this name or a path above it. If the lock on
-     * {@code /prod} has token 17, {@code /prod/db} becomes {@code /prod~17/db}.
+     * Returns the internal name of a child lock on this name, given its parent lock on the same name or an ancestor
+     * path. For example, if the lock on {@code /prod} has token 17, then {@code /prod/db} becomes {@code /prod~17/db}.
      */
     public ResourceName under(ResourceName lock, long token) {
-        // Only the format of a timestamp can contain a backslash, which no path can.
+        // A timestamp format may contain a backslash, but a path may not.
         String outer = (lock.bytes.startsWith("/") ? "" : "/") + lock.bytes.replace('\\', '_');
         return ofPath(outer + "~" + token + bytes.substring(lock.bytes.length()));
     }
@@ -156,7 +159,7 @@ public final class ResourceName implements Comparable<ResourceName> {
         return body;
     }
 
-    /** One character per byte. */
+    /** Returns the bytes of the name as a string with one character per byte. */
     public String bytesAsText() {
         return bytes;
     }

@@ -4,9 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts any text to the name of a semaphore, which FLoM calls a numeric resource. Its grammar allows only letters
- * and digits, so any other text is replaced by its letters and digits and a hash. Every server accepts such a name.
+ * and digits, so other characters are dropped and a hash of the text is appended. Every server accepts such a name.
  *
- * <p>The name of a text must never change, because programs of different releases share permits by it.
+ * <p>This mapping must never change, because programs built with different releases must arrive at the same semaphore.
  */
 final class SemaphoreName {
     private static final int MAX_READABLE_CHARACTERS = 64;

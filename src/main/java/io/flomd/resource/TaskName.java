@@ -4,14 +4,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Name of a task, by which the server detects deadlocks. A task is a thread, or a command of {@code flom} with all its
- * processes. While one of its requests waits, it releases nothing.
+ * processes. A task is assumed to release no locks while one of its requests is waiting.
  *
- * <p>The name of a nested task is that of the outer one, a colon and its own.
+ * <p>The name of a nested task consists of the name of the enclosing task, a colon, and its own name.
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */
 public final class TaskName {
-    /** Maximum length in characters. A task with a longer name has none. */
+    /** Maximum length in characters. A longer name is treated as unknown. */
     public static final int MAX_LENGTH = 200;
 
     /** Environment variable in which {@code flom} passes the name of its task to its command. */
@@ -43,7 +43,7 @@ public final class TaskName {
         return end < 0 ? null : task.substring(0, end);
     }
 
-    /** Whether a task is the other one or within it. */
+    /** Whether {@code task} equals {@code outer} or is nested in it. */
     public static boolean isSameOrWithin(String task, String outer) {
         return task.startsWith(outer) && (task.length() == outer.length() || task.charAt(outer.length()) == SEPARATOR);
     }

@@ -10,14 +10,15 @@ import java.util.List;
  * Converts any text to the name of a single lock. Simple names and paths are used as they are; any other text becomes a
  * path with one level.
  *
- * <p>Two texts have the same name only if one of them begins with a slash. The name of a text must never change,
- * because programs of different releases exclude each other by it.
+ * <p>Two different texts can map to the same name only if one of them begins with a slash. This mapping must never
+ * change, because programs built with different releases must arrive at the same lock.
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */
 public final class TextName {
     /**
-     * Maximum length of a converted name. Up to this length, the original server reads every request of this client.
+     * Maximum length of a converted name. Up to this length, every request of this client fits into the buffer of the
+     * original FLoM server.
      */
     public static final int MAX_BYTES = 200;
 
@@ -116,7 +117,10 @@ public final class TextName {
         }
     }
 
-    /** Encodes an unpaired surrogate in the way of UTF-8. Java would write a question mark. */
+    /**
+     * Encodes an unpaired surrogate as three bytes, following the UTF-8 scheme. The JDK's encoder would replace it with
+     * a question mark.
+     */
     private static String threeBytes(int c) {
         char first = (char) (0xE0 | (c >> 12));
         char second = (char) (0x80 | ((c >> 6) & 0x3F));
@@ -124,7 +128,7 @@ public final class TextName {
         return new String(new char[] {first, second, third});
     }
 
-    /** Returns the SHA-256 of the text as a level of a path, in hexadecimal. */
+    /** Escapes the text as a path level, and returns the SHA-256 hash of the result in hexadecimal. */
     static String hashOf(String text) {
         StringBuilder level = new StringBuilder();
         append(level, text);

@@ -26,8 +26,8 @@ public final class UserInputName {
     }
 
     /**
-     * Returns the input for the semaphore that a path such as {@code /teams/red[2]} resembles, although the path is one
-     * lock; null for all other text.
+     * Suggests what to type instead of a path such as {@code /teams/red[2]}, which looks like a semaphore but is a
+     * single lock. Returns null for any other text.
      */
     public static @Nullable String semaphoreInsteadOf(String text) {
         if (!text.startsWith("/") || !text.endsWith("]")) {
@@ -79,7 +79,7 @@ public final class UserInputName {
                 + "'";
     }
 
-    /** Returns the form of a name that the text seems to be meant for, if any. */
+    /** Describes the kind of name that the user probably meant to write, or returns null if there is no such hint. */
     private static @Nullable String intendedForm(String text) {
         if (text.startsWith("_t_") || text.startsWith("_T_")) {
             return "a timestamp, which has a format of letters, digits, %, #, . and :, and how many may hold it at once: _t_%H:%M[1]";

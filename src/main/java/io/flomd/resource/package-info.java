@@ -1,7 +1,13 @@
 /**
- * Names and types of resources, and modes of locks, for the protocol, the lock table and the client.
+ * Resource names, resource types and lock modes, which the protocol, the lock table and the client share.
  *
- * <p>Needs only the JDK at run time.
+ * <p>Start with {@link io.flomd.resource.ResourceName}. As in FLoM, the form of a name determines the
+ * {@link io.flomd.resource.ResourceType}. {@code TextName}, {@code SemaphoreName} and {@code UserInputName} map
+ * arbitrary text to valid names. These mappings must never change, because programs built with different releases must
+ * agree on them.
+ *
+ * <p>The deprecated classes only forward to their successors, most of which are in {@code io.flomd.text}. This package
+ * needs no library at run time.
  */
 @NullMarked
 package io.flomd.resource;

@@ -32,7 +32,7 @@ final class AcquireHandler {
     /**
      * Requests one lock, which may be a part of a compound request.
      *
-     * @param immediate whether the request has had no answer yet
+     * @param immediate whether the client has not received any answer to this request yet
      * @return the reason for the refusal, or null if the lock was not refused
      */
     @Nullable
@@ -104,7 +104,8 @@ final class AcquireHandler {
     }
 
     /**
-     * Notifies a compound request, if there is one, that its client is told to wait or is refused.
+     * If the request is compound, records that its client has been answered, and fails the request if this part was
+     * refused.
      *
      * @param refusal null if the part waits
      */
@@ -118,7 +119,10 @@ final class AcquireHandler {
         }
     }
 
-    /** Detaches the session from the resource of its last request if that is idle and another one is requested. */
+    /**
+     * When a session requests a different resource, detaches it from the previous one unless it holds or waits for a
+     * lock there.
+     */
     private void forgetLastRequested(Session session, ResourceName name) {
         Attachment last = session.lastRequested;
         if (last != null && !last.resource.name.equals(name.resource())) {
@@ -143,11 +147,11 @@ final class AcquireHandler {
         return refusal;
     }
 
-    /** Decides requests that waited for the creation of the resource, as many as one command may. */
+    /** Decides the requests that were waiting for the resource to be created, up to the work limit of the command. */
     void decideCreationWaits(Resource resource) {
         for (CreationWait wait : table.creationWaits.take(resource)) {
             CompoundRequest compound = wait.session.compound(wait.number);
-            // An earlier one of these requests may have replaced this one, or made it step back.
+            // A request that was decided earlier in this loop may have replaced this one or made it step back.
             if (compound == null || compound.state == CompoundRequest.State.ACQUIRING) {
                 decide(wait.session, resource, wait.number, wait.request, wait.sinceMicros, false);
             } else {
@@ -246,13 +250,15 @@ final class AcquireHandler {
         return claim;
     }
 
-    /** Returns a claim that belongs to no session, to ask the resource what it would do with the request. */
+    /**
+     * Returns a temporary claim without a real session, which is used to test a request without changing the resource.
+     */
     Claim probe(Resource resource, AcquireRequest request) {
         Session none = new Session(new SessionId(0, 0), new SessionInfo("", "", null, 0), table.liveCounts);
         return newClaim(new Attachment(none, resource), 0, request, 0, table.state.nextArrival);
     }
 
-    /** Returns why the claim cannot wait, or null if it waits now. */
+    /** Adds the claim to the queue and returns null, or returns the reason why it may not wait. */
     private @Nullable Refusal enqueue(Claim claim, boolean immediate) {
         Resource resource = claim.attachment.resource;
         if (resource.waitsForItself(claim, table.context)) {
@@ -277,7 +283,10 @@ final class AcquireHandler {
         return null;
     }
 
-    /** Refuses a claim that is not queued, unless its request steps back instead. */
+    /**
+     * Refuses a new claim. If it is blocked by another part of its own compound request, that request steps back
+     * instead.
+     */
     private void refuse(Claim claim, Refusal refusal, boolean immediate) {
         Resource resource = claim.attachment.resource;
         resource.discard(claim);
@@ -312,7 +321,7 @@ final class AcquireHandler {
             ending += table.families.isChild(blocker) ? 0 : 1 + children;
             hasParent |= children > 0;
         }
-        // One parent with all its children must always be revocable.
+        // Allow one more, so that a parent with the maximum number of children can still be revoked.
         return ending > LockTable.MAX_LOST_PER_COMMAND + (hasParent ? 1 : 0) ? null : blockers;
     }
 

@@ -5,14 +5,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Options of a lock request that FLoM does not have. The table knows them from {@link LockTable#LEVEL_3} on.
+ * Options of a lock request that FLoM does not have. The table supports them from {@link LockTable#LEVEL_3} on.
  *
  * @param priority 0 to {@link #MAX_PRIORITY}; waiters with a higher priority are granted first
  * @param group label, or null; the request replaces waiting requests for the same name with the same label
  * @param element element of a set that the request needs; null for any
  * @param reason text that other clients see, cut to {@link #MAX_REASON_LENGTH} characters, or null
  * @param takesOver whether holders that block the request lose their locks to it
- * @param waitedMillis how long the client has waited elsewhere; decides which request of a group is the latest
+ * @param waitedMillis how long the client has already waited on other servers, which determines the newest request of a
+ *     group
  */
 public record AcquireOptions(
         int priority,
@@ -30,7 +31,7 @@ public record AcquireOptions(
 
     public static final AcquireOptions NONE = new AcquireOptions(0, null, null, null, false);
 
-    /** Creates the options of a client that begins to wait. */
+    /** Creates options for a request that has not waited on another server before. */
     public AcquireOptions(
             int priority,
             @Nullable String group,
@@ -66,7 +67,7 @@ public record AcquireOptions(
                 : new AcquireOptions(priority, group, other, reason, takesOver, waitedMillis);
     }
 
-    /** Returns an equal instance, shared if there are no options, to save memory. */
+    /** Returns the shared {@link #NONE} if no option is set, which saves memory, and otherwise this instance. */
     AcquireOptions shared() {
         return equals(NONE) ? NONE : this;
     }

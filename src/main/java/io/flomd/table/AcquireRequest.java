@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param mayCreate whether the request creates the resource if it does not exist
  * @param lifespanMillis how long the created resource is kept unused; 0 or less means one second
  * @param task task that is blocked while the request waits, as a {@link TaskName}; null if unknown or invalid
- * @param options what FLoM does not have
- * @param compound all locks of the request, of which the other components describe the first; null for a plain request
+ * @param options options that are extensions of the FLoM protocol
+ * @param compound all locks of a compound request, or null for a plain request. If it is set, the other components
+ *     describe the first lock
  */
 public record AcquireRequest(
         ResourceName resource,
@@ -66,7 +67,8 @@ public record AcquireRequest(
     /**
      * Creates a compound request. The element of the options is ignored, because each part has its own.
      *
-     * @throws IllegalArgumentException if a request that takes locks over names a parent or locks beside it
+     * @throws IllegalArgumentException if a request that takes locks over names a parent lock or
+     *     {@linkplain Compound#beside locks of its own task}
      */
     public static AcquireRequest of(Compound compound, boolean mayWait, @Nullable String task, AcquireOptions options) {
         for (RequestPart part : compound.parts()) {
@@ -114,7 +116,7 @@ public record AcquireRequest(
         return new AcquireRequest(resource, mode, quantity, mayWait, mayCreate, lifespanMillis, task, others, compound);
     }
 
-    /** Returns what a table of this level knows of the request. */
+    /** Returns the request without the features that a table at the given level does not support. */
     AcquireRequest atLevel(int level) {
         if (level >= LockTable.LEVEL_3 || compound != null || (level >= LockTable.TASKS_LEVEL && !needsLevel3())) {
             return this;
@@ -132,8 +134,7 @@ public record AcquireRequest(
     }
 
     /**
-     * Whether the table applies the request as intended only from {@link LockTable#LEVEL_3} on. Earlier levels ignore
-     * options, and the quantity of sets.
+     * Whether the request needs {@link LockTable#LEVEL_3}. Lower table levels ignore options and the quantity of a set.
      */
     public boolean needsLevel3() {
         return !options.equals(AcquireOptions.NONE) || (resource.type() == ResourceType.SET && quantity > 1);

@@ -13,7 +13,10 @@ final class ApplyContext {
     long nowMicros;
     private List<LockEffect> effects = List.of();
     private int served;
-    /** Number of sessions, waiters and path levels that all commands have checked. For tests; not part of the state. */
+    /**
+     * Total number of sessions, waiters and path nodes that commands have examined. Tests use it to measure work; it is
+     * not replicated.
+     */
     long steps;
 
     private List<Attachment> idle = List.of();
@@ -40,7 +43,7 @@ final class ApplyContext {
         effects = append(effects, effect);
     }
 
-    /** Most lists have at most one item, which needs only a small immutable list. */
+    /** Appends an item. Most commands produce at most one item, so a mutable list is allocated only for the second. */
     private static <T> List<T> append(List<T> list, T item) {
         if (list.isEmpty()) {
             return List.of(item);
@@ -66,9 +69,9 @@ final class ApplyContext {
     }
 
     /**
-     * Counts a waiter that is handled.
+     * Counts one waiter against the work limit of the command.
      *
-     * @param isFirst whether it is the first of its queue, which is always handled
+     * @param isFirst whether the waiter is the first of its queue, which is served even if the limit is reached
      * @return false if the command has reached {@link LockTable#MAX_SERVED_PER_COMMAND}
      */
     boolean mayServe(boolean isFirst) {
@@ -87,7 +90,7 @@ final class ApplyContext {
         return state.nextToken++;
     }
 
-    /** Whether a waiter with this many overtakings is a barrier ({@link Resource}). */
+    /** Whether a waiter that was overtaken this many times has reached the limit and must not be overtaken again. */
     boolean isBarrier(int overtakes) {
         long limit = state.limits.get(TableLimit.OVERTAKES);
         return limit >= 0 && overtakes >= limit;

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Relation of a session to a resource that it holds, waits for or requested last. Keeps the resource from being
- * removed.
+ * Links a session to a resource that it holds, waits for or has requested most recently. A resource is not removed
+ * while it has an attachment.
  */
 final class Attachment {
     final Session session;
@@ -24,7 +24,7 @@ final class Attachment {
     final Claims waiters;
 
     private @Nullable ModeCounts heldModes;
-    /** Null unless {@link #isHoldingAndWaiting}. */
+    /** Entry in {@link Resource#holdingAndWaiting}, or null if the session is not in that list. */
     private DoublyLinkedList.@Nullable Link<Attachment> holdingAndWaiting;
     /** Whether {@link Resource#refuseSelfBlockedWaits} must check this session. */
     boolean isSuspect;
@@ -75,7 +75,7 @@ final class Attachment {
             }
         }
 
-        /** Sorts waiting requests that were added in another order than that of arrival. */
+        /** Sorts the claims by arrival. A snapshot restores waiters in priority order, which may differ. */
         void sort() {
             List<Claim> claims = new ArrayList<>();
             forEach(claims::add);

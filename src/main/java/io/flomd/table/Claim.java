@@ -7,18 +7,24 @@ import io.flomd.table.collection.AppendList;
 import io.flomd.table.collection.DoublyLinkedList;
 import org.jspecify.annotations.Nullable;
 
-/** A request for a lock, as a waiter and then as a holder. A held claim may move to another session. */
+/**
+ * The table's record of one lock request, first while it waits and then while it holds the lock. A claim moves to
+ * another session when its lock is kept after the release.
+ */
 final class Claim extends AppendList.Entry implements Groups.Member {
     /** Highest priority that a request inherits from a waiter that it blocks ({@link PriorityRules}). */
     static final int MAX_INHERITED_PRIORITY = AcquireOptions.MAX_PRIORITY + 1;
-    /** Priority of a request that takes locks over below {@link LockTable#LEVEL_4}. */
+    /** Priority of a takeover in tables below {@link LockTable#LEVEL_4}. */
     static final int LEVEL_3_TAKEOVER_PRIORITY = MAX_INHERITED_PRIORITY + 1;
-    /** Added to all priorities of a child, because waiters outside its family may wait for its parent. */
+    /**
+     * Added to the priority of a child lock. Children go first, because the other waiters may be waiting for their
+     * parent.
+     */
     static final int CHILD_PRIORITY_OFFSET = LEVEL_3_TAKEOVER_PRIORITY + 1;
-    /** Priority of a request that takes locks over, so that no waiter comes between. */
+    /** Priority of a takeover. It is the highest, so that no waiter gets the revoked lock first. */
     static final int TAKEOVER_PRIORITY = CHILD_PRIORITY_OFFSET + MAX_INHERITED_PRIORITY + 1;
 
-    /** More than all arrival numbers. */
+    /** Exclusive upper bound of arrival numbers. */
     static final long ARRIVAL_BOUND = 1L << 53;
 
     private static final int[] NONE = {};
@@ -33,14 +39,20 @@ final class Claim extends AppendList.Entry implements Groups.Member {
     final long sinceMicros;
     /** Arrival number, which grows with each request to the table. */
     final long arrival;
-    /** Position among waiters, smallest first: by priority, then by arrival. Equal to {@link #arrival} without one. */
+    /**
+     * Sort key in the wait queue: higher priorities first, then by arrival. It equals {@link #arrival} if the claim has
+     * no priority.
+     */
     long order;
 
     /** Task that made the request and releases the lock; null if it is unknown or has abandoned the request. */
     @Nullable
     String task;
 
-    /** Outermost task that certainly waits for the request; null if every task around {@link #task} does. */
+    /**
+     * The outermost enclosing task that is known to wait for this request, or null if all tasks that enclose
+     * {@link #task} wait for it.
+     */
     @Nullable
     String outermostWaiting;
 
@@ -59,7 +71,7 @@ final class Claim extends AppendList.Entry implements Groups.Member {
     String element;
     /** Index of the element of a set, or value of a sequence. */
     int value;
-    /** Indexes of further elements of a set. */
+    /** Indexes of the additional elements, if the claim holds several elements of a set. */
     int[] moreValues = NONE;
 
     DoublyLinkedList.@Nullable Link<Claim> linkInSession;
@@ -86,12 +98,12 @@ final class Claim extends AppendList.Entry implements Groups.Member {
         this.order = arrival;
     }
 
-    /** Places the claim before all with a lower priority. */
+    /** Sets the priority, which sorts the claim before all claims with a lower priority. */
     void prioritize(int priority) {
         order = firstOrder(priority) + arrival;
     }
 
-    /** Returns the priority; {@link AcquireOptions#MAX_PRIORITY} for a waiter whose turn has come. */
+    /** Returns the effective priority, including any promotion or inheritance. */
     int priority() {
         return (int) -Math.floorDiv(order, ARRIVAL_BOUND);
     }
@@ -119,7 +131,7 @@ final class Claim extends AppendList.Entry implements Groups.Member {
         return priority() >= CHILD_PRIORITY_OFFSET && priority() < TAKEOVER_PRIORITY ? CHILD_PRIORITY_OFFSET : 0;
     }
 
-    /** Whether the claim has inherited a priority, or has got its turn after many grants to others. */
+    /** Whether the priority is higher than requested, because it was inherited or raised to prevent starvation. */
     boolean wasRaised() {
         return !options.takesOver() && priority() - basePriority() > options.priority();
     }
@@ -130,7 +142,10 @@ final class Claim extends AppendList.Entry implements Groups.Member {
         return attachment.session.compound(request);
     }
 
-    /** Whether this is a part of a request that does not have all its locks, so that the client does not know it. */
+    /**
+     * Whether the claim belongs to a compound request that does not have all its locks yet. The client has not been
+     * told about such a lock.
+     */
     boolean isProvisional() {
         CompoundRequest compound = compound();
         return compound != null && compound.state != CompoundRequest.State.HELD;
@@ -152,7 +167,7 @@ final class Claim extends AppendList.Entry implements Groups.Member {
         return attachment.session;
     }
 
-    /** Describes the client to others, without the reason of the request. */
+    /** Returns the client as it is shown to other clients, without the reason that it gave for the request. */
     SessionInfo owner() {
         SessionInfo info = attachment.session.info;
         return attachment.session.id.isKept() ? info.asKeeper() : info;
@@ -177,7 +192,7 @@ final class Claim extends AppendList.Entry implements Groups.Member {
         return new LeasedLock(name, mode, quantity, element, token, token == 0 ? sinceMicros : grantedMicros, options);
     }
 
-    /** Returns the reason for which holders lose their locks to this request. */
+    /** Returns the reason that is reported to the holders whose locks this request takes over. */
     String takeOverReason() {
         String reason = options.reason();
         return reason == null ? "taken over by " + client().displayName() : reason;
@@ -188,7 +203,7 @@ final class Claim extends AppendList.Entry implements Groups.Member {
         return !mode.isCompatibleWith(other.mode) && (name.isSameOrBelow(other.name) || other.name.isSameOrBelow(name));
     }
 
-    /** Whether this lock can block a request at all. Neither one of mode NL nor one of no units does. */
+    /** Whether this lock can block any request. A lock in mode NL and a lock on zero units cannot. */
     boolean canBlock() {
         return mode != LockMode.NL && (quantity > 0 || name.type() != ResourceType.NUMERIC);
     }

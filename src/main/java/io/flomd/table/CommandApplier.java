@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies each command if it is the next one. The table ignores duplicates and commands that arrive too early: such a
- * command neither has effects nor advances the time.
+ * Checks that a command is next in its sequence, and dispatches it to the class that implements it. Duplicate and
+ * out-of-order commands are ignored: they have no effects and do not advance the time.
  */
 final class CommandApplier implements LockCommand.Handler {
     private final LockTable table;
@@ -24,7 +24,7 @@ final class CommandApplier implements LockCommand.Handler {
         this.sessionCleanup = table.sessionCleanup;
     }
 
-    /** Begins the command if it is the next one. Returns whether it is. */
+    /** Starts the command if {@code isNext} is true, and returns {@code isNext}. */
     private boolean begin(LockCommand command, boolean isNext) {
         if (isNext) {
             table.begin(command);
@@ -32,7 +32,9 @@ final class CommandApplier implements LockCommand.Handler {
         return isNext;
     }
 
-    /** Begins the command if it is the next one of its session. Returns the session, or null if it is not. */
+    /**
+     * Starts the command and returns its session, or returns null if the command is not next in its session's sequence.
+     */
     private @Nullable Session beginNext(LockCommand.SessionCommand command) {
         Session session = table.sessions.get(command.session());
         if (session == null
@@ -100,7 +102,7 @@ final class CommandApplier implements LockCommand.Handler {
         } else if (claim == null && attachment != null) {
             claim = attachment.waiters.oldest(name);
         }
-        // The filed name of a child does not release it, because the client has not asked for that name.
+        // A child lock can be released only by its requested name, not by the internal name under which it is filed.
         if (claim != null && claim.compound() == null) {
             sessionCleanup.release(claim, rollback);
         }
@@ -159,7 +161,10 @@ final class CommandApplier implements LockCommand.Handler {
         }
     }
 
-    /** Ends a deadlock cycle that still exists: a compound request steps back, or else the latest one is refused. */
+    /**
+     * Breaks the deadlock if it still exists. A compound request in the cycle steps back if it can; otherwise the
+     * newest request is refused.
+     */
     @Override
     public void onEndDeadlock(LockCommand.EndDeadlock command) {
         if (begin(command, state.level >= LockTable.TASKS_LEVEL && table.sessions.contains(command.session()))) {
@@ -210,7 +215,8 @@ final class CommandApplier implements LockCommand.Handler {
     @Override
     public void onRaiseLevel(LockCommand.RaiseLevel command) {
         if (begin(command, command.level() == state.level + 1)) {
-            // Other nodes may have issued higher tokens, as may this cluster since its last backup.
+            // Higher tokens may have been issued by other nodes, or by this cluster after the backup from which it was
+            // restored.
             state.nextToken = Math.max(state.nextToken, context.nowMicros);
             state.level = command.level();
             grantAll();

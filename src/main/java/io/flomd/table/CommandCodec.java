@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 public final class CommandCodec {
     private static final int VERSION = 1;
 
-    /** Session without certificate and process name; read but not written. */
+    /** Legacy kind that is only read: opens a session without a principal or process name. */
     private static final int OPEN_SESSION_OF_ADDRESS = 1;
-    /** Machine id without process name; read but not written. */
+    /** Legacy kind that is only read: identifies a client without a process name. */
     private static final int IDENTIFY_MACHINE = 2;
 
     private static final int ACQUIRE = 3;
@@ -21,12 +21,15 @@ public final class CommandCodec {
     private static final int CLOSE_SESSION = 5;
     private static final int REVOKE_SESSION = 6;
     private static final int REVOKE_LOCK = 7;
-    /** Settings with six limits, without their number; read but not written, like those with seven and eight. */
+    /**
+     * Legacy kind that is only read: settings with exactly six limits. {@link #CONFIGURE_7} and {@link #CONFIGURE_8}
+     * are similar.
+     */
     private static final int CONFIGURE_6 = 8;
 
     private static final int TICK = 9;
     private static final int CONFIGURE_7 = 10;
-    /** Session with a certificate but without process name; read but not written. */
+    /** Legacy kind that is only read: opens a session with a principal but without a process name. */
     private static final int OPEN_SESSION_OF_PRINCIPAL = 11;
 
     private static final int RETIRE_SESSION = 12;
@@ -43,15 +46,15 @@ public final class CommandCodec {
     private static final int RELEASE_BY_LEASE = 23;
     private static final int END_LEASE = 24;
     private static final int RETIRE_LEASE = 25;
-    /** Task of the lock request in the command that follows. */
+    /** Prefix that adds a task to the lock request that follows. */
     private static final int OF_TASK = 26;
 
     private static final int END_DEADLOCK = 27;
-    /** Options of the lock request in the command that follows; after {@link #OF_TASK}. */
+    /** Prefix that adds options to the lock request that follows. It is written after {@link #OF_TASK}. */
     private static final int WITH_OPTIONS = 28;
 
     private static final int RECOVER = 29;
-    /** Parts of the lock request in the command that follows; before {@link #OF_TASK}. */
+    /** Prefix that adds compound parts to the lock request that follows. It is written before {@link #OF_TASK}. */
     private static final int COMPOUND = 30;
 
     private static final int OPEN_OR_SHORTEN_LEASE = 31;
@@ -81,7 +84,7 @@ public final class CommandCodec {
     }
 
     /**
-     * Decodes the next command and replaces its time by this one, because the clocks of nodes differ.
+     * Decodes the next command and replaces its time with the given time, because the clocks of nodes differ.
      *
      * @throws IllegalArgumentException if the next bytes are not a command
      */
@@ -170,7 +173,7 @@ public final class CommandCodec {
     /**
      * Reads the next command and changes its lock request.
      *
-     * @param change returns null if the request must not be changed like this
+     * @param change returns the changed request, or null if the prefix is not valid for this request
      */
     private static LockCommand readRequest(
             SnapshotReader in, LongUnaryOperator time, Function<AcquireRequest, @Nullable AcquireRequest> change) {

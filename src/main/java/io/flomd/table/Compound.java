@@ -7,11 +7,12 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * The locks of a request that has several, or that refers to held locks. The table knows such requests from
- * {@link LockTable#LEVEL_4} on.
+ * The locks of a compound request, which is a request for several locks or one that refers to locks that are already
+ * held. The table supports such requests from {@link LockTable#LEVEL_4} on.
  *
  * @param parts the locks, which are sorted in {@link ResourceName#ACQUISITION_ORDER}
- * @param beside fencing tokens of locks of the request's own task, which do not block it
+ * @param beside fencing tokens of locks that the requesting task already holds. These locks do not block the request,
+ *     which allows an upgrade to a stronger mode
  * @param downgrades whether the request of a connection only weakens the modes of locks that the connection holds
  */
 public record Compound(List<RequestPart> parts, List<Long> beside, boolean downgrades) {
@@ -20,7 +21,7 @@ public record Compound(List<RequestPart> parts, List<Long> beside, boolean downg
 
     /**
      * @throws IllegalArgumentException if there are too many parts or tokens, if one part includes another, or if a
-     *     request under a lock names locks beside it
+     *     part has a parent while {@code beside} is not empty
      */
     public Compound {
         if (parts.isEmpty() || parts.size() > MAX_PARTS) {

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks all parts of a new compound request before it acquires the first. So no request waits for one lock only to be
- * refused another, and a request that takes locks over revokes none unless it gets all.
+ * Validates all parts of a new compound request before the first one is acquired. This prevents a request from waiting
+ * for one lock only to be refused another, and a takeover from revoking locks unless it will get all of them.
  */
 record CompoundCheck(LockTable table, Session session, long number, AcquireRequest request, List<Part> parts) {
 
@@ -47,7 +47,10 @@ record CompoundCheck(LockTable table, Session session, long number, AcquireReque
                 reason == null ? null : BoundedText.of(reason));
     }
 
-    /** A token of a lock that has ended is harmless, because that lock blocks nothing. */
+    /**
+     * Returns an error message if the request names another task's lock as its own, or null. The token of a released
+     * lock is accepted, because that lock blocks nothing.
+     */
     private @Nullable String whyNotOwn(Part part) {
         Resource resource = table.resources.get(part.filedName.resource());
         for (long token : Objects.requireNonNull(request.compound()).beside()) {
@@ -86,7 +89,10 @@ record CompoundCheck(LockTable table, Session session, long number, AcquireReque
         return takesOver() && table.acquireHandler.revocable(probe) == null ? Refusal.BUSY : null;
     }
 
-    /** Requested names are separate, but a client may also request the name under which one of its parts is filed. */
+    /**
+     * Whether the part overlaps another part. The requested names never overlap, but one of them may overlap the
+     * internal name under which a child lock is filed.
+     */
     private boolean overlapsAnother(Part part) {
         for (Part other : parts) {
             if (other != part && part.filedName.isSameOrBelow(other.filedName)) {

@@ -11,7 +11,7 @@ import java.util.List;
 final class CompoundRecords {
     private CompoundRecords() {}
 
-    /** Leaves out the claims, which refer to the request by their session and number. */
+    /** Writes a compound request. Its claims are separate records, which refer to it by session and request number. */
     static void write(CompoundRequest compound, SnapshotWriter out) {
         List<RequestPart> requested = new ArrayList<>();
         compound.parts.forEach(part -> requested.add(part.requested));
@@ -64,7 +64,10 @@ final class CompoundRecords {
         return compound;
     }
 
-    /** Leaves out the children that wait or run, which refer to the parent by its token. */
+    /**
+     * Writes a family with its kept children. The other children are written with their requests, and refer to the
+     * parent by its token.
+     */
     static void write(Family family, SnapshotWriter out) {
         out.writeName(family.parent.name);
         out.writeLong(family.parent.token);

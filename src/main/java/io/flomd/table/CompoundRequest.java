@@ -7,11 +7,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * State of a request with a {@link Compound}. It acquires its parts one after the other, so at most one of them waits.
- * The claims of all parts have the number of the request.
+ * The state of a {@linkplain Compound compound} request. The request acquires its parts one at a time, so at most one
+ * part is waiting. The claims of all parts carry the number of the request.
  *
- * <p>Until all parts are granted, the granted ones are provisional: the client does not know them, so the request can
- * step back by releasing them and beginning again.
+ * <p>Until all parts are granted, the granted ones are <i>provisional</i>: the client has not been told about them. The
+ * request can therefore <i>step back</i>, which means that it releases them and starts again.
  */
 final class CompoundRequest implements Groups.Member {
     enum State {
@@ -27,7 +27,7 @@ final class CompoundRequest implements Groups.Member {
     final long number;
     final long arrival;
     final long sinceMicros;
-    /** Options of the whole request. The modes of its parts may have changed since. */
+    /** The request as it was submitted. The modes of its parts may have been downgraded since. */
     final AcquireRequest request;
     /** Parts in the order of the request. */
     final List<Part> parts;
@@ -37,17 +37,17 @@ final class CompoundRequest implements Groups.Member {
     @Nullable
     String task;
 
-    /** Value of {@link Claim#outermostWaiting} for the parts that will wait. */
+    /** The {@link Claim#outermostWaiting} value to give to the next part that has to wait. */
     @Nullable
     String outermostWaiting;
 
     int stepsBack;
 
-    /** Whether the request steps back as soon as a command has time for that. */
+    /** Whether the request must step back as soon as the work limit of a command allows it. */
     boolean mustStepBack;
-    /** Whether the command that made the request has had its first answer. */
+    /** Whether the client has received a first answer to the request. */
     boolean isAnswered;
-    /** How a held request has lost a part or its parent; null if it has not. */
+    /** The kind of loss if a granted request has lost one of its locks or its parent lock, otherwise null. */
     @Nullable
     LeaseStatus loss;
     /** Why the request was refused; null if it was not. */
@@ -77,11 +77,13 @@ final class CompoundRequest implements Groups.Member {
     /** One lock of the request. */
     static final class Part {
         RequestPart requested;
-        /** Name under which the table files the lock: the requested one, unless the part is a child. */
+        /**
+         * Internal name under which the table files the lock. It differs from the requested name only for a child lock.
+         */
         final ResourceName filedName;
         /** Element that a child gets from its parent; null for none. */
         final @Nullable String inherited;
-        /** Token of the lock under which the part runs; 0 if there is none, or the part has left it. */
+        /** Fencing token of the parent lock, or 0 if the part has no parent or is no longer linked to it. */
         long parentToken;
         /** Null unless the part waits in a queue or is held. */
         @Nullable
@@ -110,7 +112,10 @@ final class CompoundRequest implements Groups.Member {
             return claim != null && !claim.isWaiting();
         }
 
-        /** Returns the plain request for this lock. The filed name of a child is a path that it always may create. */
+        /**
+         * Returns the plain request for this part. A child lock is filed under an internal path, which it may always
+         * create.
+         */
         AcquireRequest request(AcquireRequest original, @Nullable String task) {
             return new AcquireRequest(
                     filedName,
@@ -196,7 +201,7 @@ final class CompoundRequest implements Groups.Member {
         throw new IllegalStateException("request " + number + " of " + session.id + " has no part " + claim.name);
     }
 
-    /** Returns the locks with their requested names. Only a request that has all of them shows their tokens. */
+    /** Returns the locks under their requested names. Their tokens are included only once all parts are granted. */
     List<LeasedLock> locks() {
         List<LeasedLock> locks = new ArrayList<>(parts.size());
         for (Part part : parts) {
@@ -214,7 +219,10 @@ final class CompoundRequest implements Groups.Member {
         return List.copyOf(locks);
     }
 
-    /** Hides the end of a part's wait from the client if the request steps back, because the request still waits. */
+    /**
+     * Wraps the effect so that the client does not see it if the request is stepping back. From the client's point of
+     * view, the request is still waiting.
+     */
     static LockEffect ofWaitEnded(@Nullable CompoundRequest compound, LockEffect.WaitEnded effect) {
         return compound != null && compound.state == State.STEPPING_BACK ? new LockEffect.OfPart(effect) : effect;
     }
@@ -224,7 +232,10 @@ final class CompoundRequest implements Groups.Member {
         all.stepBack(this);
     }
 
-    /** Steps back if a provisional part at this resource may be what the request waits for. Returns whether it does. */
+    /**
+     * Steps back if the request holds a provisional lock on this resource, which may be what blocks it. Returns whether
+     * the request is stepping back.
+     */
     boolean stepsBackFrom(Resource resource) {
         for (Claim holder : canStepBack() ? holders() : List.<Claim>of()) {
             if (holder.attachment.resource == resource) {

@@ -10,21 +10,32 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Begins, advances and ends {@linkplain CompoundRequest compound requests}.
+ * Drives {@linkplain CompoundRequest compound requests}, which give a client several locks or none.
  *
- * <p>A resource notifies a request while it changes its own queue. So notifications only record what is due. Ended
- * requests release their parts {@linkplain LockTable#defer at the end of the command}, and requests that were granted a
- * part ask for the next one after that.
+ * <p><b>Acquisition.</b> {@link CompoundCheck} first validates all parts. The request then acquires them one at a time
+ * through {@link AcquireHandler}, in {@link io.flomd.resource.ResourceName#ACQUISITION_ORDER}. Because all compound
+ * requests use the same order, they do not deadlock with each other over their requested names. The client receives one
+ * {@link LockEffect.AllGranted} after the last part. If any part is refused, the others are released.
+ *
+ * <p><b>Stepping back.</b> The client does not know about its locks until it has all of them, so an incomplete request
+ * can release them and start again. It does so for a waiter with a higher priority, to break a deadlock, and when one
+ * of these locks is taken over. {@link LockTable#MAX_STEPS_BACK} keeps the first two cases from starving the request.
+ *
+ * <p><b>Reentrancy.</b> A resource calls {@link #onAdded} and {@link #onEnded} in the middle of changing its queue, so
+ * these methods must not acquire or release locks. They only record what has to be done. Releases are
+ * {@linkplain LockTable#defer deferred} to the end of the command. A request that was granted a part is added to
+ * {@link #ready}, from which {@link LockTable#apply} advances it. If the command reaches its work limit first, the
+ * request stays there for the next command.
  */
 final class CompoundRequests {
-    /** Number of waiters that a part with a priority passes for the same work as one plain request. */
+    /** Queueing a part with a priority costs one extra unit of work for every this many waiters in the queue. */
     private static final int WAITERS_PER_STEP = 500;
 
     /** Maximum number of holders that are checked for a new waiter with a priority. */
     static final int MAX_YIELDING = 2_000;
 
     private final LockTable table;
-    /** Incomplete requests without a waiting part, and those that must step back, by arrival. */
+    /** Requests that can make progress, by arrival: those that have no waiting part, and those that must step back. */
     private final NavigableMap<Long, CompoundRequest> ready = new TreeMap<>();
 
     private int incomplete;
@@ -44,7 +55,8 @@ final class CompoundRequests {
         for (RequestPart requested : request.parts()) {
             parts.add(new Part(requested, table.families.parentOf(requested)));
         }
-        // The table cannot tell later whether the client unlocks a part that it has never asked for.
+        // After a compound request, the table cannot tell whether the session has ever requested a given name. It must
+        // therefore tolerate releases of unknown names.
         session.wasDetached = true;
         LockEffect.Refused refused = new CompoundCheck(table, session, number, request, parts).refusal();
         if (refused != null) {
@@ -57,7 +69,7 @@ final class CompoundRequests {
         add(compound);
         advance(compound);
         while (compound.state == State.STEPPING_BACK) {
-            // The first answer must come from this command.
+            // The client must get its first answer from this command, so the step back cannot be deferred.
             finishSteppingBack(compound);
             advance(compound);
         }
@@ -83,7 +95,7 @@ final class CompoundRequests {
         }
     }
 
-    /** Completes a request of a snapshot, after all claims were restored. */
+    /** Finishes restoring a request from a snapshot. All claims must have been restored before. */
     void restore(CompoundRequest compound) {
         table.families.link(compound);
         ready.remove(compound.arrival);
@@ -92,7 +104,7 @@ final class CompoundRequests {
         }
     }
 
-    /** Advances the earliest request that is ready. Returns the work, where one plain request is 1. */
+    /** Advances the oldest ready request. Returns the amount of work done, where one plain request counts as 1. */
     int advanceNext() {
         CompoundRequest compound = ready.firstEntry().getValue();
         if (compound.mustStepBack) {
@@ -171,7 +183,10 @@ final class CompoundRequests {
         }
     }
 
-    /** Ends the request with this outcome, unless it has lost a lock before. Its remaining parts are released later. */
+    /**
+     * Finishes the request, and releases its remaining parts at the end of the command. If the request has lost a lock
+     * earlier, its lease records that loss instead of the given outcome.
+     */
     void end(CompoundRequest compound, RequestOutcome outcome) {
         if (compound.state == State.ENDED) {
             return;
@@ -200,7 +215,7 @@ final class CompoundRequests {
         }
         Part next = compound.nextPart();
         if (!compound.isWaiting()) {
-            // Another connection of a lease may await the request.
+            // Emit the effect anyway, because another connection of the same lease may be waiting for the outcome.
             RequestPart shown = (next == null ? compound.parts.get(0) : next).requested;
             table.context.emit(new LockEffect.WaitEnded(
                     compound.session.id,
@@ -257,7 +272,7 @@ final class CompoundRequests {
 
     /**
      * Makes incomplete requests of a lower priority step back if their provisional parts block the new waiter. The
-     * first few do so before the command ends, and the others within the limit of work.
+     * first few step back in this command. The others are marked, and step back as the work limit allows.
      */
     void yieldTo(Claim waiter) {
         Resource resource = waiter.attachment.resource;
@@ -303,7 +318,7 @@ final class CompoundRequests {
         }
     }
 
-    /** Ends the waiting part first, because releasing another part could grant it. */
+    /** Releases all parts. The waiting part is cancelled first, because releasing another part could grant it. */
     private void releaseParts(CompoundRequest compound) {
         Session.CreationWait wait = compound.creationWait();
         Claim waiter = compound.waiter();

@@ -49,8 +49,8 @@ final class CreationWaits {
     }
 
     /**
-     * Whether requests wait for the creation of the resource. Some may be left when it exists, if they were too many
-     * for one command.
+     * Whether requests wait for the creation of the resource. This can still be true after the creation, if there were
+     * too many requests for one command.
      */
     boolean areAwaited(Resource resource) {
         return !awaited.isEmpty() && awaited.containsKey(resource.name);

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A cycle of requests that wait for each other, so that none is granted before one ends.
+ * A cycle of requests that wait for each other, so that none can be granted until one is cancelled or refused.
  *
  * @param waits requests of the cycle, the latest one first; each waits for the next
  * @param isCertain whether the tasks of all requests are known, and none waits for its own lock. Otherwise the cycle

@@ -12,24 +12,43 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches the wait-for graph for a cycle through one request, breadth first. Edges lead from a request to requests
- * that must end first: those that the task of a blocking holder waits for, and earlier waiters at the overtaking limit.
+ * Searches the wait-for graph for a cycle through one waiting request, breadth first.
  *
- * <p>Waits for units, elements, sequences and timestamps have no edges, because any holder may free one of those.
+ * <p><b>The graph</b> is not stored; its edges are derived from the table during the search. The nodes are waiting
+ * requests. A request has an edge to each request that must finish before it can be granted. These are the requests
+ * that the task of a blocking holder is waiting for, and earlier waiters that may not be overtaken. A request for
+ * units, set elements, a sequence or a timestamp has no outgoing edges, because any one of the holders could unblock
+ * it.
+ *
+ * <p><b>Certainty.</b> The table knows what a holder is waiting for only if the client has named its
+ * {@linkplain io.flomd.resource.TaskName task}. There are therefore three graphs ({@link Edges}). A cycle in
+ * {@code CERTAIN} may be broken by refusing a request, and a cycle in {@code POSSIBLE} is only reported. {@code FUTURE}
+ * is a cheap superset of both, which rules out most requests at once.
+ *
+ * <p><b>Limits.</b> The search ignores requests that are newer than its starting point, so each cycle is found once,
+ * from its newest request. It stops after {@link LockTable#MAX_DEADLOCK_STEPS} steps. The search does not change the
+ * table, but every replica runs it for {@link LockCommand.EndDeadlock}. The order of traversal and the counting of
+ * steps therefore must not change without a new table level.
  */
 final class DeadlockSearch {
     private enum Edges {
-        /** A task waits for the latest request that it, or a task within it, has made. */
+        /** Uses only named tasks. A task waits for the latest request that it or one of its nested tasks has made. */
         CERTAIN,
-        /** Also, without tasks, each wait of a connection blocks all of its locks. A task may wait for its own lock. */
+        /**
+         * Also assumes that a connection without tasks releases nothing while it waits, and that a task can wait for
+         * its own lock.
+         */
         POSSIBLE,
-        /** Also, all earlier waiters count as if they had reached the overtaking limit. */
+        /** Also assumes that all earlier waiters have reached the overtaking limit. */
         FUTURE
     }
 
     private final LockTable table;
     private final Claim first;
-    /** Requests after this arrival are ignored, so that the first one is the latest of its cycle. */
+    /**
+     * Requests with a greater arrival number are ignored, so that {@link #first} is the newest request of any cycle
+     * found.
+     */
     private final long latestArrival;
 
     private Edges edges = Edges.CERTAIN;
@@ -65,7 +84,7 @@ final class DeadlockSearch {
         return attachment == null ? null : attachment.waiters.of(resource, request);
     }
 
-    /** Returns the request of a deadlock that was just found in this table. */
+    /** Returns the claim for one wait of a deadlock. The table must not have changed since the deadlock was found. */
     static Claim waiter(LockTable table, Deadlock.Wait wait) {
         return Objects.requireNonNull(waiter(table, wait.session(), wait.resource(), wait.request()));
     }
@@ -97,7 +116,7 @@ final class DeadlockSearch {
         return first.task == null && first.compound() == null ? null : find(Edges.CERTAIN);
     }
 
-    /** Returns the latest request that can end the cycle just found by releasing its provisional parts, or null. */
+    /** Returns the newest compound request that can break the cycle just found by stepping back, or null. */
     @Nullable
     CompoundRequest latestAbleToStepBack() {
         CompoundRequest latest = null;
@@ -136,7 +155,8 @@ final class DeadlockSearch {
         }
         Resource resource = waiter.attachment.resource;
         boolean isFuture = edges == Edges.FUTURE;
-        // Below table level 3, nodes check every lock of a tree, but only one earlier waiter.
+        // Below table level 3, the search examines every lock of a tree but only one earlier waiter, as older releases
+        // do.
         boolean usesLegacySearch = table.state.level < LockTable.LEVEL_3 && !isFuture;
         Iterable<Claim> holders = usesLegacySearch ? resource.holders : resource.holdersAround(waiter, isFuture);
         if (holders == null) {
@@ -170,13 +190,13 @@ final class DeadlockSearch {
 
     private boolean blocks(Claim holder, Claim waiter) {
         return (edges == Edges.FUTURE || holder.blocks(waiter))
-                // A task that requests its lock again may have lost the connection that holds it. The lock is free
-                // soon.
+                // A task that requests its own lock again has probably lost the connection that holds it, so that lock
+                // will be released soon.
                 && !(edges == Edges.CERTAIN && holder.task != null && holder.task.equals(waiter.task))
                 && !table.sessions.isLost(holder.session());
     }
 
-    /** Follows the requests that must end before the holder releases its lock. */
+    /** Visits the requests that must finish before the holder can release its lock. */
     private void followHolder(Edge edge) {
         Claim holder = edge.blocker;
         Session session = holder.attachment.session;
@@ -197,7 +217,7 @@ final class DeadlockSearch {
         for (Attachment attachment : session.attachments().values()) {
             steps++;
             for (Claim next : attachment.waiters) {
-                // If the connection requested this lock after another request, that request does not block it.
+                // A request that is older than the lock is not assumed to keep its connection from releasing that lock.
                 if (next.arrival > holder.arrival && (next.task == null || holder.task == null)) {
                     reach(next, edge);
                 }

@@ -1,13 +1,16 @@
 package io.flomd.table;
 
-/** Compares demands of waiters in a {@link WaitQueue} with an offer. */
+/**
+ * Defines how a {@link WaitQueue} compares what a waiter needs (its demand) with what the resource can grant (the
+ * offer).
+ */
 enum Demand {
-    /** A demand is the bit of a mode, an offer the set of modes that can be granted. */
+    /** A demand is the bit of one lock mode. An offer is the bit set of the modes that can be granted. */
     MODES,
     /** Demands and offers are numbers of units, 0 or more. */
     UNITS;
 
-    /** Returns the summary of an empty slot. */
+    /** Returns the value that marks an empty slot in the queue's summary tree. */
     int none() {
         return this == MODES ? 0 : Integer.MAX_VALUE;
     }
@@ -16,22 +19,22 @@ enum Demand {
         return this == MODES ? left | right : Math.min(left, right);
     }
 
-    /** Whether the subtree with this summary has a wanted waiter. */
+    /** Whether a subtree with this summary contains a waiter that matches the search key {@code wanted}. */
     boolean matches(int summary, int wanted) {
         return this == MODES ? (summary & wanted) != 0 : summary <= wanted;
     }
 
     /**
-     * Returns the summary of a demand, or what {@link #matches} needs to find demands that an offer meets. Units are
-     * shifted down, so that the largest demand stays below the summary of an empty slot.
+     * Converts a demand to its summary, or an offer to the search key for the demands that it satisfies. Units are
+     * shifted down so that the largest demand is still less than {@link #none}.
      */
     int summaryOf(int demandOrOffer) {
         return this == MODES ? demandOrOffer : demandOrOffer + Integer.MIN_VALUE;
     }
 
     /**
-     * Returns what {@link #matches} needs to find demands that the offer does not meet; for units, in the tree
-     * {@code WaitQueue.largest}, whose complements have the opposite order.
+     * Returns the search key for the demands that the offer does not satisfy. For units, the key applies to
+     * {@code WaitQueue.largest}, which stores complements and is therefore in reverse order.
      */
     int beyond(int offer) {
         return this == MODES ? ~offer : ~summaryOf(offer) - 1;

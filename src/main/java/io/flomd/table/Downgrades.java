@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Weakens the modes of held locks in one step, so that no waiter comes between. The locks keep their tokens. */
+/**
+ * Changes held locks to weaker modes atomically, so that no waiter can get the lock in between. The locks keep their
+ * fencing tokens.
+ */
 record Downgrades(LockTable table) {
 
     /**
@@ -50,7 +53,7 @@ record Downgrades(LockTable table) {
         }
         Attachment attachment = session.attachments().get(name.resource());
         Claim holder = attachment == null ? null : attachment.holders.oldest(name);
-        // The client has not asked for the filed name of a child.
+        // A child lock can be downgraded only by its requested name, not by the internal name under which it is filed.
         return holder == null || holder.compound() != null ? null : holder;
     }
 
@@ -62,9 +65,9 @@ record Downgrades(LockTable table) {
     }
 
     /**
-     * Gives each lock the mode of the part at the same index, or changes none.
+     * Changes each lock to the mode of the part at the same index. Either all locks are changed or none.
      *
-     * @return why the locks cannot have these modes; null if they have them now
+     * @return the reason why the downgrade is not allowed, or null if it has succeeded
      */
     @Nullable
     String apply(List<Claim> holders, List<RequestPart> requested) {

@@ -5,18 +5,18 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Leases that ended recently. Their clients must learn of the end, and a late duplicate of a request must not take a
- * lock again. Not thread-safe.
+ * Remembers recently closed or expired leases. This lets the table tell their clients what happened, and keeps a late
+ * duplicate command from opening a lease again. Not thread-safe.
  */
 final class EndedLeases {
     static final long MEMORY_MICROS = 3_600_000_000L;
     /** Maximum number of leases that one call forgets. */
     private static final int MAX_AT_ONCE = 1_000;
 
-    /** End of each lease in microseconds of monotonic time, oldest first. */
+    /** The monotonic time in microseconds at which each lease ended, oldest first. */
     private final Map<LeaseKey, Long> endings = new LinkedHashMap<>();
 
-    /** Returns the end of each lease, oldest first. Must not be changed. */
+    /** Returns the time at which each lease ended, oldest first. The caller must not modify the map. */
     Map<LeaseKey, Long> all() {
         return endings;
     }

@@ -7,8 +7,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Outcomes of the latest requests of a lease. Of older requests, only the numbers that were never used are known. Below
- * table level 3, all numbers up to the highest forgotten one count as ended. Not thread-safe.
+ * Remembers the outcomes of the most recent requests of a lease, so that a repeated command gets the same answer and
+ * does not acquire a lock twice. For older requests, it remembers only which numbers were never used. Below table level
+ * 3, all numbers up to the highest forgotten one count as used. Not thread-safe.
  */
 final class EndedRequests {
     /** Maximum number of outcomes. */
@@ -19,9 +20,13 @@ final class EndedRequests {
 
     /** Request numbers in the order in which the requests ended. */
     private long[] numbers = SkippedNumbers.NONE;
-    /** Outcomes at the same indexes; those of kept locks are without their time. */
+    /**
+     * Outcomes, parallel to {@link #numbers}. The time of a kept lock is stored in {@link #keptUntilMicros} instead.
+     */
     private @Nullable RequestOutcome[] outcomes = NO_OUTCOMES;
-    /** End of the minimum hold time of kept locks, at the same indexes. This array may be shorter. */
+    /**
+     * When the minimum hold time of each kept lock ends. The array is parallel to {@link #numbers}, but may be shorter.
+     */
     private long[] keptUntilMicros = SkippedNumbers.NONE;
 
     private int size;
@@ -47,7 +52,9 @@ final class EndedRequests {
         return number > forgotten || skipped.contains(number) ? null : RequestOutcome.FORGOTTEN;
     }
 
-    /** Returns the latest requests whose lock was revoked or expired, in order of their end. */
+    /**
+     * Returns the numbers of the recent requests that were revoked, expired or lost their parent, oldest outcome first.
+     */
     List<Long> lost() {
         List<Long> lost = new ArrayList<>();
         for (int i = 0; i < size; i++) {
@@ -85,7 +92,7 @@ final class EndedRequests {
         }
     }
 
-    /** Returns the request number that was removed, or 0. */
+    /** Makes room for another outcome. Returns the request number that was evicted, or 0 if none was. */
     private long makeRoom() {
         long oldest = 0;
         if (size == REMEMBERED) {
@@ -114,7 +121,7 @@ final class EndedRequests {
             }
             forgotten = number;
         }
-        // A release can skip numbers, too, and must never fail for lack of memory.
+        // A release can also create skipped ranges, and it must not fail. If memory is short, drop ranges instead.
         while (skipped.ranges() > before && !lease.leases.hasRoomForSkipped(skipped.ranges() - before)) {
             skipped.dropShortest();
         }
@@ -131,7 +138,10 @@ final class EndedRequests {
         }
     }
 
-    /** Returns the lowest open or remembered number above the first argument; at most the second argument. */
+    /**
+     * Returns the lowest active or remembered request number that is greater than {@code above}, but at most
+     * {@code max}.
+     */
     private long nextUsed(long above, long max) {
         Long open = lease.requests.higherKey(above);
         long next = open == null ? max : Math.min(open, max);
@@ -186,14 +196,14 @@ final class EndedRequests {
     }
 
     /**
-     * Ranges of request numbers that were never used, although their lease has forgotten a greater number. Not
-     * thread-safe.
+     * Ranges of request numbers that were never used and are lower than the highest forgotten number. A delayed request
+     * with such a number is still treated as new. Not thread-safe.
      */
     static final class SkippedNumbers {
         /** Maximum number of ranges; the shortest ones are dropped. */
         static final int MAX_RANGES = 64;
 
-        /** Shared by all leases, because most skip nothing. */
+        /** The empty array, which is shared because most leases never skip a number. */
         static final long[] NONE = {};
 
         /** First and last number of each range, in ascending order. */
@@ -221,7 +231,7 @@ final class EndedRequests {
             }
         }
 
-        /** Drops the shortest range, or the lowest of these. Its numbers then count as ended. */
+        /** Drops the shortest range, or the lowest one if several are equally short. Its numbers then count as used. */
         void dropShortest() {
             int shortest = 0;
             for (int i = 2; i < bounds.length; i += 2) {

@@ -16,10 +16,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Held locks with the requests that run under them. Such a lock is a parent, and the parts under it are its children.
+ * Manages parent locks and their child locks. A holder can let other requests run under its lock; the held lock is then
+ * the <i>parent</i>, those requests are its <i>children</i>, and together they are a <i>family</i>.
  *
- * <p>A child is filed under a name that only its siblings use ({@link ResourceName#under}). The parent covers the
- * child, and stays locked for as long as a child runs. So no other client can conflict with a child.
+ * <p>A child is filed under an internal name that only its siblings share ({@link ResourceName#under}), so it competes
+ * only with them. The parent must be at least as strong as the child, and it stays locked while any child is running.
+ * No other client can therefore conflict with a child.
  */
 final class Families {
     private final LockTable table;
@@ -48,13 +50,16 @@ final class Families {
 
     static final class Family {
         final Claim parent;
-        /** Whether the client of the parent no longer has it. */
+        /**
+         * Whether the parent was released by its client or has expired. It may still be locked on behalf of running
+         * children.
+         */
         boolean hasEnded;
-        /** Whether the value of a transactional sequence is issued again when the ended parent is removed. */
+        /** Whether the parent's value of a transactional sequence is rolled back when the parent is finally removed. */
         boolean rollsBack;
         /** Kept children by token. */
         final NavigableMap<Long, KeptChild> kept = new TreeMap<>();
-        /** Other children by the arrival of their request and the index of their part. */
+        /** Waiting and running children, ordered by the arrival of their request and the index of their part. */
         private final NavigableMap<Long, Child> children = new TreeMap<>();
 
         private Family(Claim parent) {
@@ -131,7 +136,10 @@ final class Families {
         return element == null ? "quantity " + quantity : "'" + element + "'";
     }
 
-    /** Returns the locks that the part names, and that are held on its name or above it. */
+    /**
+     * Returns the possible parents of the part: the locks that its token or lease identifies, on the same name or an
+     * ancestor path.
+     */
     private List<Claim> candidates(RequestPart part) {
         Parent named = part.parent();
         Resource resource =
@@ -156,7 +164,10 @@ final class Families {
         return candidates;
     }
 
-    /** A lock that was acquired beside another may conflict with it, and so could their children. */
+    /**
+     * Whether the lock may have children. An upgraded lock may not, because it can conflict with the lock that it
+     * upgrades, and so could their children.
+     */
     private boolean canBeParent(Claim holder) {
         CompoundRequest compound = holder.compound();
         return !holder.session().isKept()
@@ -188,7 +199,10 @@ final class Families {
         return List.of(Objects.requireNonNull(holderOfSet.element).split(" ", -1));
     }
 
-    /** Returns the elements, value or time that a covered child gets; null for other types. */
+    /**
+     * Returns the set elements, sequence value or timestamp that a child inherits from its parent, or null for other
+     * resource types.
+     */
     static @Nullable String inheritedElement(Claim parent, RequestPart child) {
         if (parent.name.type() != ResourceType.SET) {
             return parent.element;
@@ -198,7 +212,7 @@ final class Families {
                 : child.element();
     }
 
-    /** Whether the parent with this token has no room for the children among these parts. */
+    /** Whether adding the children among these parts would exceed the limit of the parent with this token. */
     boolean isFull(long parentToken, List<Part> parts) {
         int children = childrenOf(parentToken);
         for (Part part : parts) {
@@ -291,7 +305,9 @@ final class Families {
         }
     }
 
-    /** Frees an ended parent after its last running child, and forgets a family without children. */
+    /**
+     * Removes a released parent once its last running child is gone, and forgets a family that has no children left.
+     */
     private void cleanUp(Family family) {
         if (byParent.get(family.parent.token) != family) {
             return;
@@ -338,7 +354,10 @@ final class Families {
         }
     }
 
-    /** Refuses the waiting children and notifies the running ones, unless the parent has ended before. */
+    /**
+     * Marks the parent as ended, refuses its waiting children and notifies the running ones. Does nothing if it has
+     * already ended.
+     */
     private void end(Family family, boolean rollback) {
         if (family.hasEnded) {
             return;
@@ -352,7 +371,10 @@ final class Families {
         }
     }
 
-    /** Removes a lock, or keeps it if children run under it. The caller must grant waiters afterwards. */
+    /**
+     * Removes a lock, unless children are still running under it, in which case it is kept for them. The caller must
+     * grant waiters afterwards.
+     */
     void release(Claim holder, boolean rollback) {
         forgetKept(holder);
         Resource resource = holder.attachment.resource;
@@ -371,7 +393,10 @@ final class Families {
         forget(family);
     }
 
-    /** The parent has covered the child until now, so the new lock conflicts with none. */
+    /**
+     * Moves a kept child to its requested name when the parent is removed. This cannot conflict with another lock,
+     * because the parent has covered that name until now.
+     */
     private void keepOnOwnName(KeptChild child, Resource resource) {
         Claim filed = child.claim;
         forgetKept(filed);

@@ -7,7 +7,10 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Waiting requests by requested name, group and arrival. A tree, because a hash table pauses when it grows. */
+/**
+ * Indexes waiting requests by requested name, group and arrival. It uses a tree, because resizing a large hash table
+ * would pause the lock table.
+ */
 final class GroupIndex<T> {
     private final NavigableMap<Key, T> members = new TreeMap<>(
             Comparator.comparing(Key::name).thenComparing(Key::group).thenComparingLong(Key::arrival));

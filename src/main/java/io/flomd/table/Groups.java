@@ -10,9 +10,15 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Refuses all waiting requests of a group that share a name, except for the latest one. */
+/**
+ * Implements request groups: when several requests of one group want the same name, only the newest keeps waiting and
+ * the others are refused.
+ */
 final class Groups {
-    /** How much two sendings of one request may seem to differ in their begin, because of delays and clocks. */
+    /**
+     * Two requests from one process whose start times differ by at most this much may be the same request, sent again
+     * after a failover.
+     */
     static final long SAME_REQUEST_MICROS = 1_000_000;
 
     static final String REPLACED_BY = "replaced by ";
@@ -21,10 +27,10 @@ final class Groups {
     interface Member {
         Session owningSession();
 
-        /** Describes the client to others, with the reason of the request. */
+        /** Returns the client as it is shown to other clients, including the reason that it gave for the request. */
         SessionInfo client();
 
-        /** Returns since when the client has wanted the lock, also from other servers. */
+        /** Returns when the client began to wait for the lock, including any time that it waited on other servers. */
         long waitStartMicros();
     }
 
@@ -46,14 +52,14 @@ final class Groups {
         compound.parts.forEach(part -> compounds.remove(part.requested.resource(), group, compound.arrival));
     }
 
-    /** Applies the rule to a new plain request that has a group and was not refused. */
+    /** Refuses all but the newest waiter of the group, after a plain request of that group was granted or queued. */
     void replaceOthers(Claim claim) {
         Resource resource = claim.attachment.resource;
         List<Member> members = members(Objects.requireNonNull(claim.options.group()), List.of(claim.name));
         resource.serve(replace(claim, claim.isWaiting(), members), table.context);
     }
 
-    /** Applies the rule to a new compound request that has a group and was not refused. */
+    /** Refuses all but the newest waiter of the group, after a compound request of that group was accepted. */
     void replaceOthers(CompoundRequest compound) {
         List<ResourceName> names = new ArrayList<>();
         compound.parts.forEach(part -> names.add(part.requested.resource()));
@@ -111,8 +117,8 @@ final class Groups {
     }
 
     /**
-     * Whether the waiter's client began to want the lock after that of a new request. False if the waiter may be the
-     * same request at a failed server, because the request would otherwise be replaced by itself.
+     * Whether the waiter is newer than the arriving request. Returns false if the waiter may be the same request, left
+     * over from a failed server, because a request must not be replaced by its own copy.
      */
     private static boolean isLater(Member waiter, Member arriving) {
         String process = waiter.client().process();

@@ -21,25 +21,35 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A tree of paths with the same first level. A lock on a path conflicts with incompatible locks on the path, its
- * ancestors and its descendants (FLoM protocol, hierarchical resource).
+ * The tree of all paths that share their first level (FLoM's hierarchical resource). A lock on a path conflicts with
+ * incompatible locks on the same path, its ancestors and its descendants. Siblings are independent, so a grant counts
+ * as overtaking only the waiters on those related paths.
  *
- * <p>Only grants on such related paths overtake a waiter. The work depends on the depth of the path and on the waiters
- * below it.
+ * <p><b>Structure.</b> There is a {@link PathNode} for each path that has a lock or waiter at or below it. A node has
+ * its own {@link WaitQueue} and a summary of its subtree: the modes held below it, the earliest waiter, the barriers
+ * (see {@link Resource}), and the next grantable waiter for each mode. Deciding a request therefore only walks from its
+ * node to the root, and the next waiter to grant can be read from the root.
+ *
+ * <p><b>Lazy updates.</b> The next-waiter summaries of the most recently changed node are updated only when another
+ * node changes or {@link #nextWaiter} is called. Every change to the locks, waiters or barriers of a node must be
+ * reported to {@link #recordChange}. The summaries are keyed by {@link Claim#order}, so they must be brought up to date
+ * before the order of a dequeued claim changes.
+ *
+ * <p>Clients choose the depth of their paths, so all traversals are iterative rather than recursive.
  */
 final class HierarchicalResource extends Resource {
     private final PathNode root = new PathNode(null, "");
     /** Waiters of all paths, in {@linkplain Claim#order order}. */
     private final AppendList<Claim> waiters = new AppendList<>();
-    /** Bytes that holders and waiters take only on this type of resource. */
+    /** Estimated bytes for the paths of all holders and waiters. */
     private long claimedBytes;
     /** Number of nodes without the root, and the bytes of their names. */
     private int levels;
 
     private long bytesOfLevels;
     /**
-     * Node that changed last. Its next waiter is determined when it is needed, because most nodes change several times
-     * before that.
+     * The most recently changed node. Its next waiter is recomputed lazily, because a node often changes several times
+     * in a row.
      */
     private @Nullable PathNode changed;
 
@@ -129,7 +139,10 @@ final class HierarchicalResource extends Resource {
         }
     }
 
-    /** Whether there is a barrier on, above or below a path that the session holds. Excludes most sessions quickly. */
+    /**
+     * Whether there is a barrier on, above or below a path that the session holds. This cheap test rules out most
+     * sessions.
+     */
     private static boolean holdsAroundBarrier(Attachment attachment) {
         for (DoublyLinkedList<Claim> onPath : attachment.holders.byPath().values()) {
             if (Objects.requireNonNull(onPath.first()).path().isAroundBarrier()) {
@@ -247,7 +260,10 @@ final class HierarchicalResource extends Resource {
         return root.nextWaiter();
     }
 
-    /** Updates the next waiters for the previous change, and remembers the node that changes now, or null. */
+    /**
+     * Recomputes the next waiters for the previously changed node, and remembers the given node, which may be null, in
+     * its place.
+     */
     private void recordChange(@Nullable PathNode node) {
         if (changed != null && changed != node) {
             changed.updateNext();
@@ -263,7 +279,7 @@ final class HierarchicalResource extends Resource {
         discard(claim);
     }
 
-    /** Does nothing, because the attachment already has the session's locks by path. */
+    /** Does nothing, because the attachment already indexes the session's locks by path. */
     @Override
     void updateSessionUsage(Claim claim, int sign) {}
 
@@ -335,7 +351,10 @@ final class HierarchicalResource extends Resource {
         return node;
     }
 
-    /** Counts an overtaking on as many paths below as one grant may, those with the earliest waiters first. */
+    /**
+     * Counts the grant as an overtake on descendant paths, up to the limit per grant. The paths with the earliest
+     * waiters come first.
+     */
     private void overtakeBelow(PathNode top, long order, ApplyContext context, List<PathNode> barriers) {
         PathNode first = top.firstAwaitedChild();
         if (first == null || first.firstAwaited() > order) {
@@ -392,7 +411,7 @@ final class HierarchicalResource extends Resource {
         }
     }
 
-    /** Levels of a path, first level first. */
+    /** Iterates over the levels of a path, starting at the top. */
     private static final class PathLevels implements Iterator<String> {
         private final String path;
         private int from;

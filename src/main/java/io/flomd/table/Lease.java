@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Lease of a session that belongs to no connection. It expires if its client does not renew it in time. */
 final class Lease extends DeadlineQueue.Item {
     final Session session;
-    /** Null for a kept lock, which no command names. */
+    /** Null if this is an internal lease that holds a kept lock. Clients cannot address such a lease. */
     final @Nullable LeaseKey key;
     /** Time to live after each renewal. */
     long ttlMicros;
@@ -18,7 +18,7 @@ final class Lease extends DeadlineQueue.Item {
     final NavigableMap<Long, Request> requests = new TreeMap<>();
 
     final EndedRequests ended = new EndedRequests(this);
-    /** Why the latest requests with a reason were refused or lost, oldest first. */
+    /** The reasons why recent requests were refused or lost their locks, oldest first. */
     List<EndReason> endReasons = List.of();
 
     final Leases leases;
@@ -34,9 +34,15 @@ final class Lease extends DeadlineQueue.Item {
         this.leases = leases;
     }
 
-    /** A waiting or held request. Due at its wait timeout or at the end of its maximum hold time. */
+    /**
+     * A waiting or granted request. Its deadline is its wait timeout or, once granted, the end of its maximum hold
+     * time.
+     */
     static final class Request extends DeadlineQueue.Item {
-        /** A {@link Claim} or a {@link CompoundRequest}. Two fields would exceed the {@link MemoryEstimate}. */
+        /**
+         * A {@link Claim} or a {@link CompoundRequest}. One field is used for both to stay within the
+         * {@link MemoryEstimate}.
+         */
         private final Object subject;
 
         LockTimes times = LockTimes.NONE;

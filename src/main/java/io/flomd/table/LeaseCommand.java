@@ -61,7 +61,7 @@ public sealed interface LeaseCommand extends LockCommand {
             implements LeaseCommand {
         /**
          * @throws IllegalArgumentException if the number is not positive, if this type of lock cannot be kept, or if
-         *     the request would wait until another client creates the resource
+         *     the request would have to wait for another client to create the resource
          */
         public Acquire {
             if (number <= 0) {
@@ -78,8 +78,8 @@ public sealed interface LeaseCommand extends LockCommand {
         }
 
         /**
-         * Whether locks on this name can be kept after their release. Types that give each holder its own element
-         * cannot.
+         * Whether locks on this name can be kept after their release. This is not possible for resource types that give
+         * each holder its own element.
          */
         public static boolean canKeep(ResourceName name) {
             return switch (name.type()) {
@@ -127,7 +127,8 @@ public sealed interface LeaseCommand extends LockCommand {
     }
 
     /**
-     * Drains a lease because its server is shutting down: refuses what waits, and ends the lease if it holds no lock.
+     * Drains a lease because its server is shutting down: refuses its waiting requests, and closes the lease if it
+     * holds no lock.
      */
     record Retire(LeaseKey key, long nowMicros) implements LeaseCommand {
         @Override

@@ -11,7 +11,7 @@ public enum LeaseStatus {
     LEASE_OVER,
     WAITING,
     HELD,
-    /** The number belongs to another request of the lease. */
+    /** The request number is already used by a different request of the lease. */
     OTHER_REQUEST,
     /** The client released the lock or cancelled the request. */
     RELEASED,
@@ -21,7 +21,7 @@ public enum LeaseStatus {
     EXPIRED,
     /** An operator revoked the lock. */
     REVOKED,
-    /** The lock under which the request runs has ended. Other clients wait until the request is released. */
+    /** The parent lock was released or has expired. Other clients stay blocked until this request is released. */
     PARENT_ENDED,
     REFUSED,
     /**

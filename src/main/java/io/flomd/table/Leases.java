@@ -13,26 +13,41 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leases of a table. Applies their commands and deadlines. A kept lock is one that its lease no longer needs, before
- * the end of its minimum hold time.
+ * Applies lease commands and lease deadlines. A lease is a session that does not depend on a connection: it lasts until
+ * its client closes it or fails to renew it within the time to live.
+ *
+ * <p><b>Idempotence.</b> After a timeout or failover, a client resends its command, possibly through another node.
+ * Commands can therefore arrive twice, late or out of order, and each is answered with the current status. The client
+ * numbers its requests. Repeating an active request can extend its times or weaken its modes, and repeating a finished
+ * request returns its outcome from {@link EndedRequests}. A release that overtakes its request is recorded, so that the
+ * request acquires nothing. {@link EndedLeases} keeps a closed lease from being opened again.
+ *
+ * <p><b>Time.</b> All lease deadlines use monotonic time, which only a {@link LockCommand.Tick} advances. They take
+ * effect only in ticks that have {@code endsLeases} set. A new leader leaves that flag off at first, so that clients
+ * have time to reconnect and renew.
+ *
+ * <p><b>Kept locks.</b> A lock that is released before its minimum hold time has passed stays locked. It moves to an
+ * internal session with a lease that has no key and expires at the end of that time, so resources need no special case
+ * for it. The same mechanism keeps a released parent locked while its children run ({@link Families}). Code that
+ * handles a {@link Lease} must therefore allow for a null key, and must not assume that a claim stays in one session.
  */
 final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     private static final String RECOVERED = "the cluster was recovered, and may have lost locks of this lease";
 
-    /** Maximum number of requests of a lease of which the table remembers the reason for their end. */
+    /** Maximum number of refusal and revocation reasons that are remembered for one lease. */
     static final int MAX_END_REASONS = 4;
 
     private final LockTable table;
     final LeaseViews views;
-    /** Leases, and requests with a timeout, by monotonic time. */
+    /** The deadlines of leases and of their requests, in monotonic time. */
     private final DeadlineQueue<DeadlineQueue.Item> deadlines = new DeadlineQueue<>();
 
     private final EndedLeases ended = new EndedLeases();
     /** Number of open leases by source. */
     private final SourceCounts bySource = new SourceCounts();
-    /** Whether the last tick could end leases; not part of the state. */
+    /** Whether the last tick was allowed to expire leases. It is not part of the snapshot. */
     private boolean mayEndLeases;
-    /** Leases of clients. */
+    /** The leases of clients, without the internal leases of kept locks. */
     private final NavigableMap<SessionId, Lease> byId = new TreeMap<>();
 
     private int kept;
@@ -118,7 +133,9 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         requests += change;
     }
 
-    /** Remembers why a request was refused or lost, unless the lease is ending or has no client. */
+    /**
+     * Remembers why a request was refused or lost its lock. Does nothing if the lease is being closed or is internal.
+     */
     void noteEndReason(Lease lease, long number, String reason) {
         if (table.state.level >= LockTable.LEVEL_4 && byId.get(lease.session.id) == lease) {
             List<Lease.EndReason> reasons = new ArrayList<>(lease.endReasons);
@@ -142,7 +159,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         return table.memory.hasRoomFor(MemoryEstimate.SKIPPED_NUMBERS * ranges);
     }
 
-    /** Adds to the number of ranges, unless the lease is ending. */
+    /** Adjusts the total number of skipped ranges, unless the lease is being closed. */
     void countSkipped(Lease lease, int change) {
         if (change != 0 && table.sessions.contains(lease.session.id)) {
             skipped += change;
@@ -207,12 +224,15 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         return views.reply(lease, command.number());
     }
 
-    /** Whether the other request is the known one. Downgrades held locks if it only has weaker modes. */
+    /**
+     * Whether the other request repeats the known one. If it differs only by weaker modes, this method downgrades the
+     * held locks and returns true.
+     */
     private boolean isRepeatedBy(Lease.Request known, AcquireRequest other) {
         if (!known.isFor(other)) {
             return false;
         }
-        // A request that has lost a lock reports that, whatever its modes are.
+        // If the request has lost a lock, the reply must report that loss, even if the modes differ.
         return known.hasModesOf(other)
                 || (known.isHeld()
                         && (known.status() != LeaseStatus.HELD
@@ -268,7 +288,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
                         lease.session.id, 0, LeaseStatus.RENEWED, null, null, remainingMicros(lease));
     }
 
-    /** Ends due leases and requests, as many as one command may. */
+    /** Expires the leases and requests that are due, up to the work limit of the command. */
     void runDeadlines(boolean mayEnd) {
         if (mayEnd) {
             ended.forget(now());
@@ -277,7 +297,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         mayEndLeases = mayEnd;
     }
 
-    /** Whether due work is left, although the last tick could end leases. */
+    /** Whether the last tick reached its work limit before it had expired everything that is due. */
     boolean haveOverdueWork() {
         return mayEndLeases && deadlines.isDue(now());
     }
@@ -302,7 +322,10 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         return compound == null ? 1 : compound.parts.size();
     }
 
-    /** Whether the lease keeps a lock under which requests still run. The last of these ends the lease. */
+    /**
+     * Whether the lease holds a kept parent lock that still has running children. It is then closed after the last of
+     * them.
+     */
     private boolean keepsParent(Lease lease) {
         Map.Entry<Long, Lease.Request> only = lease.key == null ? lease.requests.firstEntry() : null;
         return only != null && table.families.hasRunningChild(only.getValue().claim());
@@ -366,7 +389,8 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     }
 
     /**
-     * Moves the lock to a lease without a client. The caller must update the resource afterwards.
+     * Turns the lock into a kept lock by moving it to a new internal lease. The caller must update the resource
+     * afterwards.
      *
      * @param untilMicros when that lease expires; {@link Long#MAX_VALUE} if it ends with the lock's last running child
      */
@@ -395,7 +419,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         }
         claim.attachment = keeper.attachTo(resource);
         claim.request = claim.token;
-        // The lock ends by time, even if the task is blocked.
+        // A kept lock expires regardless of what its task does, so it cannot be part of a deadlock.
         claim.task = null;
         resource.updateSessionUsage(claim, 1);
         claim.attachment.addHolder(claim);
@@ -419,14 +443,14 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         if (named.keepMicros() > 0) {
             request.keptUntilMicros = Math.max(request.keptUntilMicros, fromNow(named.keepMicros()));
         }
-        // An unlimited lock stays unlimited, and no lock ends before its minimum hold time.
+        // An unlimited hold time stays unlimited, and a lock never expires before its minimum hold time has passed.
         long micros = Math.max(named.holdMicros(), request.keptUntilMicros - now());
         if (micros > 0) {
             deadlines.schedule(request, Math.max(request.deadlineMicros(), fromNow(micros)));
         }
     }
 
-    /** Returns 0 for a lock that is kept for its children. */
+    /** Returns the time until the lease expires, or 0 if it only keeps a parent lock for running children. */
     long remainingMicros(Lease lease) {
         return lease.deadlineMicros() == Long.MAX_VALUE ? 0 : Math.max(0, lease.deadlineMicros() - now());
     }

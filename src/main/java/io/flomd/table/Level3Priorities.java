@@ -9,15 +9,16 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The rule of table level 3 that {@link PriorityRules} replaces: any lock of a resource lets the requests of its
- * session or task pass all priorities there. A cluster applies it until all its nodes are upgraded.
+ * Priority inheritance as it works at table level 3: if a session or task holds any lock on a resource, its other
+ * requests there go ahead of all priorities. A cluster uses this rule instead of {@link PriorityRules} until all its
+ * nodes are upgraded.
  */
 final class Level3Priorities {
     private Level3Priorities() {}
 
     /**
-     * Whether the session or task of the claim has a lock here that can block others. It may need more locks before it
-     * releases that one, so these must not wait for a request with a priority, which may wait for that lock.
+     * Whether the claim's session or task holds a lock on this resource that can block others. Its client may need the
+     * claim before it can release that lock, so queueing the claim after a high-priority waiter could cause a deadlock.
      */
     static boolean isOfHolder(Claim claim) {
         if (claim.attachment.session.lease == null && canBlock(claim.attachment)) {
@@ -80,7 +81,7 @@ final class Level3Priorities {
             List<Claim> moved = new ArrayList<>(passing);
             moved.sort(Comparator.comparingLong(waiter -> waiter.arrival));
             PriorityRules.move(moved, Claim.MAX_INHERITED_PRIORITY, context);
-            // Other new barriers come after all waiters of holders.
+            // Only this move can put a holder's request after a new barrier, so check for self-blocked waits here.
             resource.onNewBarriers();
         }
     }

@@ -6,7 +6,9 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Counts of the table contents, updated with each change. Not thread-safe. */
+/**
+ * Counters and indexes over all holders and waiters of a table, which are updated with every change. Not thread-safe.
+ */
 final class LiveCounts {
     private final Map<ResourceType, TableCounts.OfType> byType = new EnumMap<>(ResourceType.class);
     /** Number of waiting requests by the time at which they were made. */

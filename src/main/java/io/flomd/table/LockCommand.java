@@ -6,9 +6,8 @@ import io.flomd.text.BoundedText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An input of the {@link LockTable}. Commands may arrive late or more than once. The table applies each one once and
- * ignores all others, including their time. A {@link LeaseCommand} is always applied, because its repetition is
- * harmless.
+ * An input of the {@link LockTable}. Commands may arrive late or more than once. The table applies each command once
+ * and ignores duplicates, including their time. A {@link LeaseCommand} is always applied, because it is idempotent.
  */
 public sealed interface LockCommand
         permits LockCommand.OpenSession,
@@ -49,8 +48,8 @@ public sealed interface LockCommand
     }
 
     /**
-     * Opens the session of a client. A node opens its sessions in the order of their ids. The table ignores ids up to
-     * the last one, so that an ended session cannot return.
+     * Opens the session of a client. A node opens its sessions in the order of their ids. The table ignores any id that
+     * is not greater than the node's last one, so that a closed session cannot be reopened.
      */
     record OpenSession(SessionId session, long nowMicros, SessionInfo info) implements LockCommand {
         @Override
@@ -116,9 +115,9 @@ public sealed interface LockCommand
     }
 
     /**
-     * Drains a session because its server is shutting down: refuses what waits, and ends the session if it holds no
-     * lock. The table does not remember this. So the server repeats the command after each release, and sends no more
-     * requests.
+     * Drains a session because its server is shutting down: refuses its waiting requests, and closes it if it holds no
+     * lock. The table does not remember that the session is draining. The server must therefore repeat the command
+     * after each release, and must not send new requests.
      */
     record RetireSession(SessionId session, long number, long nowMicros) implements SessionCommand {
         @Override
@@ -163,7 +162,7 @@ public sealed interface LockCommand
         }
     }
 
-    /** Refuses the latest request of a deadlock cycle, if this request is in a cycle whose tasks are all known. */
+    /** Breaks a deadlock, if the given request is in a cycle whose tasks are all known. */
     record EndDeadlock(SessionId session, ResourceName resource, long request, long nowMicros) implements LockCommand {
         @Override
         public void accept(Handler handler) {
@@ -208,10 +207,10 @@ public sealed interface LockCommand
     }
 
     /**
-     * Continues from a log whose last entries may be lost, after a cluster was recovered or restored. Fencing tokens
-     * continue above the current time. Every lease is revoked, because its client may hold locks that the table does
-     * not know. The locks that the table does know are kept for one more time to live, in which their clients learn of
-     * the revocation.
+     * Marks the point at which a cluster was recovered or restored, so that the preceding log entries may be
+     * incomplete. Fencing tokens continue above the current time. Every lease is revoked, because its client may hold
+     * locks that the table has no record of. The known locks of a lease are kept for one more time to live, which gives
+     * the client time to learn of the revocation.
      *
      * <p>This command is valid at every table level, because no earlier release can join a recovered cluster.
      */

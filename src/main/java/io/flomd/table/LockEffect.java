@@ -15,8 +15,8 @@ public sealed interface LockEffect {
     }
 
     /**
-     * Returns this effect if it is for a session, else null. {@code instanceof} would become slower with each thread:
-     * up to JDK 22, all threads share one cache entry per class for the last interface that was checked.
+     * Returns this effect if it must be delivered to a session, otherwise null. Use this instead of {@code instanceof
+     * SessionEffect}, which scales badly: up to JDK 22, threads contend for one type-check cache entry per class.
      */
     default @Nullable SessionEffect addressed() {
         return null;
@@ -183,7 +183,7 @@ public sealed interface LockEffect {
     /**
      * The session has ended, and its locks were released before. This is always its last effect.
      *
-     * @param resource resource with which the session broke a rule, or null
+     * @param resource the resource named in the protocol violation that closed the session, or null
      * @param reason the operator's reason, or null
      */
     record SessionEnded(
@@ -252,8 +252,8 @@ public sealed interface LockEffect {
     }
 
     /**
-     * The lease no longer needs the lock, but its minimum hold time has not passed. The lock has moved to a session of
-     * its own.
+     * The lease has given up the lock, but the lock stays in place until its minimum hold time has passed or its
+     * children have finished. It has moved to an internal session.
      *
      * @param keeper the new session
      * @param heldMicros time for which the lease held the lock
@@ -280,8 +280,8 @@ public sealed interface LockEffect {
             implements LockEffect {}
 
     /**
-     * A waiting request was cancelled, or its session ended. Only observers and leases receive this effect: another
-     * connection of the lease may await the request.
+     * A waiting request was cancelled, or its session ended. Observers receive this effect. Leases receive it too,
+     * because another connection of the lease may be waiting for the outcome.
      */
     record WaitEnded(SessionId session, long request, ResourceName resource, LockMode mode, long waitedMicros)
             implements SessionEffect {
@@ -325,7 +325,9 @@ public sealed interface LockEffect {
 
         void onKept(Kept effect);
 
-        /** Does nothing by default, because the answer to the command that ended the wait says so. */
+        /**
+         * Does nothing by default, because the client that cancelled the request learns the outcome from its own reply.
+         */
         default void onWaitEnded(WaitEnded effect) {}
     }
 }

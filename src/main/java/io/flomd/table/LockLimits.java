@@ -42,8 +42,8 @@ public final class LockLimits {
     }
 
     /**
-     * Returns the values in the order of {@link TableLimit}, without initial ones at the end. So releases that do not
-     * know those limits can read them.
+     * Returns the values in the order of {@link TableLimit}. Trailing limits that have their initial value are omitted,
+     * so that older releases that do not know them can read the result.
      */
     long[] toNumbers() {
         int count = ALL.length;

@@ -13,17 +13,37 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All resources with their holders and waiters. Commands go in, effects come out. Equal commands produce equal effects
- * and snapshots on every table.
+ * The state machine that decides who holds which lock. {@link #apply} takes a {@link LockCommand} and returns the
+ * {@link LockEffect}s that the caller must deliver. Two tables that receive the same commands produce the same effects
+ * and the same snapshot bytes, which is what allows a cluster to replicate the table.
  *
- * <p>The time of the table is the latest time of any command. Before a command is applied, due deadlines take effect:
- * unused resources are removed, and timestamps are granted. If there are more than {@link #MAX_DEADLINES_PER_COMMAND},
- * the others wait for the next command, except that of the resource which the command names. Not thread-safe.
+ * <p><b>Time.</b> The table never reads a clock. Its time is the latest time of any accepted command, so nothing
+ * happens between commands. Due deadlines take effect just before a command is applied: unused resources are removed,
+ * and waiters for timestamps are granted. To make time pass, the caller sends a {@link LockCommand.Tick} at
+ * {@link #nextDeadlineMicros} or {@link #nextLeaseDeadlineMicros}.
+ *
+ * <p><b>Bounded work.</b> All clients wait while a command runs, so the {@code MAX_*_PER_COMMAND} constants limit its
+ * work. Any remaining work is part of the state, and later commands continue it. The caller should send ticks while
+ * {@link #hasOverdueWork} is true. The deadline of the resource that a command names always takes effect first, so the
+ * command never sees that resource in an outdated state.
+ *
+ * <p><b>Structure.</b> {@link SessionRegistry}, {@link ResourceRegistry} and {@link MemoryAccount} own the shared
+ * state. {@link CommandApplier} dispatches each command to the class that implements its rules, such as
+ * {@link AcquireHandler}, {@link Leases} or {@link SessionCleanup}. Code that changes a resource must call
+ * {@link #update} afterwards. Code that a resource calls while it changes its queue must not change that queue, and
+ * uses {@link #defer} instead.
+ *
+ * <p><b>Compatibility.</b> During a rolling upgrade, different releases apply the same log. Any change to the effects
+ * of a command therefore needs a new {@linkplain #NEWEST_LEVEL table level}, and the old behavior must remain for
+ * tables at a lower level.
+ *
+ * <p>This class is not thread-safe. If {@link #apply} throws an exception, the table may be inconsistent and must not
+ * be used again.
  */
 public final class LockTable {
     /**
-     * Maximum number of due deadlines that take effect before a command, apart from that of its own resource. The
-     * removal of a resource counts as one, other work as more ({@link Resource#serviceWork}).
+     * Maximum amount of deadline work that is done before a command, not counting the resource that the command names.
+     * Removing a resource counts as 1, and other work counts as more ({@link Resource#serviceWork}).
      */
     public static final int MAX_DEADLINES_PER_COMMAND = 200;
 
@@ -34,23 +54,23 @@ public final class LockTable {
     public static final int MAX_SERVED_PER_COMMAND = 200;
 
     /**
-     * Maximum number of path levels below a granted path whose waiters count the grant as an overtaking, from
-     * {@link #LEVEL_3} on. Those with the earliest waiters come first. This bounds the work of a grant above 100,000
-     * paths with waiters.
+     * Maximum number of descendant paths whose waiters count one grant as an overtake, from {@link #LEVEL_3} on. The
+     * paths with the earliest waiters are counted first. This bounds the cost of granting a path that has thousands of
+     * descendants with waiters.
      */
     public static final int MAX_OVERTAKEN_PER_GRANT = 200;
 
     /**
      * Maximum number of locks of lost sessions that one command frees; the next {@link LockCommand.Tick} continues.
-     * This bounds the pause for other clients when a node with a million locks is lost. A session always ends as a
-     * whole.
+     * This bounds the pause for other clients when a node with a million locks is lost. A single session is never split
+     * across commands.
      */
     public static final int MAX_LOST_PER_COMMAND = 1000;
 
     /**
-     * Newest table level that this release knows. The table level decides how commands are applied, because nodes of
-     * different releases must do this equally. Each new command or changed effect needs a new level, which counts when
-     * all nodes know it.
+     * Newest table level that this release supports. The table level is the version of the rules by which commands are
+     * applied, and it must be the same on all nodes. Every new command or changed effect needs a new level. A cluster
+     * switches to that level once all of its nodes support it.
      */
     public static final int NEWEST_LEVEL = 4;
 
@@ -63,23 +83,30 @@ public final class LockTable {
     static final int TASKS_LEVEL = 2;
 
     /**
-     * First level that remembers unused request numbers of leases, and follows each task only in its latest request.
+     * First table level that remembers which request numbers a lease has skipped, and that assumes a task to wait only
+     * for its latest request.
      */
     public static final int LEVEL_3 = 3;
 
     /** First level with {@linkplain Compound compound} requests, downgrades and inherited priorities. */
     public static final int LEVEL_4 = 4;
 
-    /** Maximum number of times that a compound request releases its provisional parts for other requests. */
+    /**
+     * Maximum number of times that an incomplete compound request releases the locks it already has in favor of other
+     * requests.
+     */
     public static final int MAX_STEPS_BACK = 16;
 
-    /** Maximum number of locks that wait, run or are kept under one lock. */
+    /** Maximum number of child locks of one parent lock, whether they are waiting, held or kept. */
     public static final int MAX_CHILDREN = 1_000;
 
-    /** Maximum number of waiters of a resource that name {@linkplain Compound#beside locks beside them}. */
+    /** Maximum number of {@linkplain Upgrades upgrade requests} that may wait for one resource. */
     public static final int MAX_UPGRADES = 200;
 
-    /** Number of grants to requests with a priority after which the waiter that has waited longest gets its turn. */
+    /**
+     * Number of grants to higher-priority requests after which the longest waiter is promoted, so that it does not
+     * starve.
+     */
     public static final int MAX_PRIORITY_GRANTS = 16;
 
     /** Maximum number of paths, holders and waiters that a deadlock search checks. */
@@ -103,9 +130,9 @@ public final class LockTable {
     final Groups groups = new Groups(this);
     final Downgrades downgrades = new Downgrades(this);
 
-    /** Work that the present command has deferred to its end; empty between commands. */
+    /** Work that is deferred to the end of the current command. The queue is empty between commands. */
     private final Deque<Runnable> followUps = new ArrayDeque<>();
-    /** Number of accepted commands; not part of the state. */
+    /** Number of accepted commands. It is not replicated, and only shows whether the table has changed. */
     long acceptedCommands;
 
     final ApplyContext context;
@@ -148,14 +175,15 @@ public final class LockTable {
     }
 
     /**
-     * Returns the whole state in {@linkplain Segment segments}, which are made one by one. Equal states have equal
-     * bytes. After a command, the next segment fails with {@link IllegalStateException}.
+     * Returns a snapshot as a sequence of {@linkplain Segment segments}, which are encoded on demand. Equal states
+     * produce equal bytes. If the table accepts a command during the iteration, the iterator throws
+     * {@link IllegalStateException}.
      */
     public Iterator<byte[]> segments() {
         return new TableSnapshot(this);
     }
 
-    /** Applies a command and returns its effects in order. A command that is not the next one has no effect. */
+    /** Applies a command and returns its effects in order. A duplicate or out-of-order command has no effect. */
     public List<LockEffect> apply(LockCommand command) {
         context.begin();
         long taken = acceptedCommands;
@@ -174,7 +202,7 @@ public final class LockTable {
         followUps.add(work);
     }
 
-    /** Grants the waiters of a resource and updates it, {@linkplain #defer later}. */
+    /** Schedules the waiters of the resource to be granted {@linkplain #defer at the end of the command}. */
     void serveLater(Resource resource) {
         if (!resource.isServedLater) {
             resource.isServedLater = true;
@@ -197,7 +225,7 @@ public final class LockTable {
         acceptedCommands++;
         state.nowMicros = Math.max(state.nowMicros, command.nowMicros());
         if (command instanceof LockCommand.Tick tick) {
-            // Must come before any grant, because hold times begin at this time.
+            // The monotonic time must advance before any grant, because hold times are measured from it.
             state.monotonicMicros = Math.max(state.monotonicMicros, tick.monotonicMicros());
         }
         context.begin();
@@ -254,8 +282,8 @@ public final class LockTable {
     }
 
     /**
-     * Raises the next fencing token to this one. A table that was restored from a backup does not know the tokens
-     * issued since. Does nothing below table level 3.
+     * Raises the next fencing token to at least the given value. This is needed after a restore from a backup, because
+     * the table does not know which tokens were issued since the backup. Does nothing below table level 3.
      */
     public void raiseToken(long token) {
         if (state.level >= LEVEL_3) {
@@ -340,7 +368,7 @@ public final class LockTable {
         return found == null ? null : leases.views.statusOf(found);
     }
 
-    /** Returns how a request has ended; null if it has not, or if the lease is not open. */
+    /** Returns the outcome of a finished request, or null if it is still active or the lease is not open. */
     public LockEffect.@Nullable LeaseReply endedRequest(LeaseKey key, long request) {
         Lease lease = leases.find(key);
         return lease == null || lease.requests.containsKey(request) || lease.ended.of(request) == null
@@ -349,8 +377,8 @@ public final class LockTable {
     }
 
     /**
-     * Returns until when a request may wait, or might have waited for the lock that it holds, in microseconds since the
-     * epoch; {@link Long#MAX_VALUE} if it has no limit or has ended.
+     * Returns the wait deadline of a waiting or granted request, in microseconds since the epoch. Returns
+     * {@link Long#MAX_VALUE} if the request has no wait timeout or is finished.
      */
     public long waitUntilMicros(LeaseKey key, long request) {
         Lease.Request found = leases.find(key, request);
@@ -364,7 +392,7 @@ public final class LockTable {
         return leases.views.endReason(key, request);
     }
 
-    /** Returns the client that the reason of a {@link Refusal#REPLACED replaced} request names. */
+    /** Extracts the name of the replacing client from the reason text of a {@link Refusal#REPLACED} refusal. */
     public static String successorIn(String reason) {
         return reason.substring(Groups.REPLACED_BY.length());
     }
@@ -372,19 +400,19 @@ public final class LockTable {
     /**
      * Returns what keeps a request from being granted; null if all its locks are free.
      *
-     * @param isOwn whether a session belongs to the client, which may already wait with this request
+     * @param isOwn tests whether a session belongs to the asking client, whose request may already be in the queue
      */
     public @Nullable Obstacle obstacle(AcquireRequest request, Predicate<SessionId> isOwn) {
         return new Obstacles(this, isOwn).of(request);
     }
 
-    /** Returns the latest requests of the lease that have lost a lock or their parent, or that have expired. */
+    /** Returns the recent requests of the lease that were revoked, have expired or have lost their parent lock. */
     public List<LockEffect.LeaseReply> lostLocks(LeaseKey key) {
         return leases.views.lost(key);
     }
 
     /**
-     * Whether the lease is open and has had that request, which may have ended.
+     * Whether the lease is open and has seen the request, which may be finished by now.
      *
      * @param request 0 to check only the lease
      */
@@ -394,7 +422,10 @@ public final class LockTable {
                 && (request == 0 || lease.requests.containsKey(request) || lease.ended.of(request) != null);
     }
 
-    /** Checks whether a request is the latest of a deadlock, or may become that without another request. */
+    /**
+     * Checks whether a waiting request is the newest request of a deadlock cycle, or could become that without any new
+     * request.
+     */
     public WaitStatus checkWait(SessionId session, ResourceName resource, long request) {
         return DeadlockSearch.checkWait(this, session, resource, request);
     }
@@ -425,8 +456,8 @@ public final class LockTable {
     }
 
     /**
-     * Decides requests that waited for the creation of the resource, then grants its waiters, as many as one command
-     * may.
+     * Decides the requests that were waiting for the resource to be created, and then grants its waiters, up to the
+     * work limit of the command.
      */
     void catchUp(Resource resource) {
         acquireHandler.decideCreationWaits(resource);
@@ -435,7 +466,8 @@ public final class LockTable {
     }
 
     /**
-     * Updates counts and deadline after a change of the resource, and refuses waiters that their own session blocks.
+     * Must be called after a resource has changed. Refuses waiters that are blocked by their own session, detaches idle
+     * sessions, and updates the memory estimate and the deadline of the resource.
      */
     void update(Resource resource) {
         resource.refuseSelfBlockedWaits(context);

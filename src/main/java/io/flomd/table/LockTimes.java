@@ -20,7 +20,8 @@ public record LockTimes(long waitMicros, long holdMicros, long keepMicros) {
     }
 
     /**
-     * Returns the longer hold times of both. An unlimited hold time stays unlimited, and the wait time does not change.
+     * Returns times with the greater minimum and maximum hold time of the two. An unlimited hold time stays unlimited,
+     * and the wait time does not change.
      */
     LockTimes orLonger(LockTimes others) {
         long keep = Math.max(keepMicros, others.keepMicros);

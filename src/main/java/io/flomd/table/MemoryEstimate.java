@@ -6,74 +6,80 @@ import io.flomd.resource.TaskName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates the heap size of table contents in bytes, as sums of measured sizes, rounded up. A test compares them with
- * a heap below 32 GB (references of four bytes). Includes what the meters keep for each waiter.
+ * Estimates the heap size of the table's contents in bytes. The constants are measured object sizes, rounded up, for a
+ * heap below 32 GB (four-byte references). {@code MemoryEstimateTest} compares them with the real heap. The estimate
+ * includes what the metrics store for each waiter.
  *
- * <p>Uses only names and counts, so that all nodes and restored tables get the same result.
+ * <p>The estimate depends only on names and counts, so all nodes and restored tables get the same result.
  */
 public final class MemoryEstimate {
-    /** An unused resource, without its name and the state of its type. */
+    /** Size of an unused resource, excluding its name and its type-specific state. */
     private static final long RESOURCE = 280;
 
     private static final long ATTACHMENT = 232;
     private static final long HOLDER = 192;
-    /** The bytes of a holder, four places in the arrays of the queue (one in use), and an entry of the meters. */
+    /** Size of a waiter: a claim, up to four slots in the arrays of the queue, and an entry in the metrics. */
     private static final long WAITER = HOLDER + 208;
-    /** A queue with its initial arrays. */
+    /** Size of a wait queue with its initial arrays. */
     private static final long QUEUE = 352;
-    /** Three objects of a parsed name, without its bytes. */
+    /** Size of the three objects of a parsed name, excluding its characters. */
     private static final long NAME = 112;
 
-    /** An element of a set, without its bytes. */
+    /** Size of one element of a set, excluding its characters. */
     private static final long ELEMENT = 60;
-    /** A number that a sequence has issued or reclaimed. */
+    /** Size of one value that a sequence has issued or that was rolled back. */
     static final long NUMBER = 64;
-    /** A timestamp that is issued or remembered, without its bytes. */
+    /** Size of an issued or remembered timestamp, excluding its characters. */
     private static final long REMEMBERED = 128;
-    /** A byte of a timestamp's format. Each two bytes can be a part of their own. */
+    /** Size per byte of a timestamp format. In the worst case, every two bytes are parsed into a separate object. */
     private static final long FORMAT_BYTE = 40;
-    /** Maximum characters for one byte of a format: {@code %c} becomes 24 characters. */
+    /** Maximum number of output characters per byte of a format: the two bytes {@code %c} expand to 24 characters. */
     private static final int FORMAT_GROWTH = 12;
 
-    /** A path level, without its bytes. */
+    /** Size of one node of a path tree, excluding the characters of its name. */
     private static final long LEVEL = 640;
-    /** Entry of a claim among the paths of its session. */
+    /** Size of a claim's entry in its session's index of paths. */
     private static final long PATH = 192;
-    /** Entry of a barrier at each path level above it. */
+    /** Size of the entry that a barrier has in each of its ancestor nodes. */
     private static final long BARRIER = 72;
 
-    /** A lease with its session and the maximum number of remembered requests. */
+    /** Size of a lease with its session and the maximum number of remembered requests. */
     private static final long LEASE = 2_000;
-    /** A range of skipped request numbers. The only range of a lease includes the header of its array. */
+    /** Size of one range of skipped request numbers, including the array header in case it is the only range. */
     static final long SKIPPED_NUMBERS = 32;
-    /** The session of a kept lock, without its claim. */
+    /** Size of the internal session of a kept lock, excluding its claim. */
     private static final long KEPT = 360;
-    /** Includes the bytes of a kept lock, so that a release never fails for lack of memory. */
+    /**
+     * Size of a lease request. It reserves room for keeping the lock, so that a release never fails for lack of memory.
+     */
     static final long LEASE_REQUEST = KEPT + ATTACHMENT;
 
     private static final long ENDED_LEASE = 90;
 
-    /** Name of a task, without its characters, and its entry among the waiting tasks. */
+    /** Size of a task name and its entry in {@link WaitingTasks}, excluding its characters. */
     private static final long TASK = 280;
 
     private static final long OPTIONS = 32;
-    /** A text, without its characters. */
+    /** Size of a string, excluding its characters. */
     private static final long TEXT = 56;
 
-    /** A compound request with its lists and its entries in the session and among the ready requests. */
+    /** Size of a compound request with its lists and index entries. */
     private static final long COMPOUND = 560;
-    /** A part with its parent, and its entries in a family, a group and the upgrades; without its texts. */
+    /** Size of one part of a compound request with its index entries, excluding its strings. */
     private static final long PART = 320;
-    /** A lock with children, without them. */
+    /** Size of the record of a parent lock, excluding its children. */
     static final long FAMILY = 200;
 
     private static final long KEPT_CHILD = 160;
-    /** A token that a request names beside it. */
+    /** Size of one token in {@link Compound#beside}. */
     private static final long TOKEN = 32;
 
     private MemoryEstimate() {}
 
-    /** Returns the bytes of a compound request without its claims. Those of a part include a session that keeps it. */
+    /**
+     * Returns the size of a compound request, excluding its claims. Each part reserves room for being kept after its
+     * release.
+     */
     static long ofCompound(AcquireRequest request) {
         String group = request.options().group();
         long bytes = COMPOUND + ofOptions(request.options()) + ofText(request.task());
@@ -81,7 +87,7 @@ public final class MemoryEstimate {
             ResourceName name = part.resource();
             bytes += PART + LEASE_REQUEST + ofName(name) + ofText(part.element());
             bytes += group == null ? 0 : ofText(group) + 2L * name.bytesAsText().length();
-            // A child also has a filed name and the elements of its parent.
+            // A child lock also stores its internal name and the elements that it inherits.
             bytes += part.parent() == null ? 0 : 2 * ofName(name) + 2 * TEXT;
         }
         Compound compound = request.compound();
@@ -105,7 +111,7 @@ public final class MemoryEstimate {
                     case SET ->
                         ELEMENT * countElements(name.body()) + name.body().length();
                     case TIMESTAMP -> FORMAT_BYTE * name.body().length();
-                    // root of the tree
+                    // The root node of the tree.
                     case HIERARCHICAL -> LEVEL;
                 };
     }
@@ -136,7 +142,7 @@ public final class MemoryEstimate {
         return REMEMBERED + elementLength;
     }
 
-    /** Returns the bytes that do not depend on names. */
+    /** Returns the size of attachments, holders and waiters, excluding their names. */
     static long ofClaims(int attachments, int holders, int waiters) {
         return ATTACHMENT * attachments + HOLDER * holders + WAITER * waiters + (waiters > 0 ? QUEUE : 0);
     }

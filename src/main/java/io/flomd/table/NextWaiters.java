@@ -7,11 +7,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The earliest waiter of each mode that nothing in a subtree blocks. Locks and waiters above the subtree may still
- * block it. Not thread-safe.
+ * For one subtree of paths, tracks the earliest waiter of each mode that is not blocked within the subtree. Locks and
+ * waiters above the subtree may still block it. Not thread-safe.
  */
 final class NextWaiters {
-    /** Number of bits for the order of a waiter in a key, below those for the mode. */
+    /** A map key has the waiter's order in this many low bits, and its mode in the bits above. */
     private static final int ORDER_BITS = 60;
     /** Less than the order of any waiter. */
     private static final long FIRST = -1L << (ORDER_BITS - 1);

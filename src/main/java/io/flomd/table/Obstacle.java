@@ -4,7 +4,7 @@ import io.flomd.resource.ResourceName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What keeps a request from being granted.
+ * Describes why a request cannot be granted yet.
  *
  * @param resource requested name that is not free
  * @param holder first lock that blocks it; null if only earlier waiters do, or if the lock is not among those checked
@@ -17,7 +17,10 @@ public record Obstacle(
         @Nullable SessionInfo client,
         int position) {
 
-    /** Returns the client with the reason of its lock, as answers show it; empty if there is no holder. */
+    /**
+     * Returns the name of the holder and the reason for its lock, as shown to other clients, or an empty string if
+     * there is no holder.
+     */
     public String describeHolder() {
         return holder == null || client == null
                 ? ""

@@ -53,7 +53,10 @@ record Obstacles(LockTable table, Predicate<SessionId> isOwn) {
         return null;
     }
 
-    /** Counts only waiters for the same name, or for a path above or below it. */
+    /**
+     * Returns the position of the client's request in the queue, or 0 if it is not found. Only waiters for the same
+     * name, an ancestor or a descendant are counted.
+     */
     private int position(Resource resource, ResourceName name) {
         int position = 0;
         int left = MAX_POSITION;

@@ -18,15 +18,15 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects one page of a view, starting at the cursor of the query. Counts everything that it checks, even if the page
- * omits it. So the time for a page depends only on its limit.
+ * Builds one page of a view, starting at the cursor of the query. Every examined item counts against the page limit,
+ * even if it is filtered out, so the limit also bounds the time.
  */
 final class PageBuilder {
     private static final NavigableSet<ResourceName> NO_NAMES = Collections.emptyNavigableSet();
 
     private final LockTable table;
     private final ViewQuery query;
-    /** Session of the query; null if it names none, or one that does not exist. */
+    /** The session that the query selects, or null if it selects none or the session does not exist. */
     private final @Nullable Session session;
     /** The session's requests that wait for creation, by resource. */
     private final NavigableMap<ResourceName, List<CreationWait>> sessionWaits = new TreeMap<>();
@@ -127,7 +127,7 @@ final class PageBuilder {
         return name != null && name.bytesAsText().startsWith(start.bytesAsText()) ? name : null;
     }
 
-    /** Adds what belongs to one resource, after the cursor if there is one. */
+    /** Adds the holders, waiters and creation waits of one resource, starting after the cursor if there is one. */
     private void scan(ResourceName name, @Nullable ViewCursor from) {
         Resource resource = table.resources.get(name);
         if (resource != null && (from == null || from.kind() != Kind.AWAITED) && existing.contains(name)) {

@@ -14,8 +14,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A path level in the tree of a hierarchical resource. Exists while there are locks or waiters at it or below it.
- * {@link Resource} defines barriers.
+ * One node in the tree of a {@link HierarchicalResource}. It exists only while it or one of its descendants has a lock
+ * or a waiter. In this class, "here" means this node, "above" its ancestors and "below" its descendants. See
+ * {@link Resource} for the definition of a barrier.
  */
 final class PathNode {
     private static final LockMode[] MODES = LockMode.values();
@@ -33,10 +34,10 @@ final class PathNode {
     private @Nullable TreeSet<PathNode> awaitedChildren;
     /** {@linkplain Claim#order Order} of the first waiter here and below; {@link Long#MAX_VALUE} if there is none. */
     private long firstAwaited = Long.MAX_VALUE;
-    /** Orders of barriers here and below that are first in their queue. */
+    /** The {@link Claim#order} of each barrier that is at the head of its queue, for this node and its descendants. */
     private NavigableSet<Long> barriers = Collections.emptyNavigableSet();
 
-    /** Null while there are no waiters here and below. */
+    /** The next grantable waiters of this subtree, or null if it has no waiters. */
     private @Nullable NextWaiters next;
 
     PathNode(@Nullable PathNode parent, String level) {
@@ -69,7 +70,7 @@ final class PathNode {
         return awaitedChildren == null ? null : awaitedChildren.first();
     }
 
-    /** Returns the next of the parent's {@link #awaitedChildren}, or null. */
+    /** Returns the sibling that follows this node in the parent's {@link #awaitedChildren}, or null. */
     @Nullable
     PathNode nextAwaitedSibling() {
         return parent == null || parent.awaitedChildren == null ? null : parent.awaitedChildren.higher(this);
@@ -125,7 +126,7 @@ final class PathNode {
         uncount(claim.mode);
     }
 
-    /** Adds a lock to the modes that are held here, and below the nodes above. */
+    /** Counts a held mode in this node and in the subtree summaries of its ancestors. */
     void count(LockMode mode) {
         held.add(mode);
         for (PathNode above = parent; above != null; above = above.parent) {
@@ -158,7 +159,10 @@ final class PathNode {
         return modes;
     }
 
-    /** Whether an earlier barrier above or here blocks requests below. */
+    /**
+     * Whether this node or an ancestor has a barrier before the given order. Such a barrier blocks requests for all
+     * descendants.
+     */
     boolean blocksBelow(long order) {
         for (PathNode node = this; node != null; node = node.parent) {
             if (node.barrierHere() < order) {
@@ -175,12 +179,15 @@ final class PathNode {
                 && (parent == null || !parent.blocksBelow(claim.order));
     }
 
-    /** Whether an earlier barrier here or below blocks requests here. */
+    /**
+     * Whether this node or a descendant has a barrier before the given order. Such a barrier blocks requests for this
+     * node.
+     */
     boolean isBlockedBelow(long order) {
         return !barriers.isEmpty() && barriers.first() < order;
     }
 
-    /** Returns the orders of earlier barriers here and below that are first in their queue, latest first. */
+    /** Returns the entries of {@link #barriers} that are less than the given order, in descending order. */
     Iterable<Long> barriersBefore(long order) {
         return barriers.headSet(order, false).descendingSet();
     }
@@ -207,7 +214,7 @@ final class PathNode {
         updateBarrier(context);
     }
 
-    /** Returns the first waiter here and below that nothing here or below blocks, or null. */
+    /** Returns the first waiter of this subtree that is not blocked within the subtree, or null. */
     @Nullable
     Claim nextWaiter() {
         return next == null ? null : next.first();

@@ -9,13 +9,16 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Changes the order of waiters with priorities, so that everyone's turn comes and holders can finish. */
+/**
+ * Adjusts the priorities of waiters. Aging keeps low-priority requests from starving, and priority inheritance lets a
+ * holder get the further locks that it needs to finish.
+ */
 final class PriorityRules {
     private PriorityRules() {}
 
     /**
-     * Counts a grant that blocks an earlier waiter of a lower priority. After {@link LockTable#MAX_PRIORITY_GRANTS},
-     * that waiter gets the highest priority, so that everyone's turn comes.
+     * Counts a grant that blocks an earlier waiter of a lower priority. After {@link LockTable#MAX_PRIORITY_GRANTS}
+     * such grants, the longest waiter is promoted to the highest priority so that it does not starve.
      */
     static void countGrant(Claim granted, ApplyContext context) {
         Resource resource = granted.attachment.resource;
@@ -52,15 +55,16 @@ final class PriorityRules {
     static void move(List<Claim> waiters, int priority, ApplyContext context) {
         Resource resource = waiters.get(0).attachment.resource;
         waiters.forEach(waiter -> resource.dequeue(waiter, context));
-        // Forgets the waiters everywhere, because they are found by their order.
+        // Flush lazily updated indexes first. They are keyed by the order, which is about to change.
         resource.nextWaiter(context);
         waiters.forEach(waiter -> waiter.prioritize(priority));
         resource.enqueue(waiters, context);
     }
 
     /**
-     * Returns the priority of a new claim. If a lock of its session, task or request blocks a waiter with a priority,
-     * the claim inherits the next higher one: its client may need the claim before it releases that lock.
+     * Returns the priority of a new claim. If a lock of the same session, task or request blocks a waiter that has a
+     * priority, the claim inherits a priority just above that waiter's. Its client may need the claim before it can
+     * release that lock.
      */
     static int ofNewClaim(Claim claim, ApplyContext context) {
         if (context.state.level < LockTable.LEVEL_4) {
@@ -103,8 +107,8 @@ final class PriorityRules {
     }
 
     /**
-     * Whether the lock lets requests of its owner pass the waiter. A lock that has itself passed the waiter does not,
-     * because a chain of such locks could block the waiter forever.
+     * Whether holding this lock lets the holder's other requests go ahead of the waiter. A lock that was itself granted
+     * by going ahead of the waiter does not, because a chain of such locks could starve the waiter.
      */
     private static boolean entitles(Claim holder, Claim waiter) {
         return holder.canBlock()
@@ -119,8 +123,8 @@ final class PriorityRules {
     }
 
     /**
-     * Applies the rule of {@link #ofNewClaim} to the present waiters, after this one has got a priority. The caller
-     * must then grant waiters.
+     * Applies priority inheritance ({@link #ofNewClaim}) to the existing waiters after the given waiter has received a
+     * priority. The caller must grant waiters afterwards.
      */
     static void letHoldersPass(Claim blocked, ApplyContext context) {
         Resource resource = blocked.attachment.resource;
@@ -136,7 +140,7 @@ final class PriorityRules {
             }
         }
         byPriority.forEach((priority, waiters) -> move(List.copyOf(waiters.values()), priority, context));
-        // Requests of a connection that may not pass are now queued after a waiter for its locks.
+        // A request that did not inherit a priority may now be queued after a waiter that needs its session's locks.
         resource.onNewBarriers();
     }
 
@@ -156,7 +160,7 @@ final class PriorityRules {
                 if (holder.task != null && tasks.add(holder.task)) {
                     waiters.addAll(holder.attachment.session.liveCounts.waitingTasks.of(holder.task));
                 }
-                // Only a tree can have two parts of one request.
+                // Two parts of one request can be on the same resource only if it is a tree.
                 CompoundRequest compound = holder.node == null ? null : holder.compound();
                 Claim next = compound == null ? null : compound.waiter();
                 if (next != null) {

@@ -20,7 +20,7 @@ abstract sealed class QueuedResource extends Resource permits SimpleResource, Sl
     /** Returns what the claim needs, in terms of {@link Demand}. */
     abstract int demandOf(Claim claim);
 
-    /** Whether a barrier in the queue must be granted before this order. */
+    /** Whether the queue has a barrier that must be granted before a claim with the given order. */
     final boolean hasBarrierBefore(long order, ApplyContext context) {
         return queue != null && queue.hasBarrierBefore(order, context);
     }

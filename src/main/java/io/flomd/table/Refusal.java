@@ -42,9 +42,9 @@ public enum Refusal {
     NOT_COVERED(Kind.IMPOSSIBLE),
     /** The parent has {@link LockTable#MAX_CHILDREN} children. */
     TOO_MANY_CHILDREN(Kind.BUSY),
-    /** {@link LockTable#MAX_UPGRADES} requests that name locks beside them wait for the resource. */
+    /** {@link LockTable#MAX_UPGRADES} upgrade requests are already waiting for the resource. */
     TOO_MANY_UPGRADES(Kind.BUSY),
-    /** The lock under which the request was to run has ended. */
+    /** The parent lock was released, has expired or was revoked. */
     PARENT_ENDED(Kind.WAIT_ENDED);
 
     /** Meaning of a refusal for the client. */
@@ -52,13 +52,13 @@ public enum Refusal {
         /** The request may succeed later. */
         BUSY,
         ABSENT,
-        /** The request never succeeds. */
+        /** The request can never succeed. */
         IMPOSSIBLE,
         /** The table does not accept the name. */
         BAD_NAME,
         /** The client cannot open a lease. */
         NO_LEASE,
-        /** The request has waited, but no longer does. */
+        /** The request was removed from the queue without being granted. */
         WAIT_ENDED
     }
 

@@ -16,7 +16,7 @@ record RequestOutcome(LeaseStatus status, @Nullable Refusal refusal, long keptUn
     static final RequestOutcome REVOKED = new RequestOutcome(LeaseStatus.REVOKED, null, 0);
     static final RequestOutcome PARENT_ENDED = new RequestOutcome(LeaseStatus.PARENT_ENDED, null, 0);
     static final RequestOutcome FORGOTTEN = new RequestOutcome(LeaseStatus.FORGOTTEN, null, 0);
-    /** A kept lock without its time. */
+    /** The outcome of a kept lock, for callers that store its expiry time separately. */
     static final RequestOutcome KEPT = new RequestOutcome(LeaseStatus.KEPT, null, 0);
 
     private static final Map<Refusal, RequestOutcome> REFUSED = new EnumMap<>(Refusal.class);

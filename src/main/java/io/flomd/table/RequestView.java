@@ -7,7 +7,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locks of a request that has several, that runs under another lock, or under which others run. Immutable.
+ * Describes the locks of a request that has several locks, a parent lock or child locks. Immutable.
  *
  * @param isComplete whether the client has received the locks; until then, those that the request holds are provisional
  */

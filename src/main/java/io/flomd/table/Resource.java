@@ -14,11 +14,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A resource with its holders and waiters. Implements queueing, granting, release and the overtaking limit. Subclasses
- * define when a claim fits and what it takes.
+ * A named resource with its holders and waiters. This class implements queueing, granting, releasing and the overtaking
+ * limit. Subclasses define when a claim can be granted and what it consumes.
  *
- * <p>A barrier is a waiter which others after it must not overtake, because it has a priority or has reached the
- * overtaking limit.
+ * <p>A request that is compatible with the current holders may overtake earlier waiters. A <i>barrier</i> is a waiter
+ * that must not be overtaken, because it has a priority or has already been overtaken {@link TableLimit#OVERTAKES}
+ * times.
+ *
+ * <p>Barriers make it possible for a session to block itself: its request is queued after a barrier, which waits for a
+ * lock that the same session holds. {@link #refuseSelfBlockedWaits} refuses such requests.
  */
 abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource, HierarchicalResource {
     /** Maximum number of holders that are checked to find a blocker. */
@@ -42,13 +46,16 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     private List<Attachment> suspects = List.of();
     /** Whether {@link #refuseSelfBlockedWaits} must check all sessions, because there are new barriers. */
     private boolean allAreSuspects;
-    /** Source that created the resource; null if it is not counted. */
+    /**
+     * The {@linkplain SessionInfo#source() client address} that created the resource, or null if it does not count
+     * against a limit.
+     */
     @Nullable
     String source;
 
     /** Bytes of the holders' and waiters' task names and options. */
     private long textBytes;
-    /** Number of grants before waiters of a lower priority, since one of these got the highest priority. */
+    /** Number of grants that went ahead of a lower-priority waiter since the last time that a waiter was promoted. */
     int priorityGrants;
     /** Whether {@link LockTable#serveLater} is pending; false between commands. */
     boolean isServedLater;
@@ -90,7 +97,10 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
         return request.resource().type().hasModes() ? request.mode() : LockMode.EX;
     }
 
-    /** Returns the requested units, or elements if there are several; 0 for one element and for other types. */
+    /**
+     * Returns the number of requested units or set elements. Returns 0 for a single set element and for types without a
+     * quantity.
+     */
     static int effectiveQuantity(AcquireRequest request) {
         return effectiveQuantity(request.resource(), request.quantity());
     }
@@ -113,20 +123,25 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
         return true;
     }
 
-    /** Whether the claim, as the latest request, can be granted now. */
+    /** Whether a newly arrived claim can be granted now. */
     abstract boolean isGrantable(Claim claim, ApplyContext context);
 
-    /** Whether the claim cannot be granted while the holder has its lock. Of units, this is true for each holder. */
+    /** Whether the holder's lock blocks the claim. For a pool of units, every holder counts as blocking. */
     boolean blocks(Claim holder, Claim claim) {
         return holder.blocks(claim);
     }
 
-    /** Whether enough units are free for the claim. False if only {@link #blocks} can tell. */
+    /**
+     * Whether enough units are free for the claim. Returns false for types without units, where {@link #blocks}
+     * decides.
+     */
     boolean hasRoomFor(Claim claim) {
         return false;
     }
 
-    /** Whether no holder but these blocks the claim. Only for types with modes. */
+    /**
+     * Whether the claim would be compatible with all holders if the given ones were ignored. Only for types with modes.
+     */
     boolean fitsWithout(List<Claim> ignored, Claim claim) {
         throw new IllegalStateException(name + " has no modes");
     }
@@ -143,7 +158,9 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
         return next != null && next.token == token ? next : null;
     }
 
-    /** Returns the locks that must end so that the claim can be granted, newest first and no more than necessary. */
+    /**
+     * Returns the locks that must be revoked before the claim can be granted, newest first and no more than necessary.
+     */
     List<Claim> blockersOf(Claim claim) {
         List<Claim> blockers = new ArrayList<>();
         for (Claim holder : holders) {
@@ -152,7 +169,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
             }
             if (blockers.size() > LockTable.MAX_LOST_PER_COMMAND + 1
                     && name.type().hasModes()) {
-                // No take-over revokes that many.
+                // Stop early, because a takeover is not allowed to revoke this many locks.
                 break;
             }
         }
@@ -174,7 +191,10 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
                 && (excludes(claim.attachment, claim) || isBehindBarrierForOwnLock(claim, context));
     }
 
-    /** Adds the waiters of these sessions that a barrier blocks, if the barrier needs a lock of the same session. */
+    /**
+     * Adds to {@code selfBlocked} each waiter of these sessions that is queued after a barrier that waits for a lock of
+     * the same session.
+     */
     abstract void addSelfBlocked(Iterable<Attachment> sessions, ApplyContext context, List<Claim> selfBlocked);
 
     final DoublyLinkedList.Link<Attachment> addHoldingAndWaiting(Attachment attachment) {
@@ -192,10 +212,10 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     }
 
     /**
-     * Refuses waiters that are queued after a barrier that needs a lock of their own session, because they can never be
-     * granted. Then grants the waiters that only these had blocked.
+     * Refuses each waiter that is queued after a barrier that waits for a lock of the waiter's own session, because it
+     * could never be granted. Then grants any waiters that the refused ones were blocking.
      *
-     * <p>Only grants cause such waits: they give a lock to a session, or turn a waiter into a barrier.
+     * <p>This situation arises after a grant, which either gives the session a lock or turns a waiter into a barrier.
      */
     final void refuseSelfBlockedWaits(ApplyContext context) {
         while (allAreSuspects || !suspects.isEmpty()) {
@@ -206,7 +226,8 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
             suspects.forEach(attachment -> attachment.isSuspect = false);
             suspects = List.of();
             allAreSuspects = false;
-            // Nothing notifies this method when the locks that a waiter names beside it end.
+            // Skip upgrades, which may pass the barrier. Also skip compound requests that can step back instead of
+            // being refused.
             selfBlocked.removeIf(claim -> Upgrades.namesLocks(claim.compound()) || stepsBack(claim));
             if (!selfBlocked.isEmpty()) {
                 selfBlocked.sort(Comparator.comparingLong(claim -> claim.order));
@@ -278,20 +299,20 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     /** Removes a waiter from the queue. The caller must then make it a holder or call {@link #discard}. */
     abstract void dequeue(Claim claim, ApplyContext context);
 
-    /** Counts the grant as an overtaking of each earlier waiter. Not called without an overtaking limit. */
+    /** Records that the grant has overtaken each earlier waiter. It is called only if there is an overtaking limit. */
     abstract void countOvertaking(Claim claim, ApplyContext context);
 
     /**
-     * Whether a deadline has passed, or a command could not grant all waiters. Stays true until all waiters have been
-     * checked.
+     * Whether a deadline has passed, or a command could not grant all waiters. The resource stays due until all its
+     * waiters have been checked.
      */
     final boolean isDue(ApplyContext context) {
         return DeadlineQueue.isDue(deadlineMicros(), context.nowMicros);
     }
 
     /**
-     * Grants waiters in order of arrival after these claims have ended, or if the resource is due. It stays due if one
-     * command cannot grant all of them.
+     * Grants waiters in queue order if any claims were removed or the resource is due. The resource stays due if the
+     * command reaches its work limit.
      */
     final void serve(Collection<Claim> ended, ApplyContext context) {
         if (isDue(context)) {
@@ -301,12 +322,12 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
         }
     }
 
-    /** Like {@link #serve}, even if no claim has ended. */
+    /** Like {@link #serve}, but checks the waiters even if no claim was removed. */
     final void serveAll(ApplyContext context) {
         context.deadlines.schedule(this, grantWaiters(context) ? Long.MAX_VALUE : context.nowMicros);
     }
 
-    /** Returns false if one command cannot grant all waiters. */
+    /** Grants all waiters that can be granted. Returns false if the command reached its work limit first. */
     boolean grantWaiters(ApplyContext context) {
         boolean isFirst = true;
         for (Claim next = nextToGrant(context); next != null; next = nextToGrant(context)) {
@@ -332,7 +353,8 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     }
 
     /**
-     * Adds a lock to what its session holds, or removes it. A lock can move to another session.
+     * Adds a lock to the totals of its session, or subtracts it. This is separate from the totals of the resource,
+     * because a lock can move to another session.
      *
      * @param sign 1 to add, -1 to remove
      */
@@ -350,7 +372,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
         return Long.MAX_VALUE;
     }
 
-    /** Returns the work of granting waiters at a deadline, where the removal of an unused resource is 1. */
+    /** Returns the cost of granting waiters at a deadline, where removing an unused resource costs 1. */
     int serviceWork() {
         return LockTable.MAX_DEADLINES_PER_COMMAND;
     }
@@ -404,7 +426,10 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
 
     void readState(SnapshotReader in) {}
 
-    /** Adds a holder from a snapshot to what is taken here. */
+    /**
+     * Adds the lock of a holder to the usage of this resource, without choosing an element for it. Also used to restore
+     * snapshots.
+     */
     abstract void restoreHolder(Claim claim);
 
     final void grant(Claim claim, boolean immediate, ApplyContext context) {
@@ -426,7 +451,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
         CompoundRequest compound = claim.compound();
         context.emit(compound == null ? granted : new LockEffect.OfPart(granted));
         if (Upgrades.namesLocks(compound)) {
-            // The claim may have passed barriers, and made barriers of the waiters after them.
+            // An upgrade can pass existing barriers, so it may have turned the waiters after them into new barriers.
             onNewBarriers();
         }
         if (context.state.limits.get(TableLimit.OVERTAKES) >= 0) {
@@ -485,14 +510,14 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     }
 
     /**
-     * Like {@link #refuseWaiter(Claim, Refusal, ApplyContext)}, but names the client that has replaced the waiter, or
-     * the reason.
+     * Like {@link #refuseWaiter(Claim, Refusal, ApplyContext)}, but also reports the client that replaced the waiter, a
+     * reason text, or both.
      */
     final void refuseWaiter(
             Claim claim, Refusal refusal, @Nullable SessionInfo other, @Nullable String reason, ApplyContext context) {
         CompoundRequest compound = claim.compound();
         if (compound != null && compound.state == CompoundRequest.State.ENDED) {
-            // The request has had its outcome.
+            // The outcome of the compound request was already reported, so do not report a refusal as well.
             removeWaiter(claim, context);
             return;
         }

@@ -10,6 +10,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
+/** The state of one client in the table: a connection, a lease, or the internal owner of a kept lock. */
 final class Session {
     final SessionId id;
     SessionInfo info;
@@ -24,7 +25,10 @@ final class Session {
     private int locks;
 
     private final ShrinkingMap<ResourceName, Attachment> attachments = ShrinkingMap.ordered();
-    /** Resource of the last request, if it existed; stays attached when it is idle. */
+    /**
+     * The attachment to the most recently requested resource, or null. It is kept even if the session has no claim
+     * there.
+     */
     @Nullable
     Attachment lastRequested;
     /** Whether the session was ever detached from a resource. */

@@ -8,7 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Ends requests and sessions, and detaches sessions from resources. */
+/** Releases and revokes locks, closes sessions, and detaches sessions from resources. */
 final class SessionCleanup {
     private static final int DEFAULT_LIFESPAN_MILLIS = 1000;
     private static final int LINGER_MILLIS = 1000;
@@ -49,7 +49,7 @@ final class SessionCleanup {
      * Ends a session with its locks and waiting requests. If one step fails because of a bug, the others still run
      * before the exception is thrown.
      *
-     * @param resource resource with which the session broke a rule, or null
+     * @param resource the resource named in the protocol violation that closes the session, or null
      * @param reason the operator's reason, or null
      */
     void end(Session session, SessionEnd end, @Nullable ResourceName resource, @Nullable String reason) {
@@ -104,7 +104,7 @@ final class SessionCleanup {
         ResourceName name = wait.request.resource();
         CompoundRequest compound = wait.session.compound(wait.number);
         if (compound != null && compound.state == CompoundRequest.State.ENDED) {
-            // The request has had its outcome.
+            // The outcome of the compound request was already reported, so do not report a refusal as well.
             table.creationWaits.cancel(wait.session, name);
             return;
         }
@@ -114,7 +114,9 @@ final class SessionCleanup {
         table.context.emit(new LockEffect.Refused(wait.session.id, wait.number, name, wait.mode(), refusal, false));
     }
 
-    /** Revokes a lock with its children, unless it has ended. The caller must then call {@link #afterRevoking}. */
+    /**
+     * Revokes a lock with its children, unless it is no longer held. The caller must then call {@link #afterRevoking}.
+     */
     void revoke(Claim holder, String reason) {
         if (holder.attachment.resource.holder(holder.token) == holder) {
             revokeChildren(holder, reason);
@@ -138,7 +140,10 @@ final class SessionCleanup {
         }
     }
 
-    /** A provisional part is only released, because its client does not know it. Its request begins again. */
+    /**
+     * Revokes one lock. If it belongs to an incomplete compound request, the client is not notified and the request
+     * starts again.
+     */
     private void revokeAlone(Claim holder, String reason) {
         Session session = holder.attachment.session;
         CompoundRequest compound = holder.compound();
@@ -151,7 +156,7 @@ final class SessionCleanup {
             table.context.emit(new LockEffect.OfPart(revoked));
             table.compounds.lose(compound, compound.partOf(holder), LeaseStatus.REVOKED, reason);
         }
-        // A kept parent stays committed if its client has committed it.
+        // Roll back. A kept parent that its client has already committed ignores this flag.
         remove(holder, true);
         if (compound == null && session.lease != null) {
             session.lease.ended.add(holder.request, RequestOutcome.REVOKED);
@@ -169,7 +174,7 @@ final class SessionCleanup {
         }
     }
 
-    /** Ends sessions of lost nodes, as many as one command may. */
+    /** Closes the sessions of lost nodes, up to the work limit of the command. */
     void endLostSessions() {
         int ended = 0;
         while (table.sessions.hasLost() && ended < LockTable.MAX_LOST_PER_COMMAND) {
@@ -199,7 +204,8 @@ final class SessionCleanup {
 
     private void detach(Attachment attachment, Steps steps) {
         if (!attachment.session.forget(attachment)) {
-            // The session was detached when its last child there ended with a parent on another resource.
+            // The session was already detached here, when its last child lock was removed together with a parent on
+            // another resource.
             return;
         }
         List<Claim> ended = new ArrayList<>(2);

@@ -1,5 +1,6 @@
 package io.flomd.table;
 
+/** The reason why a session was closed. */
 public enum SessionEnd {
     /** The client disconnected or ended the session. */
     CLOSED,
@@ -18,7 +19,7 @@ public enum SessionEnd {
     /** The client released a sequence that it did not hold (FLoM protocol, unlock). */
     RELEASED_SEQUENCE_NOT_HELD;
 
-    /** Whether the table ended the session because it broke a rule. */
+    /** Whether the table ended the session because of a protocol violation. */
     public boolean isViolation() {
         return this == RELEASED_UNKNOWN_RESOURCE || this == RELEASED_SEQUENCE_NOT_HELD;
     }

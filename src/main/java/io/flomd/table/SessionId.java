@@ -7,9 +7,9 @@ package io.flomd.table;
  * @param counter 1, 2, 3 … on that node
  */
 public record SessionId(int nodeId, long counter) implements Comparable<SessionId> {
-    /** Node id of leases, which belong to no node; greater than that of any node. */
+    /** Reserved node id for leases, which belong to no node. It is greater than any real node id. */
     static final int LEASES = 65_536;
-    /** Node id of kept locks, whose counter is their fencing token. */
+    /** Reserved node id for the internal sessions of kept locks. Their counter is the fencing token of the lock. */
     static final int KEPT = 65_537;
 
     /** Whether this is a lease, which clients of any node may use. */

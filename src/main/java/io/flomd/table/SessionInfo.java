@@ -23,8 +23,8 @@ public record SessionInfo(
         @Nullable String process,
         long sinceMicros) {
     /**
-     * Maximum number of characters of the process. Each may take six bytes in a reply, which must have room for the
-     * rest.
+     * Maximum length of the process name. It is small because an escaped character can take six bytes, and the size of
+     * a reply is limited.
      */
     public static final int MAX_PROCESS_LENGTH = 100;
 
@@ -54,9 +54,9 @@ public record SessionInfo(
     }
 
     /**
-     * Returns the address to which limits per client apply. Of an IPv6 address, this is the first 64 bits, because a
-     * client usually has all addresses of that network. Null for clients of the Unix domain socket and for unknown
-     * addresses, which have no such limits.
+     * Returns the address to which limits per client apply. For IPv6, this is the first 64 bits, because a client
+     * usually has all addresses of that network. Null for clients of the Unix domain socket and for unknown addresses,
+     * which have no such limits.
      */
     public @Nullable String source() {
         int port = peerAddress.lastIndexOf(':');
@@ -82,15 +82,15 @@ public record SessionInfo(
     }
 
     /**
-     * Returns a copy for clients that wait for a lock that is kept after its client has ended, whose process need not
-     * be searched for.
+     * Returns a copy whose display name says that the client has exited and its lock is being kept, so that users do
+     * not search for the process.
      */
     public SessionInfo asKeeper() {
         String name = BoundedText.of(displayName(), MAX_PROCESS_LENGTH - ENDED.length());
         return identifiedAs(peerId, name + ENDED);
     }
 
-    /** Returns a copy for clients that wait for a lock, whose name includes the reason for the lock. */
+    /** Returns a copy whose display name includes the reason that the client gave for its lock. */
     public SessionInfo withReason(@Nullable String reason) {
         if (reason == null) {
             return this;

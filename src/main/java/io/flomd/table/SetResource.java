@@ -19,11 +19,11 @@ final class SetResource extends SlotResource {
     private final String[] elements;
     private final BitSet held;
     /**
-     * Index at which the search for a free element starts. Moves on by one with each grant, whichever element is
+     * Index at which the search for a free element starts. It advances by one with each grant, whichever element is
      * chosen.
      */
     private int index;
-    /** Waiters for certain elements. */
+    /** Waiters that have asked for a specific element. */
     private final ElementWaiters elementWaiters = new ElementWaiters();
 
     SetResource(ResourceName name, long order, int lifespanMillis) {
@@ -247,7 +247,10 @@ final class SetResource extends SlotResource {
         index = in.readInt();
     }
 
-    /** Waiters for one certain element of a set. Others may take the remaining elements meanwhile. Not thread-safe. */
+    /**
+     * Waiters that have asked for a specific element. They do not keep other requests from taking the remaining
+     * elements. Not thread-safe.
+     */
     private static final class ElementWaiters {
         private final AppendList<Claim> all = new AppendList<>();
         /** Queues by index of the element. */
@@ -294,7 +297,7 @@ final class SetResource extends SlotResource {
             return first;
         }
 
-        /** Returns these and the other waiters after this order, in order. */
+        /** Merges these waiters with the other waiters of the set, and returns those after the given order. */
         Iterable<Claim> after(long order, Iterable<Claim> others) {
             return () ->
                     new Merged(List.of(all.after(order, claim -> claim.order).iterator(), others.iterator()));

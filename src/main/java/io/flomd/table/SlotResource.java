@@ -8,8 +8,8 @@ import java.util.List;
 abstract sealed class SlotResource extends QueuedResource
         permits NumericResource, SetResource, SequenceResource, TimestampResource {
     /**
-     * Maximum bytes of an element in a reply. With peer id, token and the rest, the reply stays within the 1,023 bytes
-     * that FLoM clients read.
+     * Maximum bytes of an element in a reply. Together with the other attributes, the reply then stays within the 1,023
+     * bytes that FLoM clients read.
      */
     static final int MAX_ELEMENT_LENGTH = 400;
 

@@ -32,7 +32,10 @@ final class SnapshotLoader {
     private AcquireOptions nextOptions = AcquireOptions.NONE;
 
     private int nextPriority;
-    /** Where waiters have priorities, and so are not in the order in which their session made them. */
+    /**
+     * Attachments whose waiters must be sorted by arrival at the end, because the snapshot lists them in priority
+     * order.
+     */
     private final Set<Attachment> unsorted = new LinkedHashSet<>();
 
     /** Compound requests in the order of their records. */
@@ -97,7 +100,10 @@ final class SnapshotLoader {
         return table;
     }
 
-    /** Throws the same type of exception for data that is intact but inconsistent as for damaged data. */
+    /**
+     * Reads all records of a segment. Inconsistent data causes an {@link IllegalArgumentException}, just like corrupt
+     * data.
+     */
     private void readRecords(SnapshotReader in) {
         try {
             while (!in.isAtEnd()) {
@@ -157,7 +163,10 @@ final class SnapshotLoader {
         }
     }
 
-    /** Returns the order of record kinds: resources, sessions, holders and waiters, waits for creation. */
+    /**
+     * Returns the section of the snapshot in which a record kind belongs: 0 for resources, 1 for sessions, 2 for
+     * claims, and 3 for the rest.
+     */
     private static int partOf(int kind) {
         return switch (kind) {
             case TableSnapshot.MONOTONIC_TIME,

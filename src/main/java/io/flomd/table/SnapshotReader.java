@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads what {@link SnapshotWriter} wrote. For any input, it returns a value or throws
- * {@link IllegalArgumentException}, and takes no more memory than there are bytes.
+ * {@link IllegalArgumentException}, and it never allocates much more memory than the size of the input.
  */
 public final class SnapshotReader {
     private final byte[] bytes;
@@ -188,7 +188,7 @@ public final class SnapshotReader {
         return readLimits(readCount());
     }
 
-    /** Reads limits of earlier versions, which do not contain their number. */
+    /** Reads the given number of limits. Earlier formats do not store that number. */
     LockLimits readLimits(int count) {
         long[] numbers = new long[count];
         for (int i = 0; i < count; i++) {

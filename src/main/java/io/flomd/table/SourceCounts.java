@@ -4,7 +4,9 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Counts things by the {@linkplain SessionInfo#source() source} of their client. Not thread-safe. */
+/**
+ * Counts resources or leases by the {@linkplain SessionInfo#source() source address} of their client. Not thread-safe.
+ */
 final class SourceCounts {
     private final NavigableMap<String, Integer> counts = new TreeMap<>();
 
@@ -18,7 +20,10 @@ final class SourceCounts {
         return counts.getOrDefault(source, 0);
     }
 
-    /** Counts another thing, unless its source is null. Returns a text that all things of the source share. */
+    /**
+     * Increments the count of the source, unless it is null. Returns a shared instance of the string, which saves
+     * memory.
+     */
     @Nullable
     String add(@Nullable String source) {
         if (source == null) {

@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of everything in a table that the end of one lock can affect. Commands can be tried on the copy, so a preview
- * needs no rules of its own. Immutable.
+ * A copy of the part of a table that the release of one lock can affect. A dry run applies real commands to the copy,
+ * so it does not have to duplicate the rules. Immutable.
  */
 public final class TableExcerpt {
     private final List<byte[]> segments = new ArrayList<>();
@@ -66,7 +66,7 @@ public final class TableExcerpt {
         return search.run() ? new TableExcerpt(table, session, search.contents()) : null;
     }
 
-    /** Returns a new table with the copied contents, and with as much room as the original has left. */
+    /** Returns a new table with the copied contents, whose limits leave as much free capacity as the original has. */
     public LockTable restore() {
         LockTable copy = LockTable.restore(segments.iterator());
         LockLimits limits = copy.state.limits;
@@ -90,7 +90,7 @@ public final class TableExcerpt {
         private final List<Resource> resources = new ArrayList<>();
         /** Sessions with their attachments to the collected resources. */
         private final Map<Session, Collection<Attachment>> sessions = new LinkedHashMap<>();
-        /** Sessions of which all resources are collected. */
+        /** Sessions whose resources have all been added to the search. */
         private final Set<SessionId> expanded = new LinkedHashSet<>();
 
         private final NavigableMap<Long, Families.Family> families = new TreeMap<>();
@@ -142,7 +142,8 @@ public final class TableExcerpt {
             if (own != null) {
                 families.put(holder.token, own);
                 visit(holder.name.under(holder.name, holder.token));
-                // A child that first waits for another lock has no claim under its parent yet.
+                // Include the sessions of all children: a child that is still waiting for another lock has no claim
+                // under its parent yet.
                 own.childSessions().forEach(this::expand);
             }
             Families.Family ofKept = table.families.ofKeptChild(holder);

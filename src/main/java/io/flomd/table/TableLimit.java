@@ -13,12 +13,12 @@ public enum TableLimit {
     LOCKS_PER_SESSION("max-locks-per-session", 1, Integer.MAX_VALUE, 10_000),
     /**
      * How often later requests may overtake a waiter; 0 for strict order of arrival, -1 for no limit (as FLoM).
-     * Overtakings do not count while there is no limit.
+     * Overtakes are not counted while there is no limit.
      */
     OVERTAKES("max-overtakes", -1, Integer.MAX_VALUE, 16),
     /**
-     * Number of elements that a timestamp resource remembers, so that it never issues one twice, if its format can
-     * repeat. After that many, the resource grants no more.
+     * Number of issued values that a timestamp resource remembers in order to avoid duplicates, if its format can
+     * repeat. The resource grants nothing more once it reaches this limit.
      */
     TIMESTAMP_ELEMENTS("max-timestamp-elements", 1, Integer.MAX_VALUE, 100_000),
     /** Bytes of heap for all resources, holders and waiters, as {@link MemoryEstimate} computes them. */

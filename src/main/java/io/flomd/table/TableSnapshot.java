@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TableSnapshot implements Iterator<byte[]> {
     static final int VERSION = 4;
-    /** Version that is read but not written. It has no table level, and shorter client descriptions. */
+    /** Legacy version that is only read. It has no table level, and its sessions have fewer fields. */
     static final int VERSION_3 = 3;
 
     static final String TITLE = "flomd lock table";
@@ -28,40 +28,45 @@ final class TableSnapshot implements Iterator<byte[]> {
     static final int WAITER = 5;
     static final int CREATION_WAIT = 6;
     static final int END = 7;
-    /** Principal of the previous session; read but not written. */
+    /** Legacy record that is only read: the principal of the preceding session. */
     static final int PRINCIPAL = 8;
-    /** Source that created the previous resource. */
+    /** Record with the source address that created the preceding resource. */
     static final int CREATOR = 9;
-    /** Limit of resources per source; read but not written. */
+    /** Legacy record that is only read: the limit of resources per source. */
     static final int RESOURCES_PER_SOURCE = 10;
 
-    /** The node of the previous session is lost. */
+    /** Record that marks the preceding session as belonging to a lost node. */
     static final int LOST = 11;
 
-    /** Monotonic time, if it is known. */
+    /** Record with the monotonic time of the table. It is omitted if that time is 0. */
     static final int MONOTONIC_TIME = 12;
-    /** Lease of the previous session. */
+    /** Record with the lease of the preceding session. */
     static final int LEASE = 13;
-    /** Timeouts of the previous claim, if it has any. */
+    /** Record with the timeouts of the preceding claim. It is omitted if there are none. */
     static final int LEASE_REQUEST = 14;
 
     static final int ENDED_LEASE = 15;
     /**
-     * Task of the next holder, waiter or wait for creation. Of two in a row, the first is the outermost task that
-     * certainly waits.
+     * Record with the task of the next holder, waiter or creation wait. If there are two in a row, the first is
+     * {@link Claim#outermostWaiting}.
      */
     static final int TASK = 16;
-    /** Options and present priority of the next holder, waiter or wait for creation, if it has any. */
+    /**
+     * Record with the options and effective priority of the next holder, waiter or creation wait. It is omitted if
+     * there are none.
+     */
     static final int OPTIONS = 17;
-    /** Number of grants to requests with a priority, at the previous resource. */
+    /** Record with {@link Resource#priorityGrants} of the preceding resource. */
     static final int PRIORITY_GRANTS = 18;
-    /** Further elements of the previous holder. */
+    /** Record with the additional set elements of the preceding holder. */
     static final int ELEMENTS = 19;
-    /** Compound request of the previous session. Claims with its number are its parts. */
+    /**
+     * Record with a compound request of the preceding session. The claims with the same request number are its parts.
+     */
     static final int COMPOUND = 20;
-    /** Timeouts of the previous compound request, if it has any. */
+    /** Record with the timeouts of the preceding compound request. It is omitted if there are none. */
     static final int COMPOUND_TIMES = 21;
-    /** Why a request of the previous lease was refused or lost. */
+    /** Record with the reason why a request of the preceding lease was refused or lost its lock. */
     static final int END_REASON = 22;
 
     static final int FAMILY = 23;
@@ -75,10 +80,10 @@ final class TableSnapshot implements Iterator<byte[]> {
     private final SnapshotWriter out = new SnapshotWriter();
     private final Iterator<Resource> resources;
     private final Iterator<Session> sessions;
-    /** Attachments of the last session. */
+    /** Attachments of the session that was written last. */
     private Iterator<Attachment> attachments = Collections.emptyIterator();
 
-    /** Compound requests of the last session. */
+    /** Compound requests of the session that was written last. */
     private Iterator<CompoundRequest> compounds = Collections.emptyIterator();
 
     private final Iterator<Families.Family> families;
@@ -89,7 +94,7 @@ final class TableSnapshot implements Iterator<byte[]> {
     private boolean ended;
 
     /**
-     * What a snapshot has.
+     * The parts of a table that a snapshot includes.
      *
      * @param resources in order of creation
      * @param waits in order of arrival

@@ -10,23 +10,26 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A generator of unique times, with a limited number of holders and one grant per bucket of its resolution (FLoM
- * protocol, timestamp resource).
+ * Issues unique timestamps to a limited number of holders (FLoM's timestamp resource). Time is divided into
+ * <i>buckets</i> as long as the resolution of the format, and there is at most one grant per bucket.
  *
- * <p>The resource never issues an element twice. If its format alone does not ensure this, the local time must have
- * advanced, too, because it repeats when daylight saving ends. Elements of formats that repeat, such as {@code %S}, are
- * remembered.
+ * <p>The resource never issues the same text twice. Unless the format includes the UTC offset or the epoch, the local
+ * time must also have advanced, because it repeats when daylight saving time ends. For formats that repeat, such as
+ * {@code %S}, the resource remembers the values that it has issued.
  */
 final class TimestampResource extends SlotResource {
     private static final long NEVER = Long.MIN_VALUE;
-    /** Work of a grant that formats one element, or also searches for the next one. */
+    /**
+     * Cost of a grant that formats one value. {@link #SEARCH_WORK} applies if it must also search for the next unused
+     * value.
+     */
     private static final int TEXT_WORK = 4;
 
     private static final int SEARCH_WORK = 40;
-    /** Number of buckets in which the next new element is searched. */
+    /** Number of future buckets that are searched for an unused value before the resource counts as exhausted. */
     private static final int BUCKETS_AHEAD = 3600;
 
-    /** No allowed format is longer, because its codes have at most three characters each. */
+    /** Longer formats are refused without being parsed. */
     private static final int MAX_FORMAT_LENGTH = MAX_ELEMENT_LENGTH + 8 * TimestampFormat.MAX_CODES;
 
     private final TimestampFormat format;
@@ -38,12 +41,12 @@ final class TimestampResource extends SlotResource {
     private final SortedLongSet fingerprints = new SortedLongSet();
 
     private boolean exhausted;
-    /** Last formatted element; not part of the state. */
+    /** Cache of the most recently formatted value. It is not part of the snapshot. */
     private String lastText = "";
 
     private long lastTextMicros = NEVER;
     private @Nullable TableZone lastTextZone;
-    /** Number of formatted elements; not part of the state. */
+    /** Number of values that were formatted, for tests. It is not part of the snapshot. */
     int formatCount;
 
     private final long longestElementBytes;
@@ -98,7 +101,7 @@ final class TimestampResource extends SlotResource {
                 || !hasNewElementAhead(context.nowMicros, context.state);
     }
 
-    /** The limit of remembered elements and the time zone may have changed. */
+    /** Checks again whether the resource is exhausted, because the limit or the time zone may have changed. */
     @Override
     void settingsChanged(ApplyContext context) {
         exhausted = !issued.isEmpty() && isExhausted(context);
@@ -110,7 +113,7 @@ final class TimestampResource extends SlotResource {
         }
     }
 
-    /** Reserves room for the element of each waiter, and for remembering it. */
+    /** Includes room for the value that each waiter will receive, and for remembering that value. */
     @Override
     long ownBytes() {
         return super.ownBytes() + longestElementBytes * (holders.size() + 2L * waiterCount()) + rememberedBytes;

@@ -10,15 +10,15 @@ import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds barriers in a tree that wait for locks of one session. Checks these locks only once for each path with
- * barriers, so it is valid until the tree changes.
+ * Finds the barriers in a path tree that are waiting for locks of one session. It caches its results per path, so an
+ * instance must not be used after the tree has changed.
  */
 final class TreeBarriers {
     private static final long NONE = Long.MAX_VALUE;
 
     private final HeldPaths held;
     private final ApplyContext context;
-    /** {@linkplain Claim#order Order} of the first such barrier on each path. */
+    /** For each visited path, the {@link Claim#order} of the first barrier that waits for the session. */
     private final ShrinkingMap<PathNode, Long> firstAt = new ShrinkingMap<>();
 
     TreeBarriers(Attachment holder, ApplyContext context) {
@@ -26,7 +26,10 @@ final class TreeBarriers {
         this.context = context;
     }
 
-    /** Returns the order of the first such barrier on, above or below the path, but at most the given one. */
+    /**
+     * Returns the order of the first barrier that waits for the session on the path, an ancestor or a descendant. The
+     * result is at most {@code before}.
+     */
     long firstAround(PathNode path, long before) {
         long first = Math.min(before, firstAtOrAbove(path));
         Deque<PathNode> within = new ArrayDeque<>();
@@ -45,7 +48,10 @@ final class TreeBarriers {
         return first;
     }
 
-    /** Returns the order of the first such barrier on or above the path; {@link Long#MAX_VALUE} if there is none. */
+    /**
+     * Returns the order of the first barrier that waits for the session on or above the path; {@link Long#MAX_VALUE} if
+     * there is none.
+     */
     long firstAtOrAbove(PathNode path) {
         long first = NONE;
         for (PathNode node = path; node != null; node = node.parent) {
@@ -70,8 +76,8 @@ final class TreeBarriers {
     }
 
     /**
-     * Finds the modes that are compatible with a session's locks in a tree. Remembers those of each path, so it is
-     * valid only until the locks change.
+     * Finds the modes that are compatible with a session's locks in a tree. It caches its results per path, so an
+     * instance must not be used after the locks have changed.
      */
     static final class HeldPaths {
         private static final int ALL = -1;

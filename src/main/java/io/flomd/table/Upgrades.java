@@ -7,15 +7,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Grants requests that name locks of their own task {@linkplain Compound#beside beside them}, which do not block them.
- * Such a request waits in the ordinary queue. The queue knows nothing of this exception, so each grant also checks the
- * few waiters here.
+ * Grants upgrade requests. An upgrade names locks that its task already holds ({@link Compound#beside}), and these
+ * locks do not block it. It waits in the ordinary queue, which is unaware of this exception. This class therefore
+ * tracks the waiting upgrades, and they are checked in addition to the queue whenever waiters are granted.
  */
 final class Upgrades {
     /** Maximum number of earlier waiters that are checked for a barrier. */
     private static final int MAX_CHECKED = 64;
 
-    /** Waiters by the order of their resource, and by arrival. */
+    /** Waiting upgrades, by the creation number of their resource and then by arrival. */
     private final NavigableMap<Long, NavigableMap<Long, Claim>> waiters = new TreeMap<>();
 
     /** Whether a request of this task may name the lock as its own. */
@@ -43,7 +43,7 @@ final class Upgrades {
         return !ownLocks(claim).isEmpty();
     }
 
-    /** Whether the claim names own locks, and only those keep it from being granted. */
+    /** Whether the claim is an upgrade that is blocked by nothing but the locks of its own task. */
     static boolean isGrantable(Claim claim, ApplyContext context) {
         List<Claim> own = ownLocks(claim);
         return !own.isEmpty()
@@ -75,7 +75,7 @@ final class Upgrades {
         return null;
     }
 
-    /** Whether the claim could not wait, because its resource has as many such waiters as it may. */
+    /** Whether the claim is an upgrade and its resource already has the maximum number of waiting upgrades. */
     boolean isFull(Claim claim) {
         NavigableMap<Long, Claim> ofResource = waiters.get(claim.attachment.resource.order);
         return ofResource != null && ofResource.size() >= LockTable.MAX_UPGRADES && namesLocks(claim.compound());
@@ -85,7 +85,7 @@ final class Upgrades {
         return compound != null && !compound.beside().isEmpty();
     }
 
-    /** Records a new waiter if its request names locks beside it. */
+    /** Records a new waiter if it is an upgrade. */
     void add(Claim waiter, CompoundRequest compound) {
         if (namesLocks(compound)) {
             waiters.computeIfAbsent(waiter.attachment.resource.order, order -> new TreeMap<>())

@@ -68,8 +68,8 @@ public record ViewQuery(
     }
 
     /**
-     * Returns the query for the page after this one, to read all resources and then all requests that wait for
-     * creation; null if there is none.
+     * Returns the query for the next page, or null after the last page. After the last page of resources, it continues
+     * with the requests that wait for creation.
      */
     public @Nullable ViewQuery next(LockPage page) {
         ViewCursor place = page.next();

@@ -13,13 +13,15 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waiters of one resource or path, in {@linkplain Claim#order order}.
+ * The waiters of one resource or path, sorted by {@link Claim#order}.
  *
- * <p>Adding, removing, searching by demand and counting overtakings take logarithmic time. Only adding before others,
- * which needs a priority, takes linear time, however many are added together. Waiters are in an array. Trees of
- * summaries find the first waiter whose demand an offer meets, or does not meet. A tree of sums counts how often each
- * waiter was overtaken. A grant overtakes all earlier waiters, so no waiter has a higher count than the one before it.
- * Not thread-safe.
+ * <p>The waiters are stored in an array, and a removed waiter leaves an empty slot. A segment tree over the slots
+ * summarizes their {@linkplain Demand demands}, so the first waiter that an offer satisfies is found in logarithmic
+ * time. A Fenwick tree counts how often each waiter was overtaken. A grant overtakes all earlier waiters, so the counts
+ * never increase along the queue, and the barriers (see {@link Resource}) are always at its front.
+ *
+ * <p>Appending, removing and counting an overtake also take logarithmic time. Inserting before other waiters, which
+ * happens only with priorities, takes linear time per batch. Not thread-safe.
  */
 final class WaitQueue {
     private static final int INITIAL_CAPACITY = 8;
@@ -31,13 +33,16 @@ final class WaitQueue {
     private long[] orders = new long[INITIAL_CAPACITY];
 
     /**
-     * Binary tree of demands. The second half of the array contains the slots, and each earlier node combines two
-     * others.
+     * Segment tree of demands. The second half of the array has one leaf per slot, and node {@code i} combines nodes
+     * {@code 2i} and {@code 2i + 1}.
      */
     private int[] summaries;
-    /** Like {@link #summaries}, but of complements of units. For modes, both are the same array. */
+    /**
+     * Like {@link #summaries}, but stores complements, so that it finds the largest demand for units. For modes, it is
+     * the same array.
+     */
     private int[] largest;
-    /** Fenwick tree, in which an overtaking is added at the last slot that it affects. */
+    /** Fenwick tree of overtakes. Each overtake is recorded once, at the slot of the last waiter that it affects. */
     private int[] overtakes = new int[INITIAL_CAPACITY + 1];
 
     private int totalOvertakes;
@@ -45,7 +50,10 @@ final class WaitQueue {
     private int tail;
     private int size;
 
-    /** Index of a waiter in slot 0. It changes instead of all indexes when the waiters move together. */
+    /**
+     * The {@link Claim#queueIndex} that corresponds to slot 0. Changing it shifts all waiters without updating each of
+     * them.
+     */
     private int firstIndex = MIDDLE_INDEX;
 
     WaitQueue(Demand demand) {
@@ -110,7 +118,7 @@ final class WaitQueue {
         place(waiter);
     }
 
-    /** Puts the waiter into the next slot. */
+    /** Puts the waiter into the slot at the tail of the queue. */
     private void place(Claim waiter) {
         place(waiter, tail++);
     }
@@ -126,8 +134,8 @@ final class WaitQueue {
     }
 
     /**
-     * Places a waiter with a priority, without its demand. Only earlier waiters move, which usually are few. They have
-     * priorities too, so their counts of overtakings do not matter.
+     * Inserts a waiter that has a priority; the caller must set its demand. Only the waiters in front of it are moved.
+     * They also have priorities, so their overtake counts do not matter.
      */
     private void insert(Claim waiter) {
         if (freeSlotBefore(slotAfter(waiter.order)) < 0) {
@@ -143,7 +151,7 @@ final class WaitQueue {
         place(waiter, slot);
     }
 
-    /** Returns -1 if there is none. */
+    /** Returns the nearest empty slot before the given one, or -1 if there is none. */
     private int freeSlotBefore(int slot) {
         int free = slot - 1;
         while (free >= 0 && waiters[free] != null) {
@@ -152,7 +160,7 @@ final class WaitQueue {
         return free;
     }
 
-    /** Moves all waiters, of which the first one is in slot 0, towards the end. */
+    /** Shifts all waiters towards the end of the arrays, to create empty slots before the first one. */
     private void makeRoomInFront() {
         int old = waiters.length;
         if (firstIndex < MIDDLE_INDEX / 2 || (size <= old / 2 && tail > old / 4 * 3)) {
@@ -213,7 +221,7 @@ final class WaitQueue {
         return firstWanted(summaries, demand.summaryOf(offer));
     }
 
-    /** Counts one overtaking for each waiter before this order. */
+    /** Records one overtake for each waiter that comes before the given order. */
     void overtake(long order) {
         if (size == 0) {
             return;
@@ -255,7 +263,8 @@ final class WaitQueue {
         int capacity = waiters.length;
         int node = capacity + slot;
         while (summaries[node] == demand.none()) {
-            // Climb to the next subtree on the left, and descend into it. The first waiter is there, or further left.
+            // Move to the next subtree on the left. The loop terminates, because the head of the queue is at or before
+            // the starting slot.
             while ((node & 1) == 0) {
                 node /= 2;
             }
@@ -292,7 +301,8 @@ final class WaitQueue {
     /** Sets how often the last waiter was overtaken. Used while a snapshot is restored, first waiter first. */
     void restoreOvertakesOfLast(int count) {
         int slot = tail - 1;
-        // An overtaking at this slot also counts for earlier waiters, which have theirs already.
+        // An overtake at this slot also applies to all earlier waiters. Their counts are already restored, so cancel it
+        // out for them.
         addOvertakes(slot, count);
         if (slot > 0) {
             addOvertakes(slot - 1, -count);
@@ -310,7 +320,7 @@ final class WaitQueue {
         }
     }
 
-    /** Waiters keep their slots, so that none of them is touched. */
+    /** Doubles the capacity. All waiters keep their slots, so none of them needs an update. */
     private void grow() {
         int capacity = waiters.length;
         int[] oldSummaries = summaries;
@@ -327,7 +337,7 @@ final class WaitQueue {
     /**
      * Moves the waiters to the start of new arrays, in linear time.
      *
-     * @param added others in order, which are placed among them without their demands
+     * @param added sorted new waiters to merge in; the caller must set their demands
      */
     private void move(int capacity, List<Claim> added) {
         @Nullable Claim[] oldWaiters = waiters;
@@ -380,7 +390,7 @@ final class WaitQueue {
         return demand == Demand.UNITS ? emptyTree(waiters.length) : summaries;
     }
 
-    /** Computes both trees from their slots. */
+    /** Rebuilds both segment trees from their leaves. */
     private void rebuildTrees() {
         int capacity = waiters.length;
         if (largest != summaries) {

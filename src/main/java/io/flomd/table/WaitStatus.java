@@ -5,16 +5,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Whether a request is in a deadlock, or may get into one.
  *
- * @param deadlock cycle whose latest request this is; null if none was found
+ * @param deadlock the cycle in which this is the newest request; null if none was found
  */
 public record WaitStatus(@Nullable Deadlock deadlock, Risk risk) {
-    /** Event that may still close such a cycle. */
+    /** What could still put the request into a deadlock cycle. */
     public enum Risk {
-        /** Nothing, or the request does not wait. */
+        /** The request cannot get into a cycle, or is no longer waiting. */
         NONE,
-        /** The grant of a lock to a connection that waits for another one. */
+        /** A cycle could form if the request's connection is granted another lock while it waits. */
         POSSIBLE,
-        /** The overtaking limit, or a cycle already exists. */
+        /** A cycle exists, or could form once an earlier waiter reaches the overtaking limit. */
         CERTAIN,
         /** The search took more than {@link LockTable#MAX_DEADLOCK_STEPS} steps. */
         UNKNOWN

@@ -8,9 +8,12 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Waiting requests by task, and by each task around it. Not thread-safe. */
+/** Indexes each waiting request by its task and by all tasks that enclose that task. Not thread-safe. */
 final class WaitingTasks {
-    /** By arrival number, so that the order is equal on all nodes and in a restored table. */
+    /**
+     * The requests of each task are sorted by arrival, so that their order is the same on all nodes and after a
+     * restore.
+     */
     private final ShrinkingMap<String, NavigableMap<Long, Claim>> byTask = new ShrinkingMap<>();
 
     void add(Claim waiter) {
@@ -44,8 +47,9 @@ final class WaitingTasks {
     }
 
     /**
-     * Records that the task makes another request. So it has abandoned its earlier one, even if the table does not know
-     * this yet. The tasks around it no longer wait for earlier requests of other tasks within them.
+     * Records that the task has made a new request. A task waits for only one request at a time, so it must have
+     * abandoned its earlier one, even if that is still queued. Likewise, the enclosing tasks are no longer waiting for
+     * earlier requests of their other nested tasks.
      */
     void onNewRequest(@Nullable String task, MemoryAccount memory) {
         for (Claim earlier : List.copyOf(of(task))) {
@@ -60,7 +64,7 @@ final class WaitingTasks {
         }
         for (String around = task; around != null; around = TaskName.outerOf(around)) {
             NavigableMap<Long, Claim> waiters = byTask.get(around);
-            // The task has continued after all requests before this one.
+            // Only the last request needs an update. The earlier ones were updated when their successors arrived.
             Claim last = waiters == null ? null : waiters.lastEntry().getValue();
             if (last != null && last.task != null && waits(around, last)) {
                 int end = last.task.indexOf(TaskName.SEPARATOR, around.length() + 1);
@@ -70,7 +74,7 @@ final class WaitingTasks {
         }
     }
 
-    /** The next parts of a compound request have the same relation to the task as this one. */
+    /** Copies the task information to the compound request, if there is one, so that its later parts inherit it. */
     private static void updateCompound(Claim waiter) {
         CompoundRequest compound = waiter.compound();
         if (compound != null) {
@@ -79,7 +83,10 @@ final class WaitingTasks {
         }
     }
 
-    /** Whether the task certainly waits for this request, which is its own or of a task within it. */
+    /**
+     * Whether the task is known to wait for the request. The request must belong to the task or to one of its nested
+     * tasks.
+     */
     static boolean waits(String task, Claim request) {
         return request.outermostWaiting == null || task.length() >= request.outermostWaiting.length();
     }

@@ -2,7 +2,7 @@ package io.flomd.text;
 
 import java.nio.charset.StandardCharsets;
 
-/** Text from clients, cut to a maximum length. It does not change when it is encoded as UTF-8 and decoded again. */
+/** Truncates text from clients to a maximum length. The result survives a round trip through UTF-8 unchanged. */
 public final class BoundedText {
     public static final int MAX_LENGTH = 255;
 

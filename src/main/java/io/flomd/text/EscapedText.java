@@ -3,7 +3,7 @@ package io.flomd.text;
 import java.util.HexFormat;
 
 /**
- * Makes text from outside safe for logs, tables and terminals: a single line without characters that move the cursor,
+ * Makes untrusted text safe for logs, tables and terminals: a single line without characters that move the cursor,
  * change the direction of writing or are invisible.
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
@@ -18,7 +18,10 @@ public final class EscapedText {
         return converted(text, true);
     }
 
-    /** Replaces these characters by question marks, so that the result may be escaped again. */
+    /**
+     * Replaces the characters that {@link #of} would escape with question marks. Escaping the result again does not
+     * change it.
+     */
     public static String plain(String text) {
         return converted(text, false);
     }

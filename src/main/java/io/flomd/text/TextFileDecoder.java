@@ -12,7 +12,7 @@ public final class TextFileDecoder {
     /** Replacement for bytes that cannot be decoded. */
     public static final char DAMAGED = '\uFFFD';
 
-    /** Typographic quotation marks; the two of a pair differ. */
+    /** Typographic quotation marks, whose opening and closing characters differ. */
     private static final String PRINTED_QUOTES = "\u201c\u201d\u201e\u2018\u2019\u201a\u00ab\u00bb";
 
     private TextFileDecoder() {}
@@ -30,8 +30,8 @@ public final class TextFileDecoder {
     }
 
     /**
-     * Whether the text has quotation marks at both ends. Files whose syntax has no quotes keep them, which users seldom
-     * intend.
+     * Whether the text has quotation marks at both ends. In a file format without quoting, they would become part of
+     * the value, which is rarely intended.
      */
     public static boolean isQuoted(String text) {
         int last = text.length() - 1;

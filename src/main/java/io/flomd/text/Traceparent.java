@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */
 public final class Traceparent {
-    /** The header with a zero for each hexadecimal digit. A trace or step of zeros only is invalid. */
+    /**
+     * Template of the header, with a zero for each hexadecimal digit. A trace id or parent id that is all zeros is
+     * invalid.
+     */
     private static final String FORM = "00-00000000000000000000000000000000-0000000000000000-00";
 
     private static final int TRACE = 3;

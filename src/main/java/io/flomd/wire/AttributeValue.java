@@ -33,7 +33,7 @@ record AttributeValue(byte[] bytes, int from, int to) {
         if (negative || (i < to && bytes[i] == '+')) {
             i++;
         }
-        // Count downwards, because there is one more negative number than positive ones.
+        // Accumulate a negative value, because Long.MIN_VALUE has no positive counterpart.
         long value = 0;
         for (; i < to && bytes[i] >= '0' && bytes[i] <= '9'; i++) {
             int digit = bytes[i] - '0';

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.Base64;
 
 /**
- * Decodes resource names from base64 as leniently as the original: skips other characters, and accepts missing padding
- * and several padded texts in a row.
+ * Decodes resource names from base64 as leniently as the original FLoM: skips other characters, and accepts missing
+ * padding and several padded texts in a row.
  */
 final class Base64Name {
     private static final int SKIPPED = -1;

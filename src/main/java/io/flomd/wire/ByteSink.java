@@ -3,6 +3,7 @@ package io.flomd.wire;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
+/** A growing byte buffer for encoding one message. */
 final class ByteSink {
     private static final int USUAL_MESSAGE_BYTES = 256;
 

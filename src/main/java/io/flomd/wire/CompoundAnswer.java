@@ -6,7 +6,7 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an answer adds for a request with {@link CompoundAttributes}.
+ * The additional attributes of an answer to a request with {@link CompoundAttributes}.
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  *

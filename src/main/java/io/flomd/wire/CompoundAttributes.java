@@ -27,7 +27,8 @@ public record CompoundAttributes(List<Part> parts, List<Long> beside, boolean do
      * One lock. See {@link FlomMessage.LockRequest} for the components that both have.
      *
      * @param element element of a set that the part needs; null for any
-     * @param under token of a held lock or secret of a lease, after {@code ?} if it need not hold the name; or null
+     * @param under the parent lock, as a fencing token or a lease secret, or null. A leading {@code ?} makes the parent
+     *     optional
      */
     public record Part(
             String name,

@@ -22,7 +22,7 @@ final class FastRequestParser {
     private boolean unexpected;
     /** Last machine id, which a client repeats with each request. */
     private String peerId = "";
-    /** Element {@code session} with that id. */
+    /** The encoded {@code session} element for {@link #peerId}. */
     private byte[] session = Bytes.ascii("<session peerid=\"\"/>");
 
     /**

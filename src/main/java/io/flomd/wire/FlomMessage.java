@@ -17,7 +17,7 @@ public sealed interface FlomMessage {
     /**
      * Returns the verb on the wire: 1 lock, 2 unlock, 3 ping, 4 discover, 5 management.
      *
-     * @deprecated the type of the message says the same
+     * @deprecated use the type of the message instead
      */
     @Deprecated
     default int verb() {
@@ -50,9 +50,9 @@ public sealed interface FlomMessage {
      * @param tokenWanted whether the client wants a fencing token
      * @param process name of the client's program; null if missing
      * @param traceparent see {@link Traceparent}; null if missing or invalid
-     * @param lease null for a request of the connection
+     * @param lease null if the request does not belong to a lease
      * @param task see {@link TaskName}; null if missing or invalid
-     * @param options null if there are none; the quantity of a set counts only with them
+     * @param options null if there are none. The quantity of a set is ignored unless options are present
      */
     record LockRequest(
             @Nullable String peerId,
@@ -252,7 +252,7 @@ public sealed interface FlomMessage {
     }
 
     /**
-     * unlock_8: a client releases a lock. Only locks of leases are answered.
+     * unlock_8: a client releases a lock. The server answers only if the lock belongs to a lease.
      *
      * @param request number of the lock in its lease (flomd's extension); 0 for a lock of the connection
      */

@@ -40,7 +40,7 @@ public record LeaseReplyAttributes(
     /** Refused because the cluster does not know compound requests until all its nodes are upgraded. */
     public static final String UNSUPPORTED = "unsupported";
 
-    /** The lease is open, but has lost locks that its client has left in it. */
+    /** The lease is open, but it has lost locks that its client acquired and left with the lease. */
     public static final String LOST = "lost";
 
     /** Reason of a waiting request that an operator has removed from its queue. */

@@ -7,15 +7,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  *
- * @param secret secret of the lease, also for the following messages; null for the connection's last lease
+ * @param secret secret of the lease, or null to use the lease that this connection named last
  * @param ttlMillis time that the lease lives without a heartbeat; opens the lease if necessary. 0 ends the lease, null
  *     only renews it
  * @param request number of the request in its lease; 0 if the message concerns only the lease
  * @param limitMillis maximum time that the request may wait
  * @param holdMillis time after which the lock ends by itself
  * @param keepMillis minimum time for which no other client gets the lock, even after its release
- * @param isDetached whether the message is about locks that a client has left in the lease. A shorter {@code ttlMillis}
- *     then shortens the lease, and the answer tells if locks are lost
+ * @param isDetached whether the message concerns locks that stay with the lease after their client has exited. A
+ *     shorter {@code ttlMillis} then shortens the lease, and the answer reports any lost locks
  */
 public record LeaseRequestAttributes(
         @Nullable String secret,
@@ -25,7 +25,7 @@ public record LeaseRequestAttributes(
         long holdMillis,
         long keepMillis,
         boolean isDetached) {
-    /** Stands for an invalid number, so that the server can answer and need not close the connection. */
+    /** Represents an invalid number, so that the server can send an error instead of closing the connection. */
     public static final long NO_NUMBER = Long.MIN_VALUE;
 
     public LeaseRequestAttributes(

@@ -61,7 +61,7 @@ enum MarkupName {
     private static final MarkupName[][] BY_LENGTH = byLength();
 
     private final String spelling = name().toLowerCase(Locale.ROOT);
-    /** Begins this attribute after another one of the same element. */
+    /** The bytes that close the value of the previous attribute and open the value of this one. */
     @SuppressWarnings("ImmutableEnumChecker") // writers only read the array
     final byte[] attribute = Bytes.ascii("\" " + spelling + "=\"");
 
@@ -90,7 +90,7 @@ enum MarkupName {
     private static MarkupName[][] byLength() {
         MarkupName[][] names = new MarkupName[12][];
         for (int length = 0; length < names.length; length++) {
-            // Without a stream, the flom command reads its first message some milliseconds earlier.
+            // A loop instead of a stream saves the flom command several milliseconds at startup.
             List<MarkupName> ofLength = new ArrayList<>();
             for (MarkupName name : values()) {
                 if (name != UNKNOWN && name.spelling.length() == length) {

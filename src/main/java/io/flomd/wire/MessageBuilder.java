@@ -87,7 +87,7 @@ final class MessageBuilder {
         }
     }
 
-    /** The value is valid UTF-8 without entities. */
+    /** Adds an attribute. The value must be valid UTF-8 whose entities are already replaced. */
     void attribute(byte[] bytes, int nameFrom, int nameTo, byte[] value, int valueFrom, int valueTo)
             throws MalformedMessageException {
         MarkupName attribute = MarkupName.of(bytes, nameFrom, nameTo);
@@ -200,7 +200,7 @@ final class MessageBuilder {
                         : null);
     }
 
-    /** A request with neither a secret nor a number belongs to the connection, not to a lease. */
+    /** Returns the lease attributes, or null if the request has neither a lease secret nor a request number. */
     private @Nullable LeaseRequestAttributes leaseRequest() {
         String secret = text(LEASE);
         Long ttlMillis = values.containsKey(TTL) ? (Long) exact(TTL) : null;
@@ -231,7 +231,7 @@ final class MessageBuilder {
         return values.containsKey(NAME) ? name() : null;
     }
 
-    /** 0 is invalid, because it stands for a missing number. */
+    /** Returns the request number. An explicit 0 is invalid, because 0 means that the attribute is missing. */
     private long requestNumber() {
         long number = exact(REQUEST);
         return number == 0 && values.containsKey(REQUEST) ? LeaseRequestAttributes.NO_NUMBER : number;

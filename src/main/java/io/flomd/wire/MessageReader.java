@@ -21,7 +21,10 @@ public final class MessageReader {
     private static final byte[] END = MessageWriter.END;
     private static final byte[] EMPTY = {};
     private static final int FIRST_BUFFER_BYTES = 256;
-    /** First byte of a TLS client, which would wait for an answer for ever. */
+    /**
+     * First byte of a TLS handshake. It is rejected at once, because a TLS client would otherwise wait forever for an
+     * answer.
+     */
     private static final byte TLS_HANDSHAKE = 22;
 
     private int maxMessageBytes;
@@ -31,7 +34,7 @@ public final class MessageReader {
     private byte[] buffer = EMPTY;
 
     private int buffered;
-    /** Number of bytes of {@link #END} that were matched last. */
+    /** Number of leading bytes of {@link #END} that the input read so far ends with. */
     private int matched;
 
     private @Nullable MalformedMessageException failure;
@@ -80,7 +83,7 @@ public final class MessageReader {
     /**
      * Returns the next message, or null if more bytes are needed.
      *
-     * @throws MalformedMessageException at each call after the last message before a malformed one
+     * @throws MalformedMessageException on every call once all messages before a malformed one have been returned
      */
     public @Nullable FlomMessage next() throws MalformedMessageException {
         FlomMessage message = messages.poll();
@@ -147,7 +150,7 @@ public final class MessageReader {
         return to;
     }
 
-    /** Returns the index after the end mark; the limit if there is none. */
+    /** Returns the index after the closing tag of the message, or the limit if the tag is not found. */
     private int endOfMessage(byte[] bytes, int from, int limit) {
         int at = from;
         while (at < limit && matched < END.length) {
@@ -155,7 +158,8 @@ public final class MessageReader {
             if (b == END[matched]) {
                 matched++;
             } else {
-                // Only the first byte of the mark is '<', so after a mismatch only a new mark can begin.
+                // The closing tag has a '<' only as its first byte, so after a mismatch the search can restart at the
+                // next '<'.
                 matched = b == '<' ? 1 : 0;
                 while (matched == 0 && at < limit && bytes[at] != '<') {
                     at++;

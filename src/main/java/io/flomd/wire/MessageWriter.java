@@ -132,10 +132,10 @@ public final class MessageWriter {
     }
 
     private static void lockRequest(ByteSink sink, FlomMessage.LockRequest request) {
-        // A question for the holder has the attributes of the lock that it asks about.
+        // A name with a leading '?' queries the holder of a lock, and is sent with the attributes of that lock's type.
         String text = request.name();
         ResourceName name = ResourceName.ofBytesAsText(text.startsWith("?") ? text.substring(1) : text);
-        // An invalid name is for the server to refuse.
+        // An invalid name is sent as it is, and the server refuses it.
         ResourceType type = name == null ? ResourceType.SIMPLE : name.type();
         sink.put(LOCK_8);
         LeaseRequestAttributes lease = request.lease();

@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  *
- * @param priority {@link LeaseRequestAttributes#NO_NUMBER} if it is no number
- * @param group null if missing, like all texts
+ * @param priority {@link LeaseRequestAttributes#NO_NUMBER} if it is not a number
+ * @param group label of the request's group. This and the other strings are null if missing
  * @param element element of a set that the request needs
  * @param reason human-readable text
- * @param waitedMillis how long the client has waited elsewhere; {@link LeaseRequestAttributes#NO_NUMBER} if it is no
- *     number
+ * @param waitedMillis how long the client has already waited on other servers; {@link LeaseRequestAttributes#NO_NUMBER}
+ *     if it is not a number
  * @param compound null for a plain request
  */
 public record OptionAttributes(

@@ -3,14 +3,14 @@ package io.flomd.wire;
 import java.util.Arrays;
 
 /**
- * Encodes answers that differ only in their fencing token. All other bytes are made once. Thread-safe.
+ * Encodes answers that differ only in their fencing token. The other bytes are encoded once and reused. Thread-safe.
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */
 public final class TokenAnswers {
     private static final int TAIL = MessageWriter.CLOSE.length + MessageWriter.END.length;
 
-    /** Answer with a token of one digit, which is its last attribute. */
+    /** The encoded answer with a one-digit token, which is its last attribute. */
     private final byte[] ofOneDigit;
 
     public TokenAnswers(FlomMessage.LockAnswer answer) {

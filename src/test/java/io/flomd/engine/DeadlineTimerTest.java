@@ -12,10 +12,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-/** When the engine is called back. */
+/** Tests when the timer calls the engine back. */
 class DeadlineTimerTest {
     @Test
-    void aDeadlineThatCouldNotBeSetDoesNotKeepTheNextFromBeingMet() throws InterruptedException {
+    void firesNextDeadlineAfterSchedulingHasFailed() throws InterruptedException {
         AtomicBoolean fails = new AtomicBoolean(true);
         DeadlineTimer timer = new DeadlineTimer(() -> {
             if (fails.get()) {
@@ -36,13 +36,13 @@ class DeadlineTimerTest {
     }
 
     @Test
-    void theEarlierOfTwoDeadlinesCountsThatAreSetAtTheSameTime() throws InterruptedException {
+    void keepsEarlierDeadlineWhenTwoAreSetConcurrently() throws InterruptedException {
         AtomicLong nowMicros = new AtomicLong();
         AtomicReference<DeadlineTimer> timer = new AtomicReference<>();
         Thread other = new Thread(() -> timer.get().set(3_600_000_000L));
         timer.set(new DeadlineTimer(() -> {
             if (other.getState() == Thread.State.NEW) {
-                // The other thread still sees no deadline, and gets in when this one is set.
+                // The other thread sees no deadline yet, and enters the timer after this deadline has been set.
                 other.start();
                 await().until(() -> other.getState() == Thread.State.BLOCKED);
             }
@@ -60,9 +60,9 @@ class DeadlineTimerTest {
         }
     }
 
-    /** A clock that runs quicker than the timers of this machine as much as it may. */
+    /** Assumes a clock that runs as fast as slewing allows, compared with the JDK's timers. */
     @Test
-    void noNapIsLongerThanTheWayOfAQuickClockAndFewLeadToAnyDeadline() {
+    void neverOversleepsFastClockAndWakesOnlyFewTimes() {
         for (long left = 1; left < 10_000_000_000L; left = left * 3 + 1) {
             int naps = 0;
             long now = 0;
@@ -77,10 +77,10 @@ class DeadlineTimerTest {
     }
 
     @Test
-    void itCallsBackOnlyWhenTheClockThatMayBeSlowerIsThere() throws InterruptedException {
+    void firesOnlyWhenSlowClockReachesDeadline() throws InterruptedException {
         AtomicLong nowMicros = new AtomicLong();
         AtomicInteger looks = new AtomicInteger();
-        // Each look sees a tenth of a millisecond more, as a clock would that nearly stands.
+        // Simulates a very slow clock: each reading advances it by only a tenth of a millisecond.
         DeadlineTimer timer = new DeadlineTimer(() -> {
             looks.incrementAndGet();
             return nowMicros.getAndAdd(100);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What closes a deadlock, and how soon it is ended or reported. Each client is named after its task. */
+/** Tests which events form a deadlock, and how soon it is resolved or reported. Each client is named after its task. */
 class DeadlockCandidatesTest implements DeadlockDetector.Listener {
     private static final Duration SOON = Duration.ofMillis(100);
     private static final Duration LOOK = Duration.ofMillis(10);
@@ -94,10 +94,10 @@ class DeadlockCandidatesTest implements DeadlockDetector.Listener {
         throw new IllegalStateException("there is not so much to look at");
     }
 
-    /** Before level 3 of the table, the command may refuse the latest request of the other one first. */
+    /** Below table level 3, the command may first refuse the newest request of the other deadlock. */
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4})
-    void twoDeadlocksThroughOneRequest(int level) {
+    void resolvesTwoDeadlocksThatShareOneRequest(int level) {
         engine = engine(level);
         candidates = new DeadlockCandidates(
                 watch, engine, DeadlockDetector.Action.END, this, DeadlockCandidates.MAX_POSSIBLE);
@@ -115,7 +115,7 @@ class DeadlockCandidatesTest implements DeadlockDetector.Listener {
     }
 
     @Test
-    void theLastAllowedOvertakingClosesOne() {
+    void detectsDeadlockFormedWhenWaiterReachesOvertakingLimit() {
         ask("late", "z", LockMode.EX);
         ask("holder", "x", LockMode.CR);
         ask("other", "x", LockMode.CW);
@@ -132,10 +132,10 @@ class DeadlockCandidatesTest implements DeadlockDetector.Listener {
                         + "early waits for 'x', which holder has");
     }
 
-    /** Three requests are looked at again until then. */
+    /** Three requests remain candidates until the grant forms the cycle. */
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void aGrantToAConnectionThatWaitsClosesOne(int maxPossible) {
+    void detectsDeadlockFormedByGrantToWaitingConnection(int maxPossible) {
         candidates = new DeadlockCandidates(watch, engine, DeadlockDetector.Action.END, this, maxPossible);
         ask("before", null, "x", LockMode.EX);
         ask("two", null, "y", LockMode.EX);
@@ -154,7 +154,7 @@ class DeadlockCandidatesTest implements DeadlockDetector.Listener {
     }
 
     @Test
-    void aTaskThatWaitsForItsOwnLockIsReported() {
+    void reportsTaskThatWaitsForItsOwnLock() {
         ask("outside", "thread", "/tree", LockMode.EX);
         ask("inside", "thread", "/tree/leaf", LockMode.EX);
         pass(Duration.ofSeconds(10));

@@ -24,12 +24,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Deadlocks end soon, and no other request is refused. */
+/** Checks that deadlocks are resolved quickly and that no other request is refused. */
 class DeadlockDetectorTest {
     private static final int RUNS = 100;
     private static final Duration RUN = Duration.ofSeconds(2);
 
-    /** Many more by {@code -Dseeds=10000}. */
+    /** Use {@code -Dseeds=10000} for a longer run. */
     @Test
     void threadsThatLockInTheSameOrderAreNotRefused() {
         Seeds.checkEach(RUNS, random -> {
@@ -44,7 +44,7 @@ class DeadlockDetectorTest {
     }
 
     @Test
-    void deadlocksOfOtherThreadsEnd() {
+    void resolvesDeadlocksBetweenThreads() {
         AtomicInteger ended = new AtomicInteger();
         Seeds.checkEach(RUNS, random -> {
             LockingThreads threads =
@@ -59,16 +59,16 @@ class DeadlockDetectorTest {
 
     /** Without known tasks a cycle may resolve without help. */
     @Test
-    void aCycleOfUnknownTasksIsReportedOnceAndNotEnded() {
+    void reportsCycleWithUnknownTasksOnceWithoutBreakingIt() {
         LockingThreads threads = new LockingThreads(new Random(1), 8, 1, false, (process, thread) -> null);
         threads.run(Duration.ofSeconds(30));
         assertThat(threads.ended).isEmpty();
         assertThat(threads.reported).isNotEmpty().doesNotHaveDuplicates();
     }
 
-    /** On its own thread, and though more requests wait than it takes note of at a time. */
+    /** Runs the detector on its own thread, with more waiting requests than its event queue can hold. */
     @Test
-    void noneIsMissedInACrowd() {
+    void findsDeadlockWhenEventQueueOverflows() {
         DeadlockDetector watch = new DeadlockDetector(DeadlockDetector.Action.END, 10);
         List<Deadlock> ended = new CopyOnWriteArrayList<>();
         List<LockEffect> refusals = new CopyOnWriteArrayList<>();
@@ -104,9 +104,12 @@ class DeadlockDetectorTest {
         }
     }
 
-    /** A node that begins to serve clients has not observed earlier waits, and perhaps there are no later ones. */
+    /**
+     * A node that starts serving clients has not observed the earlier waits, and no later wait may arrive to trigger a
+     * search.
+     */
     @Test
-    void aDeadlockFromBeforeANodeServedClientsEnds() throws InterruptedException {
+    void resolvesDeadlockThatFormedBeforeNodeStartedServing() throws InterruptedException {
         DeadlockDetector watch = new DeadlockDetector(DeadlockDetector.Action.END);
         CountDownLatch searched = new CountDownLatch(1);
         List<LockEffect> refusals = new CopyOnWriteArrayList<>();

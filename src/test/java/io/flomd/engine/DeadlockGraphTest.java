@@ -36,13 +36,13 @@ class DeadlockGraphTest {
     private static final long SOON_MICROS = 100_000;
     private static final Duration REPORTED = Duration.ofSeconds(10);
     private static final List<String> NAMES = List.of("x", "y", "n[1]", "/t", "/t/a", "/t/a/b", "/t/a/c", "/t/b");
-    /** A task stands still while one within it waits. */
+    /** A task is blocked while one of its nested tasks waits. */
     private static final List<@Nullable String> TASKS =
             Arrays.asList("a", "a:1", "a:2", "b", "b:1", "c", "d", null, null);
 
-    /** Many more by {@code -Dseeds=100000}. */
+    /** Use {@code -Dseeds=100000} for a longer run. */
     @Test
-    void endsOrReportsEachDeadlockAndNothingElse() {
+    void resolvesOrReportsEveryDeadlockWithoutFalsePositives() {
         AtomicInteger ended = new AtomicInteger();
         AtomicInteger reported = new AtomicInteger();
         Seeds.checkEach(RUNS, random -> {
@@ -57,7 +57,7 @@ class DeadlockGraphTest {
         }
     }
 
-    /** Clients that take and release locks, give up, and lose connections, at random. */
+    /** One random run, in which clients acquire and release locks, cancel requests and lose connections. */
     private static final class Run implements DeadlockDetector.Listener {
         private final Random random;
         private final WaitForGraph graph;
@@ -65,13 +65,13 @@ class DeadlockGraphTest {
         private final LockEngine engine;
         private final DeadlockCandidates candidates;
         private final List<Client> clients = new ArrayList<>();
-        /** Connections that their clients have lost, and the server has not. */
+        /** Connections that the client considers lost but the server still considers open. */
         private final List<AutoCloseable> lost = new ArrayList<>();
 
         private final Set<Key> reported = new HashSet<>();
         private int ended;
         private long nowMicros = 1_000_000;
-        /** When the watch looks next. */
+        /** Time of the next deadlock check. */
         private long lookMicros = nowMicros;
 
         private boolean hasNews;
@@ -160,7 +160,7 @@ class DeadlockGraphTest {
             throw new IllegalStateException("there is not so much to look at");
         }
 
-        /** A thread or a command: it makes one request after the other. */
+        /** Simulates a thread or a flom command, which makes one request at a time. */
         private final class Client {
             private final @Nullable String task;
             private final List<Lock> locks = new ArrayList<>();
@@ -182,7 +182,7 @@ class DeadlockGraphTest {
                 }
             }
 
-            /** Ends the wait properly, or after the connection was lost. */
+            /** Stops waiting, either by cancelling the request or by abandoning the connection. */
             private void giveUp(Lock waiting) {
                 locks.remove(waiting);
                 if (random.nextBoolean()) {

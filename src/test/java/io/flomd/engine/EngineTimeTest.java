@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** What the engine does as time passes, with clocks and a timer that are played: no time passes in truth. */
+/** Tests the engine's time-dependent behavior with simulated clocks and a simulated timer. */
 class EngineTimeTest {
     private static final SessionInfo INFO = new SessionInfo("test", "nowhere", null, 0);
     private static final long SECOND = 1_000_000;
@@ -37,7 +37,7 @@ class EngineTimeTest {
     private final StandaloneEngine engine = engine("Europe/Rome", LockLimits.INITIAL);
 
     @Test
-    void aClockThatIsSetToTheFutureAndBackHoldsUpNeitherExpiryNorTimestamps() {
+    void settingClockForwardAndBackDelaysNeitherExpiryNorTimestamps() {
         wallErrorMicros = 30 * 24 * HOUR;
         LockSession session = open();
         session.acquire(request("r", 5_000));
@@ -53,13 +53,14 @@ class EngineTimeTest {
         pass(2 * SECOND);
         assertThat(effects).hasAtLeastOneElementOfType(LockEffect.Granted.class);
         assertThat(effects).doesNotHaveAnyElementsOfTypes(LockEffect.ResourceRemoved.class);
-        // The lifespan of five seconds and the second of grace, at nine tenths of the pace.
+        // The resource is kept for five seconds plus one second of grace, while the clock runs at 90% of its normal
+        // speed.
         pass(5 * SECOND);
         assertThat(effects).hasAtLeastOneElementOfType(LockEffect.ResourceRemoved.class);
     }
 
     @Test
-    void aClockThatIsSetToTheFutureEndsNoLifespanEarly() {
+    void settingClockForwardDoesNotExpireResourcesEarly() {
         LockSession session = open();
         session.acquire(request("r", 60_000));
         session.close();
@@ -70,7 +71,7 @@ class EngineTimeTest {
     }
 
     @Test
-    void whoWaitsInTheRepeatedHourCostsOneTickAtItsEnd() {
+    void timestampWaiterNeedsOnlyOneTickDuringRepeatedDaylightSavingHour() {
         monotonicMicros = HOUR - 1;
         LockSession session = open();
         String name = "_t_%Y%m%d%H%M%S#ffffff[9]";
@@ -85,7 +86,7 @@ class EngineTimeTest {
     }
 
     @Test
-    void manyLifespansThatEndAtOnceLetOthersInBetween() {
+    void pausesBetweenBatchesWhenManyResourcesExpireAtOnce() {
         int resources = 5 * LockTable.MAX_DEADLINES_PER_COMMAND + 1;
         LockSession session = open();
         for (int i = 0; i < resources; i++) {
@@ -97,7 +98,7 @@ class EngineTimeTest {
         assertThat(timer.deadlineMicros).isLessThanOrEqualTo(clock.nowMicros());
         timer.onDue.run();
         assertThat(removed()).isEqualTo(LockTable.MAX_DEADLINES_PER_COMMAND);
-        // There is a moment for others, and it is short.
+        // The engine pauses briefly, so that other clients can be served.
         assertThat(timer.deadlineMicros - clock.nowMicros()).isBetween(1L, SECOND / 1_000);
         LockSession other = open();
         other.acquire(request("r" + (resources - 1), 0));
@@ -114,7 +115,7 @@ class EngineTimeTest {
                 .count();
     }
 
-    /** Lets time pass in steps, and has the engine called back whenever the timer that it set is due. */
+    /** Advances the time in steps, and calls the engine back whenever its timer is due. */
     private void pass(long micros) {
         long end = monotonicMicros + micros;
         while (monotonicMicros < end) {
@@ -153,7 +154,7 @@ class EngineTimeTest {
         return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.parse(instant));
     }
 
-    /** Knows what it was set to; the test calls back. */
+    /** A timer that only records its deadline. The test triggers the callback. */
     private static final class HeldTimer implements EngineTimer {
         private Runnable onDue = () -> {};
         private long deadlineMicros = Long.MAX_VALUE;

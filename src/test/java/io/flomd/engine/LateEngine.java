@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An engine that answers late, as one of several nodes does: commands are applied and effects delivered after a while
- * that the seed says, on other threads. Those of one session keep their order, and nothing else does.
+ * An engine that answers with a delay, as a cluster does. Commands are applied and effects are delivered on other
+ * threads, after random delays derived from a seed. Order is preserved only within a session.
  */
 public final class LateEngine extends EngineDecorator {
     private static final int THREADS = 3;
@@ -25,21 +25,21 @@ public final class LateEngine extends EngineDecorator {
     private final Random random;
     private final Later later;
     private final Runnable onClose;
-    /** Commands and effects on their way. */
+    /** Number of commands and effects that are in flight. */
     private final AtomicInteger waiting = new AtomicInteger();
 
-    /** Runs things later. */
+    /** Schedules a task to run after a delay. */
     @FunctionalInterface
     public interface Later {
         void after(long delayMicros, Runnable action);
     }
 
-    /** Answers late by the clock, on threads of its own. */
+    /** Creates an engine that delays in real time, on its own threads. */
     public LateEngine(LockEngine engine, long seed) {
         this(engine, new Random(seed), threads());
     }
 
-    /** Answers late by a clock that is played. */
+    /** Creates an engine that delays in simulated time. */
     public LateEngine(LockEngine engine, Random random, Later later) {
         this(engine, random, later, () -> {});
     }
@@ -101,7 +101,7 @@ public final class LateEngine extends EngineDecorator {
         onClose.run();
     }
 
-    /** Things that happen late, one after another. */
+    /** Runs delayed tasks in the order in which they were added. */
     private final class Lane {
         private final Deque<Runnable> actions = new ArrayDeque<>();
         private boolean planned;
@@ -124,7 +124,7 @@ public final class LateEngine extends EngineDecorator {
             int count = 1 + random.nextInt(MAX_AT_ONCE);
             for (Runnable next = take(); next != null; next = --count > 0 ? take() : null) {
                 next.run();
-                // What it has brought about is on its way already.
+                // Any follow-up work of this task has already been counted.
                 waiting.decrementAndGet();
             }
             synchronized (this) {

@@ -22,8 +22,9 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Threads of a few processes that take locks and give them back, at random and by a time of their own. As those of one
- * {@code FlomClient} they share connections: one of them may hold what another one's connection waits with.
+ * Simulates threads in several processes that acquire and release locks at random, in simulated time. The threads of a
+ * process share connections, as they do in {@code FlomClient}, so one connection may hold a lock for one thread while
+ * it waits for another.
  */
 final class LockingThreads implements DeadlockDetector.Listener {
     private static final List<ResourceName> NAMES = List.of("a", "b", "c", "/t", "/t/a", "/t/a/x", "/t/b").stream()
@@ -49,12 +50,12 @@ final class LockingThreads implements DeadlockDetector.Listener {
     /** How many requests were refused because of a deadlock. */
     int refusals;
 
-    /** How often some locks were held together and given back. */
+    /** Number of times that a thread acquired all its locks and released them. */
     int rounds;
 
     /**
-     * @param isInOrder whether all take their locks in one order, so that there is no deadlock
-     * @param tasks the task of each thread of each process; null for one that does not tell it
+     * @param isInOrder whether all threads acquire their locks in the same order, so that no deadlock can occur
+     * @param tasks the task name of each thread of each process, or null for a thread that does not send one
      */
     LockingThreads(
             Random random,
@@ -80,7 +81,7 @@ final class LockingThreads implements DeadlockDetector.Listener {
         }
     }
 
-    /** Lets so much time pass. */
+    /** Runs the simulation for the given time. */
     void run(Duration time) {
         for (long end = nowMicros + time.toNanos() / 1_000; nowMicros < end; nowMicros += LOOK_MICROS / 10) {
             for (OneThread thread : threads) {
@@ -118,7 +119,7 @@ final class LockingThreads implements DeadlockDetector.Listener {
         throw new IllegalStateException("there is not so much to look at");
     }
 
-    /** A connection: several locks, and one request at a time. */
+    /** A connection, which can hold several locks but has only one pending request. */
     private final class Connection {
         private final LockSession session;
         private final List<ResourceName> names = new ArrayList<>();
@@ -191,8 +192,9 @@ final class LockingThreads implements DeadlockDetector.Listener {
         }
 
         /**
-         * Whether a thread must not request both, because it would wait for itself. In a tree no order prevents that: a
-         * thread with one path may have to wait for the other one after a waiter for both that must not be overtaken.
+         * Whether a thread must avoid requesting both names because it could block itself. In a tree, no ordering
+         * prevents that: the second request may be queued after a waiter that needs the first lock and must not be
+         * overtaken.
          */
         private boolean excludes(ResourceName one, ResourceName other) {
             return isInOrder

@@ -1,6 +1,6 @@
 package io.flomd.engine;
 
-/** A timer for an engine that need not meet deadlines. */
+/** A timer that never fires, for tests that do not depend on deadlines. */
 public class NoTimer implements EngineTimer {
     @Override
     public void start(Runnable onDue) {}

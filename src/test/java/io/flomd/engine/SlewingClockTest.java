@@ -6,10 +6,7 @@ import io.flomd.testing.Seeds;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/**
- * While the wall clock is set, the speed of the engine's clock differs from that of the monotonic clock by at most a
- * tenth.
- */
+/** Checks that the engine's clock stays within 10% of the monotonic clock's speed when the wall clock is changed. */
 class SlewingClockTest {
     private static final long SECOND = 1_000_000;
     private static final long MINUTE = 60 * SECOND;
@@ -21,7 +18,7 @@ class SlewingClockTest {
     private final SlewingClock clock = clock();
 
     @Test
-    void itFollowsAWallClockThatIsNotSet() {
+    void followsWallClockThatRunsNormally() {
         for (int i = 0; i < 1_000; i++) {
             monotonicMicros += 1 + i * 977;
             assertThat(clock.nowMicros()).isEqualTo(wallMicros());
@@ -29,18 +26,18 @@ class SlewingClockTest {
     }
 
     @Test
-    void aStepToTheFutureAndBackLetsTimeGoOn() {
+    void keepsAdvancingWhenWallClockJumpsForwardAndBack() {
         wallErrorMicros = HOUR / 2;
         requirePace(300, 1_100_000);
         wallErrorMicros = 0;
         requirePace(290, 900_000);
-        // What was gained in the future is given back.
+        // The clock loses the time that it gained while the wall clock was ahead.
         pass(60 * SECOND);
         assertThat(clock.nowMicros()).isEqualTo(wallMicros());
     }
 
     @Test
-    void itAdvancesToALaterTimeThatClientsHaveSeen() {
+    void advancesToLaterTimeThatClientsHaveSeen() {
         long before = clock.nowMicros();
         clock.advanceTo(before - 1);
         assertThat(clock.nowMicros()).isEqualTo(before);
@@ -50,7 +47,7 @@ class SlewingClockTest {
     }
 
     @Test
-    void aStepBackMakesTimeSlowAndNeverStopsIt() {
+    void slowsDownButKeepsRunningWhenWallClockIsSetBack() {
         wallErrorMicros = -100 * SECOND;
         assertThat(clock.differenceMicros()).isEqualTo(-100 * SECOND);
         requirePace(999, 900_000);
@@ -61,17 +58,17 @@ class SlewingClockTest {
     }
 
     @Test
-    void aStepAheadThatIsNotTooFarIsNeverJumped() {
+    void slewsInsteadOfJumpingWhenWallClockIsSlightlyAhead() {
         wallErrorMicros = HOUR;
         requirePace(1_000, 1_100_000);
     }
 
     @Test
-    void aWallClockThatStaysFarAheadIsFollowedAfterAMinute() {
+    void jumpsWhenWallClockStaysFarAheadForOneMinute() {
         long before = clock.nowMicros();
         wallErrorMicros = 2 * HOUR;
         pass(61 * SECOND);
-        // That it is far ahead is noticed at the first look, and counts from then.
+        // The confirmation period starts at the first reading that finds the wall clock far ahead.
         assertThat(clock.nowMicros() - before).isEqualTo(61 * SECOND * 11 / 10);
         requirePace(59, 1_100_000);
         pass(SECOND);
@@ -79,7 +76,7 @@ class SlewingClockTest {
     }
 
     @Test
-    void aWallClockThatIsFarAheadForLessThanAMinuteIsNotBelieved() {
+    void doesNotJumpWhenWallClockIsFarAheadOnlyBriefly() {
         for (int i = 0; i < 5; i++) {
             wallErrorMicros = 100_000 * HOUR;
             requirePace(59, 1_100_000);
@@ -89,7 +86,7 @@ class SlewingClockTest {
     }
 
     @Test
-    void afterAJumpThatWasWrongTimeSlowsAndDoesNotStop() {
+    void slowsDownButKeepsRunningAfterWrongJump() {
         wallErrorMicros = 24 * HOUR;
         for (int i = 0; i < 61; i++) {
             pass(SECOND);
@@ -101,7 +98,7 @@ class SlewingClockTest {
     }
 
     @Test
-    void betweenAnyTwoReadingsItsPaceIsThatOfTheSteadyClock() {
+    void speedStaysCloseToMonotonicClockBetweenAnyTwoReadings() {
         Seeds.checkEach(200, random -> {
             wallErrorMicros = 0;
             SlewingClock any = clock();
@@ -123,7 +120,7 @@ class SlewingClockTest {
     }
 
     @Test
-    void manyReadingsInAMillisecondLookAtTheWallClockOnce() {
+    void readsWallClockAtMostOncePerMillisecond() {
         int[] looks = {0};
         SlewingClock read = new SlewingClock(
                 () -> {
@@ -142,7 +139,7 @@ class SlewingClockTest {
         assertThat(read.differenceMicros()).isBetween(-SECOND / 2 + 900, -SECOND / 2 + 901);
     }
 
-    /** Requires that each of these seconds advances the time by this much. */
+    /** Asserts that the clock advances by the given microseconds in each of the next seconds. */
     private void requirePace(int seconds, long microsOfASecond) {
         for (int second = 0; second < seconds; second++) {
             long before = clock.nowMicros();

@@ -5,7 +5,7 @@ import io.flomd.table.LockTable;
 import io.flomd.table.TableLimit;
 import io.flomd.table.timestamp.TableZone;
 
-/** The engine of a server that stands alone keeps what every engine promises. */
+/** Runs the engine contract against the standalone engine. */
 class StandaloneEngineContractTest extends LockEngineContract {
     @Override
     protected LockEngine startEngine() {

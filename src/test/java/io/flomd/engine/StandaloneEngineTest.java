@@ -25,7 +25,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What only the engine of a server that stands alone does: it delivers before a call returns, and it breaks as a whole.
+ * Tests behavior that is specific to the standalone engine: it delivers effects before a call returns, and it stops
+ * completely after a failure.
  */
 class StandaloneEngineTest {
     private static final int NODE = 7;
@@ -57,7 +58,7 @@ class StandaloneEngineTest {
     }
 
     @Test
-    void aCommandGivenByASinkRunsAfterTheDeliveryThatItCameFrom() {
+    void appliesCommandSubmittedDuringDeliveryAfterThatDelivery() {
         AtomicReference<LockSession> self = new AtomicReference<>();
         LockSession holder = open("holder");
         holder.acquire(request(R, LockMode.EX));
@@ -75,7 +76,8 @@ class StandaloneEngineTest {
         last.acquire(request(R, LockMode.PR));
         delivered.clear();
         holder.release(R, false);
-        // Both waiters have their grants before what the first of them does takes effect; "s" is granted after that.
+        // Both waiters receive their grants before the command of the first one is applied. The lock "s" is granted
+        // after that.
         assertThat(delivered).startsWith("eager begins", "eager ends", "last granted r", "eager begins", "eager ends");
         assertThat(commands)
                 .filteredOn(LockCommand.Release.class::isInstance)
@@ -84,7 +86,7 @@ class StandaloneEngineTest {
     }
 
     @Test
-    void aFailedDeliveryBreaksTheEngineForGood() {
+    void stopsPermanentlyWhenDeliveryFails() {
         RuntimeException exception = new IllegalStateException("planted");
         brokenBy(exception, effect -> {
             throw exception;
@@ -112,7 +114,7 @@ class StandaloneEngineTest {
     }
 
     @Test
-    void aFailedDeadlineBreaksTheEngine() {
+    void stopsWhenDeadlineHandlingFails() {
         AtomicReference<Runnable> callBack = new AtomicReference<>();
         AtomicBoolean clockWorks = new AtomicBoolean(true);
         IllegalStateException planted = new IllegalStateException("planted");
@@ -136,7 +138,7 @@ class StandaloneEngineTest {
     }
 
     @Test
-    void anObserverThatFailsIsToldNothingAnyMoreAndClientsAreServedOn() {
+    void dropsFailingObserverAndKeepsServingClients() {
         AtomicInteger told = new AtomicInteger();
         engine.close();
         engine = new StandaloneEngine(
@@ -198,7 +200,7 @@ class StandaloneEngineTest {
     }
 
     @Test
-    void aTableOfAnEarlierLevelDoesNotGetRequestsThatItWouldMisread() {
+    void rejectsRequestsThatTableLevelDoesNotSupport() {
         AcquireRequest plain = request(ResourceName.of("a.b"), LockMode.EX);
         AcquireRequest urgent = plain.with(new AcquireOptions(1, null, null, null, false));
         AcquireRequest both = new AcquireRequest(plain.resource(), LockMode.EX, 2, true, true, 0);
@@ -224,7 +226,7 @@ class StandaloneEngineTest {
                 (where, cause) -> broken.add(cause));
     }
 
-    /** Keeps what it is to call. */
+    /** A timer that stores its callback, so that the test can call it. */
     private static final class HeldTimer extends NoTimer {
         private final AtomicReference<Runnable> callBack;
 

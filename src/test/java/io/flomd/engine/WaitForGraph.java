@@ -21,13 +21,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The whole wait-for graph, built again after each command from commands and effects alone. It compares each request
- * with each other one, and so needs no rule about what can close a cycle.
+ * Reference model of the complete wait-for graph, rebuilt from commands and effects after each command. It compares all
+ * pairs of requests, so it needs no assumptions about which events can form a cycle.
  */
 final class WaitForGraph implements EngineObserver {
     private final long maxOvertakes;
     private final Map<Key, Request> requests = new LinkedHashMap<>();
-    /** Edges between waiting requests, and when each began, in microseconds. */
+    /** The edges between waiting requests, each with the time in microseconds at which it appeared. */
     private Map<Edge, Long> certain = Map.of();
 
     private Map<Edge, Long> possible = Map.of();
@@ -88,8 +88,8 @@ final class WaitForGraph implements EngineObserver {
     }
 
     /**
-     * Whether a command of this name can make a request: the one around it has its lock by then, and makes no more
-     * requests.
+     * Whether a flom command with this task name may make a request. Its enclosing command must already hold its lock,
+     * and makes no further requests.
      */
     boolean mayAsk(@Nullable String task) {
         return task == null
@@ -103,7 +103,7 @@ final class WaitForGraph implements EngineObserver {
         return reaches(key, key, (isCertain ? certain : possible).keySet());
     }
 
-    /** Whether there is a cycle whose edges are all at least so old, without these requests. */
+    /** Whether there is a cycle, ignoring the given requests and any edges that appeared after the given time. */
     boolean hasCycle(boolean isCertain, long sinceMicros, Collection<Key> without) {
         Map<Edge, Long> old = new LinkedHashMap<>(isCertain ? certain : possible);
         old.entrySet()
@@ -165,7 +165,7 @@ final class WaitForGraph implements EngineObserver {
     private Request get(SessionId session, long number) {
         Request request = requests.get(new Key(session, number));
         if (request == null) {
-            // The engine catches exceptions of observers.
+            // Throw an error, because the engine would swallow a runtime exception from an observer.
             throw new AssertionError("request " + number + " of " + session + " is unknown");
         }
         return request;
@@ -174,7 +174,7 @@ final class WaitForGraph implements EngineObserver {
     private void ask(Key key, AcquireRequest asked, boolean isLeased) {
         for (Request earlier : requests.values()) {
             if (earlier.waits && asked.task() != null && asked.task().equals(earlier.task)) {
-                // The task has given that request up.
+                // The task has abandoned its earlier request.
                 earlier.task = null;
             }
         }

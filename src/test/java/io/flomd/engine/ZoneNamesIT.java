@@ -21,9 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The short names of time zones are those that the C library of this machine prints, from 1970 to 2019. This JDK and
- * this machine may have other releases of the time zone database: where they tell different offsets, names cannot be
- * compared.
+ * Compares time zone abbreviations from 1970 to 2019 with those that the host's C library prints. The JDK and the host
+ * may use different versions of the time zone database, so instants for which their offsets differ are skipped.
  */
 @Tag("system")
 @Tag("together")
@@ -32,11 +31,11 @@ class ZoneNamesIT {
     private static final long END_OF_2019 = 1_577_836_800L;
     private static final long STEP_SECONDS = 10 * 86_400L;
 
-    /** A moment as the C library shows it: offset as in +0100, and name. */
+    /** The offset (such as +0100) and the abbreviation that the C library prints for an instant. */
     private record Shown(long second, String offset, String name) {}
 
     @Test
-    void namesAreThoseOfTheCLibraryWhereOffsetsAre(@TempDir Path folder) throws Exception {
+    void abbreviationsMatchCLibraryWhereverOffsetsMatch(@TempDir Path folder) throws Exception {
         SystemRequirements.requirePrograms("date");
         Path moments = folder.resolve("moments");
         Files.write(
@@ -69,7 +68,7 @@ class ZoneNamesIT {
                 + ", with others (not comparable): " + different.size() + " " + different);
         assertThat(comparable.size()).isGreaterThan((comparable.size() + different.size()) * 4 / 5);
         wrong.keySet().removeAll(different);
-        // Another release of the database may name a moment of the past differently here and there.
+        // A different version of the time zone database may have different abbreviations for a few past instants.
         int allowed = isOfTheReleaseOfTheList() ? 0 : comparable.size() / 20;
         System.out.println("zones with other names: " + wrong);
         assertThat(wrong).hasSizeLessThanOrEqualTo(allowed);

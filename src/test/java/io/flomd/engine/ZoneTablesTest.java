@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The zones that tables are given: the JDK's offsets with C's short names. */
+/** Checks that table zones combine the JDK's offsets with the C library's abbreviations. */
 class ZoneTablesTest {
-    /** As the C library prints them. */
+    /** The expected values are the output of the C library. */
     @ParameterizedTest
     @CsvSource({
         "America/Sao_Paulo, 2018-07-01T00:00:00Z, -03",
@@ -40,12 +40,12 @@ class ZoneTablesTest {
         "+05:30, 2018-07-01T00:00:00Z, +0530",
         "UTC-03:30, 2018-07-01T00:00:00Z, -0330"
     })
-    void namesAreThoseOfC(String zone, Instant at, String name) {
+    void abbreviationsMatchCLibrary(String zone, Instant at, String name) {
         assertThat(period(ZoneTables.of(ZoneId.of(zone)), at).name()).isEqualTo(name);
     }
 
     @Test
-    void offsetsAreThoseOfTheJdkInEveryZoneUntilTheYear2100() {
+    void offsetsMatchJdkInEveryZoneUntil2100() {
         for (String id : ZoneId.getAvailableZoneIds()) {
             ZoneId zone = ZoneId.of(id);
             TableZone table = ZoneTables.of(zone);

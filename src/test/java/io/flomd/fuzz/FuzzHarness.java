@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * What a reader of bytes must hold to, whatever the bytes are. Here it is held to that with its corpus: its seeds, the
- * inputs that are kept in {@code src/test/resources/fuzz/NAME}, and all of them cut and damaged. {@link FuzzRun} does
- * the same with bytes that Jazzer makes.
+ * Base class for fuzz tests, which define what a parser must guarantee for any input. As a JUnit test, it checks the
+ * corpus: the seeds and the inputs in {@code src/test/resources/fuzz/NAME}, each also truncated and corrupted.
+ * {@link FuzzRun} runs the same check with inputs that Jazzer generates.
  */
 public abstract class FuzzHarness {
     private static final Path KEPT = Path.of("src/test/resources/fuzz");
@@ -27,24 +27,27 @@ public abstract class FuzzHarness {
     /** Reads the bytes and throws if the result is not allowed. Calls are independent. */
     protected abstract void check(byte[] input) throws Exception;
 
-    /** Good input, from which bad input is made: recordings where there are some. */
+    /** Returns valid inputs from which the fuzzer derives others, preferably real recordings. */
     protected abstract List<byte[]> seeds() throws Exception;
 
-    /** The same as an assertion, whose costs only a difference has: millions of inputs have none. */
+    /**
+     * Asserts equality. It is cheaper than an AssertJ assertion when the values are equal, which matters for millions
+     * of inputs.
+     */
     protected static void requireEqual(Object actual, Object expected) {
         if (!Objects.deepEquals(actual, expected)) {
             assertThat(actual).isEqualTo(expected);
         }
     }
 
-    /** Throws if that does not hold; {@code what} says what should. */
+    /** Throws an error with the description {@code what} if the condition is false. */
     protected static void require(boolean holds, String what) {
         if (!holds) {
             throw new AssertionError("it does not hold that " + what);
         }
     }
 
-    /** Seeds and kept inputs. */
+    /** Returns the seeds and the saved inputs. */
     final List<byte[]> corpus() throws Exception {
         List<byte[]> corpus = new ArrayList<>(seeds());
         Path kept = KEPT.resolve(getClass().getSimpleName());
@@ -63,7 +66,7 @@ public abstract class FuzzHarness {
 
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
-    void holdsWithTheCorpusWholeCutAndDamaged() throws Exception {
+    void handlesIntactTruncatedAndCorruptedCorpus() throws Exception {
         Random random = new Random(4711);
         for (byte[] input : corpus()) {
             run(input);

@@ -11,18 +11,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Makes Jazzer search for input that breaks a harness: {@code FuzzRun SECONDS [NAME…]}, this many seconds for each
- * harness, or for the named ones. {@code FuzzRun SECONDS together} runs all of them in one process, because the start
- * of each takes longer than a short run. {@code -Dfuzz.inputs=N} ends each process earlier, after so many inputs.
+ * Runs Jazzer to search for inputs that break a harness. {@code FuzzRun SECONDS [NAME…]} runs all harnesses, or the
+ * named ones, for the given time each. {@code FuzzRun SECONDS together} runs all of them in one process, which saves
+ * startup time in short runs. {@code -Dfuzz.inputs=N} stops each process after N inputs.
  *
- * <p>Each harness has a process of its own, and a folder {@code target/fuzz/NAME} with what Jazzer has found worth
- * keeping (it goes on from there), its log, and findings. The run writes how many inputs each was given, and fails if
- * there is a finding, or none was tried.
+ * <p>Each harness has its own process and a folder {@code target/fuzz/NAME}. The folder contains the log, any findings,
+ * and the corpus from which the next run continues. The run prints the number of inputs for each harness, and fails if
+ * there is a finding or no input was tried.
  */
 public final class FuzzRun {
     private static final List<String> HARNESSES = List.of(
             "io.flomd.wire.MessageReaderFuzzTest",
-            "io.flomd.wire.UsualRequestsFuzzTest",
+            "io.flomd.wire.FastRequestParserFuzzTest",
             "io.flomd.server.ConversationFuzzTest",
             "io.flomd.flomconf.FlomConfFuzzTest",
             "io.flomd.discovery.DatagramFuzzTest",
@@ -35,13 +35,16 @@ public final class FuzzRun {
             "io.flomd.cli.CommandLineFuzzTest");
     private static final String TOGETHER = "together";
     /**
-     * What Jazzer follows. Covered branches are enough where seeds hold all words; comparisons ({@code cov:cmp}) find
-     * words by themselves and cost ten times as much, so they are for some runs.
+     * Jazzer's instrumentation. Branch coverage is enough if the seeds contain all keywords. Tracing comparisons
+     * ({@code cov:cmp}) also discovers keywords, but is ten times slower.
      */
     private static final String TRACE = System.getProperty("fuzz.trace", "cov");
 
     private static final Pattern EXECUTIONS = Pattern.compile("stat::number_of_executed_units: +(\\d+)");
-    /** An input that takes longer is a finding; generous, for busy machines. A run with a low priority needs more. */
+    /**
+     * An input that takes longer than this counts as a finding. The default allows for busy machines; a run at low
+     * priority needs more.
+     */
     private static final int SECONDS_PER_INPUT = Integer.getInteger("fuzz.timeout", 25);
 
     private static final int LINES_OF_A_FINDING = 80;
@@ -113,7 +116,7 @@ public final class FuzzRun {
                 "-timeout=" + SECONDS_PER_INPUT,
                 "-rss_limit_mb=0",
                 "-print_final_stats=1",
-                // Small and quick inputs before large and slow ones with the same branches.
+                // Prefer fast inputs to slow ones that cover the same branches.
                 "-entropic_scale_per_exec_time=1",
                 "-reload=0",
                 "-runs=" + Long.getLong("fuzz.inputs", -1),
@@ -123,8 +126,8 @@ public final class FuzzRun {
     }
 
     /**
-     * Where the run was and its folder is gone, this is all that is left of a finding: what was thrown, and the input
-     * as base64.
+     * Prints the end of the log, which has the exception and the input in base64. In CI, this may be the only record of
+     * a finding.
      */
     private static void printEnd(Path log) throws IOException {
         List<String> lines = Files.readAllLines(log, StandardCharsets.ISO_8859_1);

@@ -7,23 +7,23 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What Jazzer calls: the harness that the system property {@value #HARNESS} names. Several are separated by commas, and
- * the first byte of an input says which of them gets the rest.
+ * The entry point for Jazzer. It calls the harness named in the system property {@value #HARNESS}. If the property
+ * lists several harnesses, separated by commas, the first byte of each input selects one of them.
  */
 public final class JazzerTarget {
-    /** Full names of classes. */
+    /** System property with the fully qualified class names of the harnesses. */
     public static final String HARNESS = "flomd.fuzz.harness";
 
     private static FuzzHarness[] harnesses;
 
     private JazzerTarget() {}
 
-    /** Called once. */
+    /** Jazzer calls this once, before the first input. */
     public static void fuzzerInitialize() throws ReflectiveOperationException {
         harnesses = harnesses(System.getProperty(HARNESS));
     }
 
-    /** Called with each input. */
+    /** Jazzer calls this with each input. */
     public static void fuzzerTestOneInput(byte[] input) throws Exception {
         if (harnesses.length == 1) {
             harnesses[0].check(input);
@@ -32,7 +32,7 @@ public final class JazzerTarget {
         }
     }
 
-    /** What inputs are made from. */
+    /** Returns the initial corpus of the given harnesses. */
     static List<byte[]> corpus(String classNames) throws Exception {
         FuzzHarness[] of = harnesses(classNames);
         if (of.length == 1) {

@@ -1,5 +1,5 @@
 /**
- * Random bytes for every reader of bytes from outside. A {@link io.flomd.fuzz.FuzzHarness} says what a reader must
- * guarantee, and {@link io.flomd.fuzz.FuzzRun} makes Jazzer search for input that breaks it.
+ * Fuzzing support for all code that parses untrusted bytes. A {@link io.flomd.fuzz.FuzzHarness} defines what a parser
+ * must guarantee, and {@link io.flomd.fuzz.FuzzRun} runs Jazzer to search for inputs that violate it.
  */
 package io.flomd.fuzz;

@@ -6,7 +6,7 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Request of a script, as its user means it. Times are in hours; 0 stands for none.
+ * A lock request in a script, independent of the interface that sends it. Times are in hours, and 0 means none.
  *
  * @param client number of the client; requests of one client share its lease and its thread
  * @param waitHours {@link #FOREVER}, or 0 for a request that does not wait
@@ -39,7 +39,7 @@ record Ask(
         TAKE_OVER,
         /** The thread of the client owns the lock. */
         OWNED,
-        /** The request names all locks that the thread of the client owns. */
+        /** The request is an upgrade: it names all locks that the client's thread owns. */
         BESIDE,
         /** The library acquires asynchronously, and HTTP awaits the result in a long poll. */
         ASYNC,

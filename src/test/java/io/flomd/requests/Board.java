@@ -11,12 +11,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Collects what the clients of one script report, by the ids of their requests. Thread-safe. */
+/** Collects the results that the clients of one script report, by request id. Thread-safe. */
 final class Board {
     /** Threads for calls that block. */
     static final ExecutorService THREADS = Executors.newCachedThreadPool(Board::daemon);
 
-    /** Interval for conditions that change without a signal. */
+    /** Polling interval for conditions that can change without a notification. */
     private static final long CHECK_MILLIS = 100;
 
     final Map<Integer, Result> results = new ConcurrentHashMap<>();

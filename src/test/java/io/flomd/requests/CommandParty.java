@@ -131,7 +131,8 @@ final class CommandParty implements Party {
             words.addAll(List.of("--", "bash", "--norc", "-c", CHILD, Integer.toString(listener.getLocalPort())));
             Board.THREADS.execute(this::awaitChild);
         } else {
-            // The usual lease of 30 seconds would end while the request waits, because the client's clock stands.
+            // The default lease of 30 seconds would expire while the request waits, because only the server's clock
+            // advances.
             words.add("--config-file=" + server.longLeaseConfig());
         }
         Map<String, String> environment = new HashMap<>();

@@ -17,7 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** One lease over HTTP. Unless a request has a long poll, the client asks for it only after its state has changed. */
+/**
+ * A client that uses one lease over HTTP. Unless a request uses a long poll, the client queries it only after its state
+ * has changed.
+ */
 final class HttpParty implements Party {
     private final ScriptServer server;
     private final Board board;
@@ -46,7 +49,7 @@ final class HttpParty implements Party {
         this.board = board;
     }
 
-    /** Returns the parameters that each repetition of the request has, too. */
+    /** Returns the parameters that identify the request and are sent again whenever it is repeated. */
     private static List<String> identity(Ask ask, Relatives relatives) {
         List<String> form = new ArrayList<>();
         for (Part part : ask.parts()) {
@@ -91,7 +94,7 @@ final class HttpParty implements Party {
         requests.put(ask.id(), sent);
         board.keys.put(ask.id(), secret);
         List<String> form = form(ask, relatives);
-        // A server that drains would change the lease before it refuses the request.
+        // A draining server would change the lease before it refuses the request.
         form.removeIf(parameter -> server.isDraining() && parameter.startsWith("ttl="));
         Answer first = send("PUT", sent.path + (ask.has(Flag.TAKE_OVER) ? "/take-over" : ""), form)
                 .join();
@@ -192,7 +195,8 @@ final class HttpParty implements Party {
         }
         boolean succeeds = isOk(send("DELETE", sent.path, List.of()));
         if (sent.longPoll != null) {
-            // The long poll ends with a command, which must not renew the lease in a later step.
+            // A long poll sends a command when it finishes. Finish it now, so that it does not renew the lease during a
+            // later step.
             poll(step.request());
         }
         return succeeds;

@@ -20,7 +20,7 @@ class LossAfterGrantTest {
     private static final LockRequest ALPHA = LockRequest.of("alpha");
 
     @Test
-    void aChildThatLosesItsParentJustAfterItsGrantLeavesNothingHeld() throws InterruptedException {
+    void releasesChildLockThatLosesItsParentRightAfterGrant() throws InterruptedException {
         Board board = new Board(Duration.ofMinutes(1));
         try (HttpService http = new HttpService();
                 ScriptServer server = new ScriptServer(board, http, Path.of(""));

@@ -40,7 +40,7 @@ final class ReferenceClients {
     private static final SessionInfo INFO = new SessionInfo("tcp", "127.0.0.1:1", null, 0);
     private static final long SECOND_MICROS = 1_000_000;
 
-    /** The time that the command allows for killing a child, beyond {@code --kill-after}. */
+    /** Extra time that the flom command allows for killing its child, in addition to {@code --kill-after}. */
     private static final int KILL_SECONDS = 5;
 
     private final ReferenceRequests requests = new ReferenceRequests();
@@ -56,7 +56,7 @@ final class ReferenceClients {
         return requests.hasRace;
     }
 
-    /** Returns what the clients have to know, by the ids of their requests. */
+    /** Returns the result that each client is expected to see, by request id. */
     Map<Integer, Result> results() {
         Map<Integer, Result> results = new TreeMap<>();
         requests.byId.forEach((id, request) -> {
@@ -74,7 +74,7 @@ final class ReferenceClients {
                 .toList();
     }
 
-    /** Returns the requests whose state has changed since the last call. A client of HTTP asks for it now. */
+    /** Returns the requests whose state has changed since the last call. An HTTP client must now query them. */
     List<Integer> takeChanged() {
         List<Integer> changed = new ArrayList<>();
         for (Request request : requests.byId.values()) {
@@ -95,7 +95,7 @@ final class ReferenceClients {
         react();
     }
 
-    /** Whether the request would be the first of a client, because there is none of its number or that has ended. */
+    /** Whether the request needs a new client, because the client with its number does not exist or is closed. */
     boolean needsNewClient(Ask ask) {
         Client client = clients.get(ask.client());
         return client == null || client.isOver;
@@ -117,7 +117,8 @@ final class ReferenceClients {
             Request request = requests.byId.get(about.request());
             return request != null && isPossible(about, request);
         }
-        // If the drain granted the lock of a waiting flom --take, that could no longer leave it behind.
+        // If the drain granted the lock to a waiting flom --take, the command could not leave the lock held when it
+        // exits.
         return step instanceof Step.Advance
                 || requests.byId.values().stream()
                         .noneMatch(request -> request.ask.via() == Via.TAKE && request.state == State.WAITING);
@@ -286,7 +287,7 @@ final class ReferenceClients {
                 ask.has(Flag.KEEP_IF_SUCCESS) ? 0 : ask.keepHours() * HOUR_MICROS);
     }
 
-    /** Returns whether the step has to succeed. */
+    /** Performs the step on the reference, and returns whether it is expected to succeed. */
     boolean perform(Step.OfRequest step) {
         Request request = Objects.requireNonNull(requests.byId.get(step.request()));
         boolean succeeds = true;

@@ -39,7 +39,7 @@ final class ReferenceRequests {
         /** The number of locks that the thread has lost; each loss begins a new task. */
         int losses;
 
-        /** Whether the client or its lease has ended. */
+        /** Whether the client is closed or its lease has ended. */
         boolean isOver;
 
         Client(LeaseKey key) {
@@ -62,7 +62,7 @@ final class ReferenceRequests {
         State state = State.WAITING;
         List<Result.Lock> locks = List.of();
 
-        /** What the client has to know, or null if it no longer watches the request. */
+        /** The result that the client is expected to see, or null if it no longer watches the request. */
         @Nullable
         Result result = Result.WAITING;
 
@@ -88,7 +88,7 @@ final class ReferenceRequests {
     private final TableText text = new TableText();
     private final Map<SessionId, Request> ownersOfKept = new HashMap<>();
 
-    /** What clients and the server do by themselves after a command. */
+    /** Pending actions that clients and the server take automatically after a command. */
     private final Deque<Runnable> reactions = new ArrayDeque<>();
 
     final Map<Integer, Request> byId = new TreeMap<>();
@@ -210,7 +210,7 @@ final class ReferenceRequests {
                 onRefused(request, Result.CUT_OFF);
                 Result result = request.result;
                 if (request.ask.via() == Via.HTTP && request.isChanged && result != null) {
-                    // The client asks only now, and the server has forgotten the requests of the lease.
+                    // The client queries only now, when the server has already forgotten the requests of the lease.
                     Set<String> states = new HashSet<>(result.states());
                     states.add(Result.CUT_OFF);
                     request.result = new Result(states, "");

@@ -7,10 +7,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client knows of its request, or has to know.
+ * The actual or expected result of a request, as its client sees it.
  *
- * @param states the state in words; several if an interface gives the same answer for them
- * @param text the message that the client has got, or words that it has to contain
+ * @param states description of the state; several if an interface reports them in the same way
+ * @param text the message that the client has received, or words that the message must contain
  */
 record Result(Set<String> states, String text) {
     static final Result WAITING = of("waiting");
@@ -43,7 +43,7 @@ record Result(Set<String> states, String text) {
         return of("taken " + elements.stream().sorted().toList());
     }
 
-    /** Returns the result for the message of the library about a refusal, which the command also prints. */
+    /** Converts the library's message about a refusal, which the command also prints, to a result. */
     static Result ofRefusal(String message) {
         if (message.contains("has replaced it")) {
             return of(message, "refused REPLACED");
@@ -54,7 +54,7 @@ record Result(Set<String> states, String text) {
         } else if (message.contains("has waited for as long as it might")) {
             return of(message, "refused TIMED_OUT");
         } else if (message.matches("(?s).*refused by server \\S+ (the lock .* has ended|repair-|job-).*")) {
-            // If an operator has taken the parent, the message has only the operator's reason.
+            // If an operator has revoked the parent lock, the message contains only the operator's reason.
             return of(message, "refused PARENT_ENDED");
         } else if (message.contains("has removed the request from the queue")) {
             return of(message, "refused REVOKED");
@@ -70,7 +70,7 @@ record Result(Set<String> states, String text) {
         return of(message, message.contains("': locked") ? "refused BUSY" : "failed");
     }
 
-    /** Returns the result for the message of the library about a loss, which the command also prints. */
+    /** Converts the library's message about a lost lock, which the command also prints, to a result. */
     static Result ofLoss(String message) {
         if (message.contains("an operator took")) {
             return of(message, "lost REVOKED", CUT_OFF);

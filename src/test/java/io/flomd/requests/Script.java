@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** @param isShrunk whether the script is a part of one that has failed */
+/** @param isShrunk whether the script was produced by shrinking a failing script */
 record Script(List<Step> steps, boolean isShrunk) implements Seeds.Steps<Script> {
 
     @Override

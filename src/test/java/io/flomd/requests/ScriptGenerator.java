@@ -43,7 +43,10 @@ final class ScriptGenerator {
     private final List<Ask> asks = new ArrayList<>();
     private final List<Ask> unreleased = new ArrayList<>();
 
-    /** Longest time that each request has named. The library sends only longer ones, because its clock stands. */
+    /**
+     * The longest time that each request has specified so far. The library sends an extension only if it is longer,
+     * because its clock does not advance.
+     */
     private final Map<Integer, Integer> longestHours = new HashMap<>();
 
     private ScriptGenerator(Random random) {
@@ -112,7 +115,7 @@ final class ScriptGenerator {
     }
 
     private Step release(Ask ask) {
-        // A key may be given back twice.
+        // The key of flom --take may be released twice.
         if (ask.via() != Via.TAKE || !oneIn(4)) {
             unreleased.remove(ask);
         }
@@ -194,7 +197,10 @@ final class ScriptGenerator {
         return via == Via.HTTP ? Ask.LONG_TTL_HOURS : Ask.FOREVER;
     }
 
-    /** Only HTTP gets short times, because other clients would not renew their leases while their clocks stand. */
+    /**
+     * Only HTTP clients get short times to live. The others would not renew in time, because their clocks do not
+     * advance.
+     */
     private int ttlHours(Via via) {
         if (via == Via.TAKE) {
             return Ask.LONG_TTL_HOURS - hours();

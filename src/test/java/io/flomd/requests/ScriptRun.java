@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class ScriptRun implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("script.timeout", 30));
 
-    /** A difference shows only when the timeout is over, and shrinking has to find many. */
+    /**
+     * A mismatch is detected only after the timeout, and shrinking causes many mismatches, so this timeout is short.
+     */
     private static final Duration SHRINKING_TIMEOUT = Duration.ofSeconds(1);
 
     private final ReferenceClients reference = new ReferenceClients();
@@ -39,7 +41,7 @@ final class ScriptRun implements AutoCloseable {
     static void check(Script script, HttpService http, Path longLeaseConfig, Consumer<String> seen) {
         try (ScriptRun run = new ScriptRun(script, http, longLeaseConfig, seen)) {
             boolean continues = script.steps().stream().allMatch(run::check);
-            // Otherwise each of these commands would start its child when the other clients end.
+            // Otherwise, each of these commands would start its child when the other clients are closed.
             List<Integer> waiting = run.reference.waitingCommands();
             for (int i = waiting.size() - 1; i >= 0 && continues; i--) {
                 continues = run.check(new Step.Release(waiting.get(i), false, 0));
@@ -51,7 +53,7 @@ final class ScriptRun implements AutoCloseable {
     /** Returns false if the script cannot continue. */
     private boolean check(Step step) {
         try {
-            // The minute gives each request an age of its own, which the groups compare.
+            // Advancing by a minute gives each request a different age, which decides the newest request of a group.
             return advance(TableText.MINUTE_MICROS) && perform(step);
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError("at " + step + ": " + e.getMessage(), e);
@@ -117,7 +119,10 @@ final class ScriptRun implements AutoCloseable {
         return Objects.requireNonNull(byRequest.get(request));
     }
 
-    /** Returns false if the reference cannot tell what the clients do next. */
+    /**
+     * Compares the server with the reference. Returns false if the reference cannot predict what the clients will do
+     * next.
+     */
     private boolean compare() {
         if (reference.hasRace()) {
             return false;

@@ -12,7 +12,7 @@ sealed interface Step permits Ask, Step.OfRequest, Step.Advance, Step.Drain {
     }
 
     /**
-     * Releases a lock, withdraws a waiting request, or gives a key back.
+     * Releases a lock, cancels a waiting request, or releases the key of {@code flom --take}.
      *
      * @param fails whether the work under the lock has failed, which rolls a sequence back
      * @param keepHours time for which the library keeps the lock from now; 0 for none
@@ -27,7 +27,7 @@ sealed interface Step permits Ask, Step.OfRequest, Step.Advance, Step.Drain {
     /** Sets the time to live of the request's lease, with {@code flom --extend} or over HTTP. */
     record SetTtl(int request, int hours) implements OfRequest {}
 
-    /** Ends the client of the request, but leaves its locks behind. */
+    /** Stops the client of the request without releasing its locks. */
     record Leave(int request) implements OfRequest {}
 
     /** Closes the client of the request, or ends its lease. */

@@ -64,7 +64,9 @@ final class TableText {
                 .toList();
     }
 
-    /** Returns all holders and waiters. In tables with equal lines, an index means the same claim. */
+    /**
+     * Returns all holders and waiters. If two tables have the same description, equal indexes refer to the same claim.
+     */
     static List<Claim> claims(LockView view) {
         List<Claim> claims = new ArrayList<>();
         for (LockView.Resource resource : resources(view)) {

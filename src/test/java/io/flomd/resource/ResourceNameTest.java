@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The grammar of names. What the original answered to names is in the recorded parser probes. */
+/** Tests the grammar of resource names. {@code ParserProbesTest} compares it with the original server. */
 class ResourceNameTest {
     @ParameterizedTest
     @CsvSource({
@@ -35,7 +35,7 @@ class ResourceNameTest {
         "_t_Y%m.d:\\[3], TIMESTAMP, 3",
         "_t_a[2147483647], TIMESTAMP, 2147483647"
     })
-    void theTypeFollowsFromTheName(String text, ResourceType type, int capacity) {
+    void derivesResourceTypeFromName(String text, ResourceType type, int capacity) {
         ResourceName name = ResourceName.of(text);
         assertThat(name.type()).isEqualTo(type);
         assertThat(name.capacity()).isEqualTo(capacity);
@@ -126,7 +126,7 @@ class ResourceNameTest {
                 "_t_%S[2147483648]",
                 "_t_/[1]"
             })
-    void anythingElseIsNoName(String text) {
+    void rejectsNamesThatMatchNoPattern(String text) {
         assertThat(ResourceName.ofBytes(text.getBytes(StandardCharsets.UTF_8))).isNull();
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ResourceName.of(text))
@@ -134,7 +134,7 @@ class ResourceNameTest {
     }
 
     @Test
-    void levelsOfAPathMayHoldAnyOtherByte() {
+    void acceptsArbitraryBytesInPathLevels() {
         for (int b = 0; b < 256; b++) {
             ResourceName name = ResourceName.ofBytes(new byte[] {'/', (byte) b});
             boolean separates = b == '/' || b == '\\';
@@ -159,9 +159,9 @@ class ResourceNameTest {
         assertThat(ResourceName.of("xS").isTransactional()).isFalse();
     }
 
-    /** Two callers of /t/a with /t/a-x, and of /t/a-x with /t/a/b, would else wait for each other. */
+    /** Otherwise, a caller that locks /t/a and /t/a-x could deadlock with one that locks /t/a-x and /t/a/b. */
     @Test
-    void severalLocksAreAcquiredInTheOrderOfTheirTree() {
+    void acquisitionOrderPutsDescendantsDirectlyAfterTheirAncestor() {
         assertThat(Stream.of("b", "/t/a/b", "/t/a-x", "/t/a", "/t-x", "/t", "a[1]")
                         .map(ResourceName::of)
                         .sorted(ResourceName.ACQUISITION_ORDER)

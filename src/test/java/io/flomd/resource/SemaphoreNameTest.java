@@ -22,13 +22,13 @@ class SemaphoreNameTest {
         "/, s0x40ac38fa867107d7[2]",
         "t\u00e4glich, tglich0xc6c7b54b59635035[2]",
     })
-    void anyTextHasAFixedName(String text, String name) {
+    void mapsAnyTextToStableName(String text, String name) {
         assertThat(ResourceName.ofSemaphore(text, 2)).isEqualTo(ResourceName.of(name));
         assertThat(ResourceKind.SEMAPHORE.nameOf(text + "[2]")).isEqualTo(ResourceName.of(name));
     }
 
     @Test
-    void longTextsHaveShortAndDifferentNames() {
+    void mapsLongTextsToShortDistinctNames() {
         String beginning = "x-".repeat(500);
         ResourceName name = ResourceName.ofSemaphore(beginning + "a", Integer.MAX_VALUE);
         assertThat(name.toBytes()).hasSizeLessThan(TextName.MAX_BYTES);
@@ -36,7 +36,7 @@ class SemaphoreNameTest {
     }
 
     @Test
-    void aSemaphoreNeedsANameAndAPermit() {
+    void rejectsEmptyNameAndNonPositivePermits() {
         assertThatIllegalArgumentException().isThrownBy(() -> ResourceName.ofSemaphore("", 1));
         assertThatIllegalArgumentException().isThrownBy(() -> ResourceName.ofSemaphore("a", 0));
     }

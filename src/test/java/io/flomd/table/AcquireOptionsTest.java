@@ -14,14 +14,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Requests with options that FLoM does not have, in the situations for which people need them. */
+/** Tests the request options that extend FLoM (priorities, groups, elements and takeovers) in typical scenarios. */
 class AcquireOptionsTest {
     private final LockTable table = new LockTable(LockLimits.INITIAL, TableZone.UTC, 1);
     private final List<String> log = new ArrayList<>();
     private long sessions;
 
     @Test
-    void aHotfixComesBeforeWaitingJobs() {
+    void grantsHigherPriorityBeforeEarlierWaiters() {
         long holder = acquire("a", priority(0));
         long job = acquire("a", priority(0));
         long hotfix = acquire("a", priority(1));
@@ -33,10 +33,10 @@ class AcquireOptionsTest {
         assertThat(log).containsExactly("granted " + hotfix, "granted " + other, "granted " + job);
     }
 
-    /** Jobs share the lock, and maintenance waits for those that run. */
+    /** Jobs share the lock, and a maintenance request with a priority waits for the running jobs. */
     @ParameterizedTest
     @ValueSource(strings = {"/jobs", "jobs"})
-    void noLaterJobOvertakesMaintenance(String name) {
+    void laterSharedRequestDoesNotOvertakePriorityWaiter(String name) {
         long job = acquire(name, LockMode.PR, 1, priority(0));
         long maintenance = acquire(name, LockMode.EX, 1, priority(1));
         acquire(name.startsWith("/") ? "/jobs/7" : name, LockMode.PR, 1, priority(0));
@@ -47,7 +47,7 @@ class AcquireOptionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a", "n[1]", "/a", "r.g"})
-    void theOneThatHasWaitedLongestGetsItsTurnAfterSixteenOthers(String name) {
+    void promotesLongestWaiterAfterSixteenPriorityGrants(String name) {
         long holder = acquire(name, LockMode.EX, 2, priority(0));
         if (name.equals("n[1]")) {
             holder = acquire(name, priority(0));
@@ -68,9 +68,9 @@ class AcquireOptionsTest {
         assertThat(log).last().isEqualTo("granted " + patient);
     }
 
-    /** However often others come first on paths beside this one. */
+    /** Grants on sibling paths do not block the waiter, so they must not count towards its promotion. */
     @Test
-    void aHotfixComesFirstThoughManyOthersAreGrantedElsewhere() {
+    void priorityGrantsOnUnrelatedPathsDoNotPromoteWaiter() {
         long holder = acquire("/deploy/shop", priority(0));
         long job = acquire("/deploy/shop", priority(0));
         long hotfix = acquire("/deploy/shop", priority(1));
@@ -83,9 +83,9 @@ class AcquireOptionsTest {
         assertThat(log).containsExactly("granted " + hotfix, "granted " + job);
     }
 
-    /** Else maintenance would wait for a job that waits behind it. */
+    /** Otherwise, the maintenance request would wait for a job that is queued after it. */
     @Test
-    void aRunningJobGetsMoreLocksThoughMaintenanceWaits() {
+    void holderGetsFurtherLocksAheadOfPriorityWaiter() {
         long job = acquire("/jobs/a", priority(0));
         long other = acquire("/jobs/c", priority(0));
         SessionId session = new SessionId(0, job);
@@ -98,9 +98,9 @@ class AcquireOptionsTest {
         assertThat(log).containsExactly("granted " + job, "granted " + job, "granted " + maintenance);
     }
 
-    /** Else the one whose turn it is would wait for a job that waits behind it. */
+    /** Otherwise, the promoted waiter would wait for a job that is queued after it. */
     @Test
-    void aRunningJobGetsMoreLocksThoughItIsTheTurnOfAnother() {
+    void holderGetsFurtherLocksAheadOfPromotedWaiter() {
         long job = acquire("/jobs/a", priority(0));
         long other = acquire("/jobs/b", priority(0));
         long patient = acquire("/jobs", priority(0));
@@ -115,10 +115,12 @@ class AcquireOptionsTest {
         assertThat(log).containsExactly("granted " + job, "granted " + patient);
     }
 
-    /** Every client gets a lock that does not block others, but only some clients may ask for a priority. */
+    /**
+     * Any client can get a lock that blocks nobody, so this must not be a way around the access rules for priorities.
+     */
     @ParameterizedTest
     @CsvSource({"a, NL, 1", "/a, NL, 1", "n[1], EX, 0"})
-    void aLockThatBlocksNobodyGivesNoPriority(String name, LockMode mode, int quantity) {
+    void nonBlockingLockDoesNotCausePriorityInheritance(String name, LockMode mode, int quantity) {
         long cheat = acquire(name, mode, quantity, priority(0));
         long holder = acquire(name, priority(0));
         long hotfix = acquire(name, priority(1));
@@ -129,9 +131,9 @@ class AcquireOptionsTest {
         assertThat(log).containsExactly("granted " + hotfix);
     }
 
-    /** A command that flom runs within another one is a task within that one. */
+    /** A flom command that runs inside another flom command is a nested task. */
     @Test
-    void aTaskWithinARunningOneGetsMoreLocks() {
+    void nestedTaskOfHolderInheritsPriority() {
         acquire("/jobs/a", LockMode.EX, 1, priority(0), "1");
         acquire("/jobs", priority(AcquireOptions.MAX_PRIORITY));
         long inner = acquire("/jobs/b", LockMode.EX, 1, priority(0), "1:2");
@@ -141,7 +143,7 @@ class AcquireOptionsTest {
     }
 
     @Test
-    void onlyTheNewestDeployOfAGroupWaits() {
+    void newRequestReplacesOlderWaiterOfSameGroup() {
         acquire("a", priority(0));
         AcquireOptions deploy = new AcquireOptions(0, "deploy", null, "version 7", false);
         long first = acquire("a", deploy);
@@ -156,9 +158,9 @@ class AcquireOptionsTest {
                 .containsExactly(second);
     }
 
-    /** Its server may have ended, and the newest deploy came first to the next one. */
+    /** After a server failure, the newer request may reach the next server before the older one. */
     @Test
-    void whoHasWaitedElsewhereIsNotTheNewestDeploy() {
+    void timeWaitedOnAnotherServerCountsTowardsAgeInGroup() {
         long holder = acquire("a", priority(0));
         long newest = acquire("a", new AcquireOptions(0, "deploy", null, "version 8", false, 10));
         log.clear();
@@ -169,7 +171,7 @@ class AcquireOptionsTest {
     }
 
     @Test
-    void whoWaitsForOneDeviceIsInNobodysWay() {
+    void waiterForSpecificElementDoesNotBlockOtherElements() {
         AcquireOptions second = new AcquireOptions(0, null, "g", null, false);
         long holder = acquire("r.g.b", second);
         long waiter = acquire("r.g.b", second);
@@ -183,7 +185,7 @@ class AcquireOptionsTest {
     }
 
     @Test
-    void aTestGetsTwoOfThreePhones() {
+    void grantsSeveralElementsOfSetToOneRequest() {
         acquire("r.g.b", LockMode.EX, 2, priority(0));
         assertThat(holders()).containsExactly("r g");
         long two = acquire("r.g.b", LockMode.EX, 2, priority(0));
@@ -192,7 +194,7 @@ class AcquireOptionsTest {
     }
 
     @Test
-    void anOperatorTakesALockOverBeforeAllWaiters() {
+    void takeoverGoesAheadOfAllWaiters() {
         long job = acquire("a", priority(0));
         acquire("a", priority(AcquireOptions.MAX_PRIORITY));
         log.clear();
@@ -200,9 +202,9 @@ class AcquireOptionsTest {
         assertThat(log).containsExactly("revoked " + job + " urgent", "granted " + operator);
     }
 
-    /** The job waits for another lock, and comes before all priorities with that. */
+    /** The job holds one lock and waits for another, so it has inherited a priority above all requested ones. */
     @Test
-    void anOperatorTakesALockOverBeforeAJobThatNeedsIt() {
+    void takeoverGoesAheadOfWaiterWithInheritedPriority() {
         long job = acquire("/jobs/a", priority(0));
         long other = acquire("/jobs/b", priority(0));
         apply(new LockCommand.Acquire(new SessionId(0, job), 2, 0, request("/jobs/b", LockMode.EX, 1)));
@@ -213,27 +215,26 @@ class AcquireOptionsTest {
                 .containsExactly("revoked " + other + " urgent", "revoked " + job + " urgent", "granted " + operator);
     }
 
-    /** Of a timestamp, there is only one in a minute. */
+    /** This timestamp resource issues only one value per minute. */
     @Test
-    void nobodyLosesALockToAnOperatorWhoCannotHaveItYet() {
+    void takeoverRevokesNothingWhenItCannotBeGrantedYet() {
         acquire("_t_%H%M[1]", priority(0));
         log.clear();
         acquire("_t_%H%M[1]", new AcquireOptions(0, null, null, "urgent", true));
         assertThat(log).isEmpty();
     }
 
-    /** Of a pool, only the latest locks end, and no more than necessary. */
     @Test
-    void takingOverEndsAsFewLocksAsItCan() {
+    void takeoverRevokesOnlyNewestHoldersThatItNeeds() {
         long old = acquire("n[3]", LockMode.EX, 2, priority(0));
         long young = acquire("n[3]", LockMode.EX, 1, priority(0));
         acquire("n[3]", LockMode.EX, 1, new AcquireOptions(0, null, null, "urgent", true));
         assertThat(log).contains("revoked " + young + " urgent").doesNotContain("revoked " + old + " urgent");
     }
 
-    /** The newest lock has too few units, so it may stay. */
+    /** The newest lock has too few units to make a difference, so it is not revoked. */
     @Test
-    void takingOverSparesLocksThatDoNotHelp() {
+    void takeoverSparesHoldersWhoseUnitsItDoesNotNeed() {
         long old = acquire("n[3]", LockMode.EX, 2, priority(0));
         acquire("n[3]", LockMode.EX, 1, priority(0));
         log.clear();
@@ -242,7 +243,7 @@ class AcquireOptionsTest {
     }
 
     @Test
-    void anOperatorTakesOnePathOfManyOver() {
+    void takeoverOfOnePathLeavesOtherPathsLocked() {
         long job = acquire("/jobs/a", priority(0));
         for (int i = 0; i < LockTable.MAX_LOST_PER_COMMAND; i++) {
             acquire("/jobs/" + i, priority(0));
@@ -252,9 +253,12 @@ class AcquireOptionsTest {
         assertThat(log).containsExactly("revoked " + job + " urgent", "granted " + operator);
     }
 
-    /** A node of an earlier release would ignore options, so all nodes do until the level has risen. */
+    /**
+     * A node of an earlier release would ignore the options, so all nodes must ignore them until the table level is
+     * raised.
+     */
     @Test
-    void beforeLevel3OptionsHaveNoEffect() {
+    void ignoresOptionsBelowTableLevel3() {
         LockTable old = new LockTable(LockTable.TASKS_LEVEL, LockLimits.INITIAL, TableZone.UTC, 1);
         SessionId session = new SessionId(0, 1);
         AcquireRequest request = new AcquireRequest(ResourceName.of("r.g.b"), LockMode.EX, 2, true, true, 0)
@@ -271,7 +275,7 @@ class AcquireOptionsTest {
     }
 
     @Test
-    void optionsHaveLimits() {
+    void rejectsOptionsOutsideTheirLimits() {
         assertThat(priority(AcquireOptions.MAX_PRIORITY).priority()).isEqualTo(9);
         assertThatThrownBy(() -> priority(AcquireOptions.MAX_PRIORITY + 1)).hasMessage("priority 10 is not 0 to 9");
         assertThatThrownBy(() -> priority(-1)).hasMessage("priority -1 is not 0 to 9");

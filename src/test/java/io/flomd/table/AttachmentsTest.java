@@ -10,10 +10,7 @@ import io.flomd.testing.TestLimits;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * A session is attached only to what it holds, waits for or requested last. So it has at most one attachment more than
- * locks.
- */
+/** Checks that a session stays attached only to the resources that it holds, waits for or requested last. */
 class AttachmentsTest {
     private static final SessionId A = new SessionId(0, 1);
     private static final SessionId B = new SessionId(0, 2);
@@ -25,7 +22,7 @@ class AttachmentsTest {
     private long nowMicros;
 
     @Test
-    void oneAfterTheOtherLeavesTheLastOnly() {
+    void keepsOnlyLastAttachmentAfterSequentialLocks() {
         open();
         for (int i = 0; i < MANY; i++) {
             acquire(A, "r" + i);
@@ -36,7 +33,7 @@ class AttachmentsTest {
     }
 
     @Test
-    void manyAtOnceLeaveTheLastOnly() {
+    void keepsOnlyLastAttachmentAfterReleasingManyLocks() {
         open();
         for (int i = 0; i < MANY; i++) {
             acquire(A, "r" + i);
@@ -49,7 +46,7 @@ class AttachmentsTest {
     }
 
     @Test
-    void refusalsLeaveTheLastOnly() {
+    void keepsOnlyLastAttachmentAfterRefusals() {
         open();
         for (int i = 0; i < MANY; i++) {
             acquire(A, "r" + i);
@@ -60,7 +57,7 @@ class AttachmentsTest {
     }
 
     @Test
-    void aWaitForCreationThatIsRefusedLeavesNothing() {
+    void refusedWaitForCreationLeavesNoAttachment() {
         open();
         table.apply(commands.acquire(
                 A, nowMicros, new AcquireRequest(ResourceName.of("n[1]"), LockMode.EX, 5, true, false, 0)));
@@ -72,7 +69,7 @@ class AttachmentsTest {
     }
 
     @Test
-    void aSecondUnlockIsIgnoredWhateverWasAskedForBetween() {
+    void ignoresRepeatedUnlockAfterSessionWasDetached() {
         open();
         acquire(A, "r");
         release(A, "r");

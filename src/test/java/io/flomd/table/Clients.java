@@ -76,7 +76,7 @@ final class Clients {
                     .toList();
         }
 
-        /** Returns the locks that the table has for the client, including provisional ones, by filed name. */
+        /** Returns the client's locks under their internal names, including provisional locks. */
         List<LockView.Holder> locks() {
             return holders().filter(holder -> holder.session().equals(id)).toList();
         }
@@ -108,7 +108,7 @@ final class Clients {
             apply(key == null ? commands.close(id, 0) : new LeaseCommand.End(key, 0));
         }
 
-        /** Revokes the lock with this filed name as an operator. */
+        /** Revokes the lock with this internal name, as an operator would. */
         void revoke(String name) {
             apply(new LockCommand.RevokeLock(id, ResourceName.of(name), 1, 0, "an operator"));
         }
@@ -161,7 +161,7 @@ final class Clients {
         return table;
     }
 
-    /** Returns the filed names of all locks. */
+    /** Returns the internal names of all locks. */
     List<String> locked() {
         return holders().map(holder -> holder.name().text()).toList();
     }

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Any bytes are either decoded or refused with {@link IllegalArgumentException}, and a decoded command has the same
- * bytes again.
+ * Checks that any input is either decoded or rejected with {@link IllegalArgumentException}, and that a decoded command
+ * survives a round trip.
  */
 class CommandCodecFuzzTest extends FuzzHarness {
     private static final int SEEDS_OF_TRACES = 200;

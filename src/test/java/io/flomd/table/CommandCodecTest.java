@@ -96,7 +96,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void thereIsOneOfEachKind() {
+    void samplesCoverEveryCommandType() {
         Stream<Class<?>> kinds = Arrays.stream(LockCommand.class.getPermittedSubclasses())
                 .flatMap(kind -> kind.isRecord() ? Stream.of(kind) : Arrays.stream(kind.getPermittedSubclasses()));
         assertThat(oneOfEachKind()).extracting(Object::getClass).containsAll(kinds.toList());
@@ -104,13 +104,13 @@ class CommandCodecTest {
 
     @ParameterizedTest
     @MethodSource("oneOfEachKind")
-    void aCommandIsReadAsItWasWritten(LockCommand command) {
+    void everyCommandSurvivesRoundTrip(LockCommand command) {
         assertThat(CommandCodec.read(CommandCodec.write(command))).isEqualTo(command);
     }
 
     @ParameterizedTest
     @MethodSource("oneOfEachKind")
-    void aCommandThatIsCutAnywhereOrGoesOnIsNone(LockCommand command) {
+    void rejectsTruncatedCommandAndTrailingBytes(LockCommand command) {
         byte[] bytes = CommandCodec.write(command);
         for (int length = 0; length < bytes.length; length++) {
             byte[] cut = Arrays.copyOf(bytes, length);
@@ -123,7 +123,7 @@ class CommandCodecTest {
 
     /** Logs contain commands, so their bytes must not change. */
     @Test
-    void theBytesOfVersion1StayWhatTheyAre() {
+    void encodingOfVersion1IsUnchanged() {
         Stream<String> hex = Stream.of(
                         new LockCommand.OpenSession(new SessionId(1, 2), 3, new SessionInfo("tcp", "h", "m", 4)),
                         new LockCommand.Acquire(
@@ -168,7 +168,7 @@ class CommandCodecTest {
 
     /** Earlier releases had other kinds of commands for sessions. */
     @Test
-    void sessionsOfEarlierReleasesAreRead() {
+    void decodesSessionCommandsOfEarlierReleases() {
         SessionInfo info = new SessionInfo("tcp", "h", "m", 4);
         String session = "0204060674637002680102" + "6d08";
         assertThat(CommandCodec.read(HexFormat.of().parseHex("0101" + session)))
@@ -182,21 +182,21 @@ class CommandCodecTest {
     /** Earlier releases had a separate kind of command for each number of limits. */
     @ParameterizedTest
     @CsvSource({"08, 06080a0c0e10", "0a, 06080a0c0e1012", "0e, 06080a0c0e101214"})
-    void settingsOfEarlierReleasesAreRead(String kind, String limits) {
+    void decodesSettingsOfEarlierReleases(String kind, String limits) {
         long[] numbers = LongStream.rangeClosed(3, 2 + limits.length() / 2).toArray();
         assertThat(CommandCodec.read(HexFormat.of().parseHex("01" + kind + "0204" + limits + UTC)))
                 .isEqualTo(new LockCommand.Configure(1, 2, TestLimits.of(numbers), TableZone.UTC));
     }
 
     @Test
-    void anotherVersionOrKindIsNamed() {
+    void errorNamesUnknownVersionOrKind() {
         assertThatThrownBy(() -> CommandCodec.read(new byte[] {2, 9, 0})).hasMessageContaining("version 2");
         assertThatThrownBy(() -> CommandCodec.read(new byte[] {1, 99, 0})).hasMessageContaining("kind 99");
     }
 
     /** A table of such a level could not be restored from its own snapshot. */
     @Test
-    void aLevelThatThisReleaseDoesNotKnowIsRefused() {
+    void rejectsUnknownTableLevel() {
         byte[] newest = CommandCodec.write(new LockCommand.RaiseLevel(LockTable.NEWEST_LEVEL, 5));
         assertThat(CommandCodec.read(newest)).isEqualTo(new LockCommand.RaiseLevel(LockTable.NEWEST_LEVEL, 5));
         for (int level : new int[] {Integer.MIN_VALUE, LockTable.FIRST_LEVEL - 1, LockTable.NEWEST_LEVEL + 1}) {
@@ -207,7 +207,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void everyCommandOfRandomTracesIsReadAsItWasWritten() {
+    void commandsOfRandomTracesSurviveRoundTrip() {
         Seeds.check(
                 TRACES,
                 LeaseTraces::mixed,
@@ -217,7 +217,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void everyCompoundRequestOfRandomTracesIsReadAsItWasWritten() {
+    void compoundRequestsOfRandomTracesSurviveRoundTrip() {
         Seeds.check(
                 TRACES / 10,
                 CompoundTraces::of,
@@ -226,9 +226,9 @@ class CommandCodecTest {
                                 .isEqualTo(command)));
     }
 
-    /** Damaged lengths of two billion must not cause another error than {@link IllegalArgumentException}. */
+    /** A corrupt length, even one of two billion, must cause only an {@link IllegalArgumentException}. */
     @Test
-    void damagedBytesAreACommandOrRefused() {
+    void decodesOrCleanlyRejectsCorruptedBytes() {
         Seeds.checkEach(20_000, random -> {
             List<LockCommand> commands = oneOfEachKind();
             byte[] bytes = CommandCodec.write(commands.get(random.nextInt(commands.size())));

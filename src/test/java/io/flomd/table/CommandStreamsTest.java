@@ -45,14 +45,14 @@ class CommandStreamsTest {
             return ended || taken == commands.size();
         }
 
-        /** A node does not open a session before it knows that the last one is open. */
+        /** A node opens a session only after it knows that its previous session is open. */
         boolean maySend() {
             return before == null || before.taken > 0;
         }
     }
 
     @Test
-    void whateverHappensOnTheWayEachCommandCountsOnceInItsOrder() {
+    void appliesEachCommandOnceAndInOrderOverUnreliableLinks() {
         Seeds.checkEach(SEEDS, CommandStreamsTest::compare);
     }
 
@@ -84,7 +84,7 @@ class CommandStreamsTest {
         assertThat(WholeTable.snapshot(table)).isEqualTo(WholeTable.snapshot(clean));
     }
 
-    /** Usually the next command, else an earlier or later one. */
+    /** Chooses which command to send: usually the next one, sometimes an earlier or later one. */
     private static int place(Stream stream, Random random) {
         int dice = random.nextInt(10);
         return dice < 6

@@ -97,7 +97,7 @@ class CompoundPropertiesTest {
             assertArrayEquals(
                     WholeTable.snapshot(table), WholeTable.snapshot(replica), () -> "snapshot after " + command);
         }
-        // Each kept parent and kept child may need a day of its own.
+        // Each kept parent or child can take another day to expire.
         for (int day = 1; day < 1_000 && (table.bytes() > 0 || table.hasOverdueWork()); day++) {
             long micros = 86_400_000_000L;
             table.apply(new LockCommand.Tick(table.nowMicros() + micros, table.state.monotonicMicros + micros, true));
@@ -106,7 +106,10 @@ class CompoundPropertiesTest {
         assertEquals(0, table.bytes(), "bytes are left");
     }
 
-    /** The request would not have been granted, even if all locks of tasks that do not wait had ended. */
+    /**
+     * Checks that a refused request would have stayed blocked even if all tasks that are not waiting had released their
+     * locks.
+     */
     @Test
     void onlyRequestsThatCannotBeGrantedAreRefusedAsDeadlocks() {
         Seeds.check(TRACES, CompoundTraces::withDeadlocks, trace -> {
@@ -146,9 +149,9 @@ class CompoundPropertiesTest {
                         || (effect instanceof LockEffect.AllGranted all && all.request() == request));
     }
 
-    /** Provisional parts, which no client can release, never block each other for good. */
+    /** Clients cannot release provisional locks, so these must never block each other permanently. */
     @Test
-    void everyRequestEndsIfClientsReleaseTheirLocksAndDeadlocksAreEnded() {
+    void everyRequestFinishesIfLocksAreReleasedAndDeadlocksResolved() {
         Seeds.check(TRACES, CompoundTraces::withDeadlocks, trace -> {
             LockTable table = trace.newTable();
             CompoundInvariants invariants = new CompoundInvariants();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which requests the table considers a deadlock, and which of them it refuses. */
+/** Tests which requests the table considers deadlocked, and which of them it refuses. */
 class DeadlockSearchTest {
     private final SessionCommands commands = new SessionCommands();
     private final Map<String, SessionId> sessions = new HashMap<>();
@@ -63,7 +63,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void threeSessionsInACircle() {
+    void findsCycleOfThreeSessions() {
         ask("one", "a", "x", LockMode.EX);
         ask("two", "b", "y", LockMode.EX);
         ask("three", "c", "z", LockMode.EX);
@@ -84,7 +84,7 @@ class DeadlockSearchTest {
     /** Below level 3, the command may name any request of the deadlock. */
     @ParameterizedTest
     @CsvSource({"2, one", "2, two", "3, two"})
-    void theLatestIsRefusedAndTheOthersGoOn(int level, String named) {
+    void refusesOnlyNewestRequestOfCycle(int level, String named) {
         table = new LockTable(level, LockLimits.INITIAL, TableZone.UTC, 1);
         ask("one", "a", "x", LockMode.EX);
         ask("two", "b", "y", LockMode.EX);
@@ -101,7 +101,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void anotherThanTheLatestIsNotRefused() {
+    void ignoresCommandThatNamesOlderRequestOfCycle() {
         ask("one", "a", "x", LockMode.EX);
         ask("two", "b", "y", LockMode.EX);
         ask("one", "a", "y", LockMode.EX);
@@ -110,7 +110,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void whatWaitsForItsOuterTaskIsACircleOfOne() {
+    void findsDeadlockWhenTaskWaitsForLockOfEnclosingTask() {
         ask("outer", "a", "x", LockMode.EX);
         ask("inner", "a:1", "x", LockMode.EX);
         assertThat(Objects.requireNonNull(check("inner").deadlock()).describeToFirst())
@@ -118,7 +118,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void siblingsAreNotInEachOthersWay() {
+    void findsNoDeadlockBetweenSiblingTasks() {
         ask("outer", "a", "x", LockMode.EX);
         ask("one", "a:1", "y", LockMode.EX);
         ask("two", "a:2", "y", LockMode.EX);
@@ -128,16 +128,16 @@ class DeadlockSearchTest {
     /** A broken connection keeps its lock until the server notices. */
     @ParameterizedTest
     @CsvSource({"x, x", "/tree, /tree/leaf", "/tree/leaf, /tree"})
-    void aTaskThatWaitsForItsOwnLockIsOnlyPossiblyInADeadlock(String first, String second) {
+    void treatsTaskWaitingForOwnLockAsPossibleDeadlock(String first, String second) {
         ask("cut", "a", first, LockMode.EX);
         ask("new", "a", second, LockMode.EX);
         assertThat(Objects.requireNonNull(check("new").deadlock()).isCertain()).isFalse();
         assertThat(endDeadlock("new")).isEmpty();
     }
 
-    /** The connection of the first request may be broken. */
+    /** The task may have abandoned its first request because that connection broke. */
     @Test
-    void aTaskWaitsOnlyInItsLatestRequest() {
+    void ignoresEarlierRequestsOfSameTask() {
         ask("cut", "a", "x", LockMode.EX);
         ask("holder", "b", "y", LockMode.EX);
         ask("cut too", "a", "y", LockMode.EX);
@@ -152,7 +152,7 @@ class DeadlockSearchTest {
     /** A command that makes another request does not wait for tasks that it started before. */
     @ParameterizedTest
     @CsvSource({"2, true", "3, false"})
-    void aTaskWaitsOnlyForTheLatestRequestWithinIt(int level, boolean isDeadlock) {
+    void ignoresEarlierRequestsOfNestedTasks(int level, boolean isDeadlock) {
         table = new LockTable(level, LockLimits.INITIAL, TableZone.UTC, 1);
         ask("outer", "a", "x", LockMode.EX);
         ask("other", "b", "y", LockMode.EX);
@@ -164,7 +164,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void whereTasksAreNotToldACircleIsOnlyPossible() {
+    void treatsCycleWithoutTaskNamesAsPossibleDeadlock() {
         ask("one", null, "x", LockMode.EX);
         ask("two", "b", "y", LockMode.EX);
         ask("one", null, "y", LockMode.EX);
@@ -174,7 +174,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void aWaiterAtTheOvertakingLimitIsABlocker() {
+    void treatsWaiterAtOvertakingLimitAsBlocker() {
         table = newTable(0);
         ask("reader", "a", "x", LockMode.PR);
         ask("writer", null, "x", LockMode.EX);
@@ -188,7 +188,7 @@ class DeadlockSearchTest {
 
     /** A waiter in a tree may have to wait for several others. */
     @Test
-    void eachEarlierWaiterAtTheLimitIsInTheWay() {
+    void followsEveryEarlierWaiterAtOvertakingLimit() {
         table = newTable(0);
         ask("late", "a", "z", LockMode.EX);
         ask("works", "b", "/t/a/q", LockMode.PR);
@@ -202,7 +202,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void anyUnitWillDo() {
+    void findsNoDeadlockThroughWaitForUnits() {
         ask("one", "a", "n[1]", LockMode.EX);
         ask("two", "b", "y", LockMode.EX);
         ask("one", "a", "y", LockMode.EX);
@@ -212,8 +212,8 @@ class DeadlockSearchTest {
 
     /** Locks on other paths of the tree do not count. */
     @Test
-    void aSearchEndsAfterTheMaximumOfSteps() {
-        // Each lock is a path and a holder.
+    void stopsSearchAtStepLimit() {
+        // Each lock costs two steps: one for its path and one for its holder.
         int most = LockTable.MAX_DEADLOCK_STEPS / 2;
         for (int i = 0; i < most; i++) {
             ask("holder " + i % 100, "h", "/t/a/" + i, LockMode.EX);
@@ -226,7 +226,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void aRestoredTableKnowsTheTasks() {
+    void restoredTableRemembersTasks() {
         ask("one", "a", "x", LockMode.EX);
         ask("two", "b", "y", LockMode.EX);
         ask("one", "a", "y", LockMode.EX);
@@ -239,7 +239,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void aTableOfTheFirstLevelForgetsTasks() {
+    void ignoresTasksAtTableLevel1() {
         table = new LockTable(LockTable.FIRST_LEVEL, LockLimits.INITIAL, TableZone.UTC, 1);
         ask("outer", "a", "x", LockMode.EX);
         ask("inner", "a:1", "x", LockMode.EX);

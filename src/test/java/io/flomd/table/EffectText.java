@@ -23,8 +23,8 @@ final class EffectText {
     }
 
     /**
-     * Returns the fields of the effect that existed when traces and scripts were recorded, with the name that its class
-     * had.
+     * Formats the effect as it was when the traces and scripts were recorded, with the class name and fields of that
+     * time.
      */
     static String recorded(LockEffect effect) {
         return effect.toString()

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Requests that run under a held lock. */
+/** Tests child locks, which run under a held parent lock. */
 class FamiliesTest {
     private static final long SECOND = Clients.SECOND;
 
@@ -52,7 +52,7 @@ class FamiliesTest {
     }
 
     @Test
-    void anOptionalParentOnAnotherNameLeavesAnOrdinaryLock() {
+    void fallsBackToOrdinaryLockWhenOptionalParentHasOtherName() {
         long token = clients.connect(Wish.of("a")).token();
 
         clients.connect(Wish.of("a", "b").under(new Parent(token, null, true)));
@@ -62,7 +62,7 @@ class FamiliesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/a~1 NL", "/a~1/x"})
-    void aRequestCannotAlsoNameThePathUnderWhichItsChildIsFiled(String filed) {
+    void refusesRequestThatAlsoNamesInternalPathOfItsChild(String filed) {
         long token = clients.connect(Wish.of("a")).token();
 
         Client client = clients.connect(Wish.of("a", filed).under(new Parent(token, null, true)));
@@ -72,7 +72,7 @@ class FamiliesTest {
     }
 
     @Test
-    void childrenOfAPoolRunOneAtATimeWithTheElementOfTheParent() {
+    void childrenOfPoolLockRunOneAtATimeAndInheritItsElement() {
         long token = clients.connect(Wish.of("r.g.b g")).token();
         Client first = clients.connect(Wish.of("r.g.b").under(token));
         Client second = clients.connect(Wish.of("r.g.b").under(token));
@@ -85,7 +85,7 @@ class FamiliesTest {
 
     @Test
     @Rule("LK-374")
-    void othersWaitUntilTheRunningChildrenOfAnEndedParentHaveEnded() {
+    void releasedParentBlocksOthersUntilItsChildrenFinish() {
         Client parent = clients.lease(Wish.of("a"));
         Client running = clients.connect(Wish.of("a").under(parent.token()));
         Client waiting = clients.connect(Wish.of("a").under(parent.token()));
@@ -103,7 +103,7 @@ class FamiliesTest {
     }
 
     @Test
-    void aKeptChildLocksItsRequestedNameAfterItsParent() {
+    void keptChildMovesToRequestedNameWhenParentIsReleased() {
         Client parent = clients.connect(Wish.of("/prod"));
         clients.lease(Wish.of("/prod/db").under(parent.token()), new LockTimes(0, 0, 10 * SECOND))
                 .release();
@@ -115,7 +115,7 @@ class FamiliesTest {
         assertThat(clients.locked()).isEmpty();
     }
 
-    /** LK-376. */
+    /** Tests rule LK-376 of the protocol. */
     @Test
     void revokingAParentRevokesItsChildrenAtOnce() {
         Client parent = clients.connect(Wish.of("a"));
@@ -152,7 +152,7 @@ class FamiliesTest {
     }
 
     @Test
-    void aParentHasUpToAThousandChildrenAndCanStillBeTakenOver() {
+    void parentAtLimitOfChildrenCanStillBeTakenOver() {
         long token = clients.connect(Wish.of("/t")).token();
         for (int i = 1; i < LockTable.MAX_CHILDREN; i++) {
             clients.connect(Wish.of("/t/" + i).under(token));
@@ -165,7 +165,7 @@ class FamiliesTest {
         assertThat(clients.connect(Wish.of("/t").takingOver()).state()).isEqualTo("holds");
     }
 
-    /** The take-over meets the children both under their parent and as holders of the same tree. */
+    /** The takeover finds the children twice: through their parent, and as holders in the same tree. */
     @Test
     void aPathAboveAParentWithAThousandChildrenCanBeTakenOver() {
         long token = clients.connect(Wish.of("/t/a")).token();

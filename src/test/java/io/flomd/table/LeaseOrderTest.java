@@ -43,7 +43,7 @@ class LeaseOrderTest {
     }
 
     @Test
-    void aCommandThatIsRepeatedAtOnceChangesNothing() {
+    void immediateDuplicateChangesNothing() {
         LockTable table = new LockTable(LIMITS, TableZone.UTC, 1);
         for (LockCommand command : conversation()) {
             List<LockEffect> first = table.apply(command);
@@ -59,7 +59,7 @@ class LeaseOrderTest {
 
     /** Repeats each command after each later one. */
     @Test
-    void aCommandThatComesAgainMuchLaterTakesNothing() {
+    void lateDuplicateAcquiresNothing() {
         List<LockCommand> commands = conversation();
         List<String> expected = otherEffects(new LockTable(LIMITS, TableZone.UTC, 1), commands);
         for (int repeated = 0; repeated < commands.size(); repeated++) {
@@ -75,7 +75,7 @@ class LeaseOrderTest {
 
     /** In any order, all locks are free after the last command, and no request got a lock twice. */
     @Test
-    void inAnyOrderEveryLockIsFreeInTheEnd() {
+    void allLocksEndUpFreeInAnyCommandOrder() {
         Seeds.checkEach(2_000, random -> {
             List<LockCommand> order = new ArrayList<>(conversation());
             order.addAll(conversation());
@@ -89,7 +89,7 @@ class LeaseOrderTest {
 
     /** Repeats commands of random clients at any time. */
     @Test
-    void noRequestOfRandomTracesHasALockTwiceThoughEachCommandComesTwice() {
+    void neverGrantsRequestTwiceWhenRandomTracesAreDuplicated() {
         Seeds.check(TRACES, LeaseTraces::mixed, trace -> {
             LockTable table = trace.newTable();
             requireOneGrantForEachRequest(table, doubled(trace));
@@ -144,9 +144,9 @@ class LeaseOrderTest {
         return otherEffects;
     }
 
-    /** A node's commands are for sessions of connections. */
+    /** Commands for connection sessions and for nodes must not apply to the session of a lease. */
     @Test
-    void aCommandOfANodeDoesNotTouchALease() {
+    void sessionAndNodeCommandsDoNotAffectLeases() {
         LockTable table = new LockTable(LIMITS, TableZone.UTC, 1);
         conversation().subList(0, 2).forEach(table::apply);
         byte[] before = WholeTable.snapshot(table);

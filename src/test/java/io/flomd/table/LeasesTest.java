@@ -9,7 +9,7 @@ import io.flomd.table.timestamp.TableZone;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Sessions that belong to no connection, and their deadlines. */
+/** Tests leases and their deadlines. */
 class LeasesTest {
     private static final long SECOND = 1_000_000;
     private static final LeaseKey ANNA = new LeaseKey(1L << 5, 1);
@@ -19,7 +19,7 @@ class LeasesTest {
     private final LockTable table = new LockTable(LockLimits.INITIAL.with(TableLimit.LEASES, 10), TableZone.UTC, 1);
 
     @Test
-    void theSameNumberIsTheSameLock() {
+    void repeatedRequestNumberReturnsSameLock() {
         open(ANNA, 30);
         assertThat(acquire(ANNA, 1, "a", LockTimes.NONE))
                 .containsExactly("created a", "granted 2.1 token 1 now", "stands 1 HELD token 1");
@@ -32,7 +32,7 @@ class LeasesTest {
     }
 
     @Test
-    void anotherElementIsAnotherRequest() {
+    void rejectsReusedRequestNumberWithDifferentElement() {
         open(ANNA, 30);
         assertThat(acquireElement(ANNA, 1, "r")).contains("stands 1 HELD token 1");
         assertThat(acquireElement(ANNA, 1, "g")).containsExactly("stands 1 OTHER_REQUEST token 1");
@@ -40,14 +40,14 @@ class LeasesTest {
     }
 
     @Test
-    void aReleaseThatOvertakesItsRequestWins() {
+    void requestAcquiresNothingIfItsReleaseArrivedFirst() {
         open(ANNA, 30);
         assertThat(release(ANNA, 7)).containsExactly("stands 7 RELEASED");
         assertThat(acquire(ANNA, 7, "a", LockTimes.NONE)).containsExactly("stands 7 RELEASED");
     }
 
     @Test
-    void aLeaseEndsWithoutRenewal() {
+    void leaseExpiresWithoutRenewal() {
         open(ANNA, 30);
         open(BEN, 60);
         acquire(ANNA, 1, "a", LockTimes.NONE);
@@ -64,7 +64,7 @@ class LeasesTest {
     }
 
     @Test
-    void aWaitAndALockEndByTime() {
+    void enforcesWaitTimeoutAndMaximumHoldTime() {
         open(ANNA, 3600);
         open(BEN, 3600);
         acquire(ANNA, 1, "a", new LockTimes(0, 10 * SECOND, 0));
@@ -83,7 +83,7 @@ class LeasesTest {
     }
 
     @Test
-    void aKeptLockIsFreeAtItsTimeThoughItIsGivenBackOrItsLeaseEnds() {
+    void lockStaysForMinimumHoldTimeAfterReleaseOrLeaseEnd() {
         open(ANNA, 30);
         open(BEN, 3600);
         LockTimes kept = new LockTimes(0, 0, 60 * SECOND);
@@ -103,7 +103,7 @@ class LeasesTest {
     }
 
     @Test
-    void aRequestIsRememberedByWhenItEndedAndNotByItsNumber() {
+    void evictsOutcomesByCompletionOrderRatherThanRequestNumber() {
         open(ANNA, 30);
         acquire(ANNA, 1, "a", LockTimes.NONE);
         for (int other = 2; other <= 100; other++) {
@@ -115,7 +115,7 @@ class LeasesTest {
     }
 
     @Test
-    void aRequestThatComesAfterMoreThanAreRememberedGetsItsLockOnce() {
+    void grantsDelayedRequestOnceAfterNewerOutcomesWereEvicted() {
         open(ANNA, 30);
         releaseAll(2, 100);
         assertThat(acquire(ANNA, 1, "a", LockTimes.NONE)).contains("stands 1 HELD token 1");
@@ -127,7 +127,7 @@ class LeasesTest {
     }
 
     @Test
-    void requestsThatAreOpenOrRememberedAreNotTakenForNewOnesLater() {
+    void doesNotTreatUsedRequestNumbersAsSkipped() {
         open(ANNA, 30);
         acquire(ANNA, 3, "a", LockTimes.NONE);
         release(ANNA, 9);
@@ -145,7 +145,7 @@ class LeasesTest {
     }
 
     @Test
-    void ofTheRangesThatWereSkippedTheHighestAreRemembered() {
+    void remembersHighestSkippedRangesAtLimit() {
         open(ANNA, 30);
         // Numbers 1, 3, 5 … are never used.
         for (int even = 2; even <= 2 * (SkippedNumbers.MAX_RANGES + 1); even += 2) {
@@ -165,11 +165,11 @@ class LeasesTest {
     }
 
     /**
-     * Nodes of the previous release share such a table. After the change of level, it remembers numbers that are
-     * skipped from then on.
+     * The table starts at the level of the previous release. Once the level is raised, it remembers newly skipped
+     * numbers.
      */
     @Test
-    void aTableThatRisesRemembersWhatIsSkippedFromThereOn() {
+    void remembersSkippedNumbersAfterTableLevelIsRaised() {
         LockTable risen = new LockTable(2, table.state.limits, TableZone.UTC, 1);
         risen.apply(new LeaseCommand.Open(ANNA, 0, CLIENT, 30 * SECOND));
         for (int number = 10; number < 10 + EndedRequests.REMEMBERED + 1; number++) {
@@ -202,7 +202,7 @@ class LeasesTest {
     }
 
     @Test
-    void aLockThatIsToBeKeptForLongerIsHeldForAsLong() {
+    void extendingMinimumHoldTimeAlsoExtendsMaximum() {
         open(ANNA, 3600);
         acquire(ANNA, 1, "a", new LockTimes(0, 10 * SECOND, 0));
         assertThat(acquire(ANNA, 1, "a", new LockTimes(0, 0, 60 * SECOND)))
@@ -212,7 +212,7 @@ class LeasesTest {
     }
 
     @Test
-    void theTimeOfALockBeginsWhenItIsGrantedAndNotAtTheCommandBefore() {
+    void holdTimeStartsAtGrantRatherThanAtPreviousCommand() {
         open(ANNA, 3600);
         acquire(ANNA, 1, "_t_%S[1]", LockTimes.NONE);
         release(ANNA, 1);
@@ -223,7 +223,7 @@ class LeasesTest {
     }
 
     @Test
-    void anAdministratorFreesAKeptLockBeforeItsTime() {
+    void operatorCanRevokeKeptLockEarly() {
         open(ANNA, 30);
         acquire(ANNA, 1, "a", new LockTimes(0, 0, 60 * SECOND));
         release(ANNA, 1);
@@ -234,9 +234,9 @@ class LeasesTest {
                         "revoked 1.1 needed", "released 1.1", "granted 2.2 token 2 later", "ended 1 REVOKED needed");
     }
 
-    /** Otherwise a new leader would send ticks without a pause until leases may end. */
+    /** Otherwise, a new leader would send ticks in a busy loop until it is allowed to expire leases. */
     @Test
-    void whatMayNotEndYetIsNoWorkThatIsLeft() {
+    void reportsNoOverdueWorkWhileLeasesMayNotExpire() {
         open(ANNA, 30);
         open(BEN, 30);
         for (int number = 1; number <= LockTable.MAX_DEADLINES_PER_COMMAND; number++) {

@@ -53,7 +53,7 @@ class LockScriptsTest {
                 "leases",
                 "lease-times"
             })
-    void aScriptHasTheEffectsThatAreWrittenInIt(String name) throws IOException {
+    void scriptProducesItsRecordedEffects(String name) throws IOException {
         Path file = SCRIPTS.resolve(name + ".txt");
         List<String> expected = Files.readAllLines(file);
         List<String> played = new ArrayList<>();

@@ -60,7 +60,8 @@ class LockTableExhaustiveTest {
         if (!steps.isEmpty() && !changesTheTable(steps, sessions, limits) || steps.size() == length) {
             return;
         }
-        // Sessions differ only by name, so a session acts for the first time after all those before it.
+        // Sessions are interchangeable, so skip sequences in which a session acts before all lower-numbered ones have
+        // acted.
         int acting = steps.stream().mapToInt(Step::session).max().orElse(0);
         for (int session = 1; session <= Math.min(acting + 1, sessions); session++) {
             for (Move move : moves) {

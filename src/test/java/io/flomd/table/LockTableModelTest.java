@@ -73,7 +73,7 @@ class LockTableModelTest {
     }
 
     @Test
-    void agreesWithTheReferenceOnCrowdedTraces() {
+    void agreesWithTheReferenceOnTracesWithLongQueues() {
         Seeds.check(CROWDED_TRACES, Traces::crowded, LockTableModelTest::agreesWithReference);
     }
 
@@ -113,7 +113,7 @@ class LockTableModelTest {
         });
     }
 
-    /** The reference does not explain why a lock does not cover a request. */
+    /** Removes the explanation from a refusal, because the reference table does not produce one. */
     private static LockEffect withoutExplanation(LockEffect effect) {
         return effect instanceof LockEffect.Refused refused && refused.refusal() == Refusal.NOT_COVERED
                 ? new LockEffect.Refused(

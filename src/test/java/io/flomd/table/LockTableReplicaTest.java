@@ -23,49 +23,49 @@ class LockTableReplicaTest {
     private static final int TRACES_ANYWHERE = 150;
 
     @Test
-    void aRestoredTableGoesOnAsTheOriginalOnMixedTraces() {
+    void restoredTableMatchesOriginalOnMixedTraces() {
         Seeds.check(MIXED_TRACES, Traces::mixed, LockTableReplicaTest::survivesRestoring);
     }
 
     @Test
-    void aRestoredTableGoesOnAsTheOriginalOnTracesWithLeases() {
+    void restoredTableMatchesOriginalOnTracesWithLeases() {
         Seeds.check(TRACES_WITH_LEASES, LeaseTraces::mixed, LockTableReplicaTest::survivesRestoring);
     }
 
     @Test
-    void aRestoredTableBehavesLikeTheOriginalAfterARecovery() {
+    void restoredTableMatchesOriginalAfterRecovery() {
         Seeds.check(TRACES_WITH_LEASES, LeaseTraces::withRecoveries, LockTableReplicaTest::survivesRestoring);
     }
 
     @Test
-    void aRestoredTableGoesOnAsTheOriginalOnTracesWithOptions() {
+    void restoredTableMatchesOriginalOnTracesWithOptions() {
         Seeds.check(TRACES_WITH_OPTIONS, LeaseTraces::withOptions, LockTableReplicaTest::survivesRestoring);
     }
 
     @ParameterizedTest
     @EnumSource(ResourceType.class)
-    void aRestoredTableGoesOnAsTheOriginalOnTracesOfOneType(ResourceType type) {
+    void restoredTableMatchesOriginalForEachResourceType(ResourceType type) {
         Seeds.check(TRACES_PER_TYPE, random -> Traces.of(type, random), LockTableReplicaTest::survivesRestoring);
     }
 
     @Test
-    void aRestoredTableGoesOnAsTheOriginalOnCrowdedTraces() {
+    void restoredTableMatchesOriginalWithLongQueues() {
         Seeds.check(CROWDED_TRACES, Traces::crowded, LockTableReplicaTest::survivesRestoring);
     }
 
     @Test
-    void aRestoredTableGoesOnAsTheOriginalOnTracesOfManyDeadlines() {
+    void restoredTableMatchesOriginalWithManyDeadlines() {
         Seeds.check(TRACES_OF_MANY, Traces::many, LockTableReplicaTest::survivesRestoring);
     }
 
     @Test
-    void aRestoredTableGoesOnAsTheOriginalInAllTimeZones() {
+    void restoredTableMatchesOriginalInAllTimeZones() {
         Seeds.check(TRACES_ANYWHERE, Traces::anywhere, LockTableReplicaTest::survivesRestoring);
     }
 
     /**
-     * Restores the second table before some commands. The commands select them, so that a shortened trace fails as
-     * well.
+     * Restores the second table from a snapshot before some of the commands. The choice depends on the command itself,
+     * so that a shrunk trace still fails.
      */
     private static void survivesRestoring(Trace trace) {
         LockTable original = trace.newTable();

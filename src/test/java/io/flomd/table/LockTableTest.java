@@ -23,7 +23,7 @@ class LockTableTest {
     private final long now = 1_000_000_000L;
 
     @Test
-    void grantsAFreeResourceAtOnceAndEnqueuesTheSecond() {
+    void grantsFreeResourceImmediatelyAndQueuesSecondRequest() {
         open(A, B);
         assertThat(acquire(A, "r", LockMode.EX)).containsExactly("created r", "granted 1.1 token 1 now");
         assertThat(acquire(B, "r", LockMode.EX)).containsExactly("enqueued 2.1 now");
@@ -31,7 +31,7 @@ class LockTableTest {
     }
 
     @Test
-    void knowsWhetherAResourceOrAPartOfItIsAwaited() {
+    void reportsWhetherResourceOrAnyPathOfItHasWaiters() {
         open(A, B);
         for (String name : List.of("r", "/r/x")) {
             acquire(A, name, LockMode.EX);
@@ -43,7 +43,7 @@ class LockTableTest {
     }
 
     @Test
-    void closingASessionReleasesAllItHoldsBeforeItEnds() {
+    void closingSessionReleasesItsLocksBeforeSessionEndedEffect() {
         open(A, B);
         acquire(A, "r", LockMode.PR);
         acquire(A, "r", LockMode.PR);
@@ -53,7 +53,7 @@ class LockTableTest {
     }
 
     @Test
-    void waitersThatLeftATreeTogetherAreNotGranted() {
+    void doesNotGrantTreeWaitersThatWereCancelledTogether() {
         open(A, B, C);
         acquire(A, "/t", LockMode.EX);
         acquire(B, "/t/x/1", LockMode.PR);
@@ -71,7 +71,7 @@ class LockTableTest {
     }
 
     @Test
-    void aHolderIsNotHeldUpByAWaiterThatWaitsForIt() {
+    void refusesHolderInsteadOfQueueingItAfterWaiterThatItBlocks() {
         for (String name : List.of("r", "/r/x")) {
             LockTable strict = new LockTable(TestLimits.of(10, 10, 10, 0, 10), TableZone.UTC, 1);
             SessionCommands session = new SessionCommands();
@@ -112,7 +112,7 @@ class LockTableTest {
     }
 
     @Test
-    void aWaiterIsOvertakenAsOftenAsTheLimitSaysAndNotOnceMore() {
+    void overtakesWaiterExactlyUpToLimit() {
         open(A, B, C);
         acquire(A, "r", LockMode.PR);
         acquire(B, "r", LockMode.EX);
@@ -125,7 +125,7 @@ class LockTableTest {
     }
 
     @Test
-    void onlyWhatHappensUnderABoundCountsAsOvertaking() {
+    void countsOvertakesOnlyWhileLimitIsEnabled() {
         open(A, B, C);
         configure(1, -1);
         acquire(A, "r", LockMode.PR);
@@ -152,7 +152,7 @@ class LockTableTest {
     }
 
     @Test
-    void knowsItsSettings() {
+    void reportsWhetherItHasGivenSettings() {
         configure(1, 5);
         LockLimits limits = TestLimits.of(10, 10, 10, 5, 10);
         assertThat(table.hasSettings(limits, TableZone.UTC)).isTrue();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Pages check no more items than their limit, and continue after the last page. */
+/** Checks that a page examines no more items than its limit, and resumes where the previous page stopped. */
 class PageBuilderTest {
     private static final int SESSIONS = 700;
     private static final int LIMIT = 100;
@@ -25,7 +25,7 @@ class PageBuilderTest {
     void manyClaimsOfOneResourceAreSpreadOverPages(String name) {
         openSessions();
         for (int i = 0; i < SESSIONS; i++) {
-            // Of n[500], the first 500 requests hold units. Of the others, only the first one holds its lock.
+            // For n[500], the first 500 requests are granted. For the other resources, only the first one is.
             acquire(i, name.equals("/a") ? "/a/" + i % 50 : name, true);
         }
         LockView.Resource whole = WholeTable.view(table).resources().get(0);
@@ -52,7 +52,7 @@ class PageBuilderTest {
     }
 
     @Test
-    void whatIsLookedAtAndLeftOutCounts() {
+    void filteredItemsCountTowardsPageLimit() {
         openSessions();
         for (int i = 0; i < SESSIONS; i++) {
             acquire(i, "/a/" + i, true);
@@ -65,7 +65,7 @@ class PageBuilderTest {
     }
 
     @Test
-    void longNamesCountByTheirLength() {
+    void longNamesCountMoreTowardsPageLimit() {
         openSessions();
         String name = "x".repeat(10 * ViewQuery.NAME_BYTES - 1);
         for (int i = 0; i < 50; i++) {
@@ -78,14 +78,15 @@ class PageBuilderTest {
     }
 
     @Test
-    void whatWasSeenMayGoBetweenPages() {
+    void resumesCorrectlyWhenLastItemOfPageIsRemoved() {
         openSessions();
         for (int i = 0; i < 30; i++) {
             acquire(i, "n[20]", true);
         }
         ViewQuery query = ViewQuery.all(6);
         LockPage first = table.view(query);
-        // The last holder of the page ends, and the first waiter gets its lock. No page omits or repeats one.
+        // The last holder on the page releases its lock, and the first waiter is granted. No claim may be skipped or
+        // repeated.
         table.apply(commands.close(new SessionId(0, 5), 0));
         List<Long> tokens = new ArrayList<>();
         List<SessionId> waiting = new ArrayList<>();
@@ -104,7 +105,7 @@ class PageBuilderTest {
     }
 
     @Test
-    void aResourceThatGoesBetweenPagesIsLeft() {
+    void skipsResourceThatIsRemovedBetweenPages() {
         openSessions();
         for (int i = 0; i < 30; i++) {
             acquire(i, "n[20]", true);

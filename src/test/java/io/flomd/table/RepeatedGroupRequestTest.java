@@ -21,7 +21,9 @@ class RepeatedGroupRequestTest {
     private final SessionCommands commands = new SessionCommands();
     private final LockTable table = new LockTable(LockLimits.INITIAL, TableZone.UTC, 1);
 
-    /** The arriving request seems to have begun so many milliseconds before the waiter. */
+    /**
+     * The parameter is how much earlier than the waiter the resent request appears to have started, in milliseconds.
+     */
     @ParameterizedTest
     @CsvSource({
         "deploy[1], deploy[1], , 1, true",
@@ -32,7 +34,7 @@ class RepeatedGroupRequestTest {
         "deploy[1], deploy[2], , 0, true",
         ", , , 1, false",
     })
-    void itIsNotReplacedByItself(
+    void resentRequestIsNotReplacedByItsOwnCopy(
             @Nullable String waiter, @Nullable String arriving, @Nullable String reason, int millis, boolean stays) {
         open(HOLDER, null);
         open(WAITER, waiter);

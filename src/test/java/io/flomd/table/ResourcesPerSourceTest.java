@@ -25,7 +25,7 @@ class ResourcesPerSourceTest {
     private long nowMicros;
 
     @Test
-    void asManyAsTheLimitAreCreatedFromOneAddressAndNotOneMore() {
+    void refusesResourceBeyondLimitOfOneAddress() {
         SessionId first = open("tcp", HOST);
         SessionId second = open("tcp", "192.0.2.7:2");
         assertThat(ask(first, "a")).isEqualTo("granted");
@@ -52,7 +52,7 @@ class ResourcesPerSourceTest {
     }
 
     @Test
-    void aResourceCountsForItsCreatorUntilItIsRemoved() {
+    void resourceCountsAgainstItsCreatorUntilRemoved() {
         SessionId count = open("tcp", HOST);
         SessionId other = open("tcp", "192.0.2.8:1");
         ask(count, "a");
@@ -71,7 +71,7 @@ class ResourcesPerSourceTest {
     }
 
     @Test
-    void whatIsCreatedWithoutABoundDoesNotCount() {
+    void doesNotCountResourcesCreatedWhileLimitWasDisabled() {
         table = new LockTable(LIMITS.with(TableLimit.RESOURCES_PER_SOURCE, 0), TableZone.UTC, 1);
         SessionId session = open("tcp", HOST);
         for (String name : List.of("a", "b", "c")) {
@@ -87,7 +87,7 @@ class ResourcesPerSourceTest {
     }
 
     @Test
-    void aRestoredTableGoesOnCounting() {
+    void restoredTableKeepsCountsPerSource() {
         Seeds.check(200, Traces::ofSources, trace -> {
             LockTable whole = trace.newTable();
             LockTable restored = trace.newTable();

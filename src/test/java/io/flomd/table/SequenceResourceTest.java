@@ -15,7 +15,7 @@ class SequenceResourceTest {
 
     @Test
     @Rule("LK-806")
-    void theCounterHas32BitsWithoutSignAndSkipsZero() {
+    void counterIsUnsigned32BitAndSkipsZero() {
         SequenceResource sequence = new SequenceResource(NAME, 0, 0);
         SnapshotWriter nearTheEnd = new SnapshotWriter();
         nearTheEnd.writeInt(-2);

@@ -11,8 +11,8 @@ import io.flomd.testing.Trace;
 import io.flomd.testing.Traces;
 
 /**
- * Random traces for a table that does little work per command, so that the next ones must continue it. If a waiter can
- * be granted, a deadline must be due. A second table is sometimes restored from a snapshot, and must do the same.
+ * Runs random traces against a table with very low work limits per command. Whenever a waiter could be granted, a
+ * deadline must be due. A second table is occasionally restored from a snapshot and must behave identically.
  */
 public final class SlicedTraces implements Runnable {
     private static final int TRACES = 600;

@@ -63,7 +63,7 @@ class SnapshotFuzzTest extends FuzzHarness {
             commands.subList(0, Math.min(commands.size(), 40)).forEach(table::apply);
             byte[] snapshot = WholeTable.snapshot(table);
             seeds.add(snapshot);
-            // Only the body, because the harness adds a valid header.
+            // Use only the body as a seed, because the harness adds a valid header.
             seeds.add(Arrays.copyOfRange(snapshot, Segment.HEADER_BYTES, snapshot.length));
         }
         return seeds;

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each limit accepts its number of requests, and refuses one more with its own {@link Refusal}. */
+/**
+ * Checks that each limit admits exactly its number of requests, and refuses the next one with its own {@link Refusal}.
+ */
 class TableLimitTest {
     /** Limit that the last one of {@link #requests} exceeds. */
     private static final long NUMBER = 2;
@@ -35,7 +37,7 @@ class TableLimitTest {
 
     @ParameterizedTest
     @EnumSource
-    void oneMoreIsRefused(TableLimit limit) {
+    void refusesFirstRequestBeyondLimit(TableLimit limit) {
         long number = limit == TableLimit.TABLE_BYTES
                 ? NUMBER * MemoryEstimate.ofLockedResource(ResourceName.of("a"))
                 : NUMBER;
@@ -70,7 +72,7 @@ class TableLimitTest {
 
     @ParameterizedTest
     @EnumSource
-    void aNumberOutOfItsRangeIsRefused(TableLimit limit) {
+    void rejectsLimitValueOutOfRange(TableLimit limit) {
         String range = limit.key() + " %d is not allowed: it is " + limit.min() + " to " + limit.max();
         assertThatThrownBy(() -> LockLimits.INITIAL.with(limit, limit.min() - 1))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -82,7 +84,7 @@ class TableLimitTest {
     }
 
     @Test
-    void eachLimitThatRefusesRequestsHasARefusal() {
+    void everyLimitThatRefusesRequestsHasItsOwnRefusalConstant() {
         assertThat(Arrays.stream(TableLimit.values())
                         .filter(limit -> !requests(limit).isEmpty()))
                 .allSatisfy(limit ->

@@ -19,7 +19,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Segments of a snapshot are either complete, in order and intact, or refused with a reason. */
+/** Checks that a snapshot is restored only if its segments are complete, in order and intact. */
 class TableSnapshotTest {
     private static final SessionId A = new SessionId(0, 1);
     private static final SessionId B = new SessionId(0, 2);
@@ -30,7 +30,7 @@ class TableSnapshotTest {
     private final SessionCommands commands = new SessionCommands();
 
     @Test
-    void aBigTableHasManySegmentsOfBoundedSizeThatRestoreIt() {
+    void restoresLargeTableFromSegmentsOfBoundedSize() {
         fill(20_000);
         List<byte[]> segments = segments();
         assertThat(segments.size()).isGreaterThan(10);
@@ -43,7 +43,7 @@ class TableSnapshotTest {
     }
 
     @Test
-    void whoASessionIsOfComesBack() {
+    void restoresClientIdentityOfSession() {
         SessionInfo info = new SessionInfo("tcp", "192.0.2.7:1", null, 5).withPrincipal("host.example");
         table.apply(new LockCommand.OpenSession(A, 5, info));
         table.apply(commands.acquire(A, 6, new AcquireRequest(ResourceName.of("r"), LockMode.EX, 0, true, true, 0)));
@@ -53,7 +53,7 @@ class TableSnapshotTest {
     }
 
     @Test
-    void aSnapshotThatIsCutAtAnyByteIsRefused() {
+    void rejectsSnapshotTruncatedAtAnyByte() {
         fill(3);
         byte[] snapshot = WholeTable.snapshot(table);
         for (int length = 0; length < snapshot.length; length++) {
@@ -74,7 +74,7 @@ class TableSnapshotTest {
     }
 
     @Test
-    void segmentsThatAreMissingDoubledOrOutOfOrderAreRefused() {
+    void rejectsMissingDuplicateOrReorderedSegments() {
         fill(5_000);
         List<byte[]> whole = segments();
         for (int at = 0; at < whole.size(); at++) {
@@ -92,7 +92,7 @@ class TableSnapshotTest {
     }
 
     @Test
-    void theTableStandsStillWhileItIsWritten() {
+    void failsWhenTableChangesWhileSnapshotIsWritten() {
         fill(5_000);
         Iterator<byte[]> segments = table.segments();
         segments.next();
@@ -104,7 +104,7 @@ class TableSnapshotTest {
     }
 
     @Test
-    void settingsOfTheSnapshotCountUntilThoseOfNowAreGiven() {
+    void usesSettingsOfSnapshotUntilReconfigured() {
         fill(2);
         LockTable restored = WholeTable.restore(WholeTable.snapshot(table));
         restored.apply(new LockCommand.Configure(
@@ -119,7 +119,7 @@ class TableSnapshotTest {
 
     /** A queue that is out of order would lose waiters long after the restore. */
     @Test
-    void waitersThatAreOutOfOrderOrFromTheFutureAreRefused() {
+    void rejectsWaitersWithInvalidArrivalOrder() {
         for (String name : new String[] {"r", "/r/x"}) {
             LockTable doubled = new LockTable(WIDE, TableZone.UTC, 1);
             SessionCommands session = new SessionCommands();
@@ -142,7 +142,7 @@ class TableSnapshotTest {
     }
 
     @Test
-    void damagedRecordsBehindAGoodChecksumAreRefused() {
+    void rejectsCorruptRecordsWithValidChecksum() {
         Seeds.checkEach(2_000, random -> {
             LockTable full = new LockTable(WIDE, TableZone.UTC, 1);
             Trace trace = random.nextBoolean() ? Traces.mixed(random) : LeaseTraces.mixed(random);

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Parts of a table, and its counts, agree with the view of everything. */
+/** Checks that filtered views and counts agree with the full view of the table. */
 class TableViewTest {
     private static final int TRACES = 300;
     private static final SessionId A = new SessionId(0, 1);
@@ -27,12 +27,12 @@ class TableViewTest {
     private final SessionCommands commands = new SessionCommands();
 
     @Test
-    void everyPartAndCountAgreesWithTheWholeOnRandomTraces() {
+    void filteredViewsAndCountsMatchFullViewOnRandomTraces() {
         Seeds.check(TRACES, Traces::mixed, TableViewTest::partsAgreeWithTheWhole);
     }
 
     @Test
-    void pagesComeInTheOrderOfNamesAndSayWhereToGoOn() {
+    void returnsPagesInNameOrderWithCursor() {
         fill();
         // Three resources with four holders, one of them below /x/y, and one waiter.
         assertThat(names(ViewQuery.all(9))).containsExactly("/x", "a", "job.x");
@@ -49,7 +49,7 @@ class TableViewTest {
     }
 
     @Test
-    void aPrefixChoosesNames() {
+    void filtersResourcesByPrefix() {
         fill();
         assertThat(names(ViewQuery.ofPrefix("job", 10))).containsExactly("job.x", "job1", "job2");
         assertThat(names(ViewQuery.ofPrefix("job", 10).after(behind("job1")))).containsExactly("job2");
@@ -61,7 +61,7 @@ class TableViewTest {
     }
 
     @Test
-    void aPathShowsWhatIsAboveAndBelow() {
+    void pathQueryIncludesAncestorsAndDescendants() {
         fill();
         LockView view =
                 table.view(ViewQuery.ofName(ResourceName.of("/x/y"), 10)).view();
@@ -72,7 +72,7 @@ class TableViewTest {
     }
 
     @Test
-    void aSessionShowsWhatItHoldsAndAwaitsAndWhoItIs() {
+    void sessionQueryReturnsItsLocksWaitsAndClient() {
         fill();
         LockPage page = table.view(ViewQuery.ofSession(B, 10));
         assertThat(page.view().resources())
@@ -87,7 +87,7 @@ class TableViewTest {
     }
 
     @Test
-    void aPageOfNothingAndTwoChoicesAtOnceAreRefused() {
+    void rejectsZeroLimitAndQueryForBothNameAndSession() {
         assertThatThrownBy(() -> ViewQuery.all(0)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new ViewQuery(Part.EVERYTHING, ResourceName.of("a"), "", A, null, 1))
                 .isInstanceOf(IllegalArgumentException.class);

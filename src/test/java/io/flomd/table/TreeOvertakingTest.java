@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Which waiters below a path count a grant as an overtaking, if there are many. */
+/** Tests which waiters count a grant on an ancestor path as an overtake when there are more of them than the limit. */
 class TreeOvertakingTest {
     private static final int LIMIT = LockTable.MAX_OVERTAKEN_PER_GRANT;
     private static final LockLimits ONE_OVERTAKING = TestLimits.of(1_000, 10_000, 10_000, 1, 1);
@@ -25,21 +25,21 @@ class TreeOvertakingTest {
     private final SessionCommands commands = new SessionCommands();
 
     @Test
-    void thoseWhoWaitLongestCountIt() {
+    void countsOvertakeOnlyForPathsWithEarliestWaiters() {
         LockTable table = crowd(LockTable.NEWEST_LEVEL);
         assertThat(isGranted(table, "/a/" + (LIMIT - 1))).isFalse();
         assertThat(isGranted(table, "/a/" + LIMIT)).isTrue();
     }
 
     @Test
-    void allCountItAtALevelThatOlderReleasesKnow() {
+    void countsOvertakeForAllPathsAtOlderTableLevel() {
         LockTable table = crowd(LockTable.LEVEL_3 - 1);
         assertThat(isGranted(table, "/a/" + (LIMIT - 1))).isFalse();
         assertThat(isGranted(table, "/a/" + LIMIT)).isFalse();
     }
 
     @Test
-    void agreesWithTheReferenceWhereManyWait() {
+    void agreesWithTheReferenceWhenManyPathsHaveWaiters() {
         Seeds.checkEach(1, random -> {
             SessionCommands given = new SessionCommands();
             LockTable table = new LockTable(ONE_OVERTAKING, TableZone.UTC, 1);

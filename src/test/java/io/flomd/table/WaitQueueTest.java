@@ -33,12 +33,12 @@ class WaitQueueTest {
 
     @ParameterizedTest
     @EnumSource
-    void doesWhatAListDoes(Demand demand) {
+    void behavesLikePlainListUnderRandomOperations(Demand demand) {
         Seeds.checkEach(TRACES, random -> compare(demand, random));
     }
 
     @Test
-    void unitsFitIfThereAreAsManyOrMore() {
+    void findsWaiterWhenEnoughUnitsAreOffered() {
         WaitQueue queue = new WaitQueue(Demand.UNITS);
         add(queue, claim(1), 5);
         add(queue, claim(2), 3);
@@ -52,7 +52,7 @@ class WaitQueueTest {
     }
 
     @Test
-    void modesFitIfOneOfThemIsWanted() {
+    void findsWaiterWhenItsModeIsOffered() {
         WaitQueue queue = new WaitQueue(Demand.MODES);
         add(queue, claim(1), LockMode.EX.bit());
         add(queue, claim(2), LockMode.PR.bit());
@@ -63,7 +63,7 @@ class WaitQueueTest {
     }
 
     @Test
-    void whoIsNotInLineCannotLeaveIt() {
+    void rejectsRemovalOfClaimThatIsNotQueued() {
         WaitQueue queue = new WaitQueue(Demand.UNITS);
         Claim waiter = claim(1);
         add(queue, waiter, 1);
@@ -91,7 +91,7 @@ class WaitQueueTest {
             } else if (dice < 7 && !list.isEmpty()) {
                 queue.remove(list.remove(random.nextInt(list.size())).claim);
             } else {
-                // A request overtakes those before it, and is not in the queue itself.
+                // The overtaking request is not in the queue itself, and overtakes all waiters that arrived before it.
                 long overtaker = random.nextInt((int) arrival + 1);
                 queue.overtake(overtaker);
                 list.stream()
@@ -102,7 +102,7 @@ class WaitQueueTest {
         }
     }
 
-    /** Some leave the queue, and come back together with the highest priority. */
+    /** Removes some waiters from the queue, and adds them again in one batch with the highest priority. */
     private static void prioritizeSome(WaitQueue queue, List<Waiting> list, Random random) {
         List<Waiting> some = list.stream().filter(any -> random.nextBoolean()).toList();
         if (!some.isEmpty()) {

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A table in one piece, for comparisons. The service reads and writes segments, and shows pages. */
+/** Gives tests the entire contents of a table at once. The service itself uses only segments and pages. */
 public final class WholeTable {
     private WholeTable() {}
 

@@ -35,19 +35,19 @@ import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All classes of the project once more, some of them made from changed source: what a test must find wrong is planted
- * without any trace in what ships.
+ * A class loader that loads a second copy of the project's classes, some of them compiled from modified source. Tests
+ * use it to inject bugs without adding hooks to the production code.
  */
 public final class ChangedSource extends ClassLoader {
     private static final String PROJECT = "io.flomd.";
-    /** Used by all compilations, because it reads the directories of more than a hundred jars. */
+    /** Shared by all compilations, because creating it reads the directories of more than a hundred jars. */
     private static final StandardJavaFileManager FILES =
             ToolProvider.getSystemJavaCompiler().getStandardFileManager(null, null, null);
 
     private final Map<String, ByteArrayOutputStream> changed = new HashMap<>();
 
     /**
-     * A change of one file, found by names.
+     * A modification of one source file, located by identifiers instead of line numbers.
      *
      * @param path of the source file, from the root of the project
      * @param declaration method, field or variable; {@code <init>} for a constructor
@@ -61,7 +61,7 @@ public final class ChangedSource extends ClassLoader {
             return new Change(path, field, "", value.toString());
         }
 
-        /** Compiles an unchanged file again, because it has a copy of a constant that is changed elsewhere. */
+        /** Recompiles an unchanged file, because it has inlined a constant that another change modifies. */
         public static Change none(String path) {
             return new Change(path, "", "", "");
         }
@@ -87,7 +87,10 @@ public final class ChangedSource extends ClassLoader {
         }
     }
 
-    /** Finds what a {@link Change} replaces. The parameter of a visit says whether the tree is in the declaration. */
+    /**
+     * Finds the expression that a {@link Change} replaces. The visitor's parameter is true inside the target
+     * declaration.
+     */
     private static final class FirstUse extends TreeScanner<@Nullable Tree, Boolean> {
         private final String declaration;
         private final String used;
@@ -139,7 +142,7 @@ public final class ChangedSource extends ClassLoader {
         };
     }
 
-    /** The files that are changed, each with all its changes. */
+    /** Returns the source of each affected file with all its changes applied. */
     private static List<JavaFileObject> sources(List<Change> changes) throws IOException {
         Map<String, String> texts = new LinkedHashMap<>();
         for (Change change : changes) {
@@ -152,7 +155,7 @@ public final class ChangedSource extends ClassLoader {
         return sources;
     }
 
-    /** @throws IllegalArgumentException if a change does not fit, or what it makes does not compile */
+    /** @throws IllegalArgumentException if the target of a change is not found, or the result does not compile */
     public ChangedSource(List<Change> changes) {
         super(ChangedSource.class.getClassLoader());
         List<String> options = List.of("-proc:none", "-nowarn", "-classpath", System.getProperty("java.class.path"));
@@ -170,7 +173,7 @@ public final class ChangedSource extends ClassLoader {
         };
         try {
             List<JavaFileObject> sources = sources(changes);
-            // One compilation at a time may use the files.
+            // The file manager is not thread-safe.
             synchronized (FILES) {
                 if (!ToolProvider.getSystemJavaCompiler()
                         .getTask(null, memory, null, options, null, sources)
@@ -183,7 +186,7 @@ public final class ChangedSource extends ClassLoader {
         }
     }
 
-    /** The classes that were made of changed source, by their names. */
+    /** Returns the bytecode of the recompiled classes, by class name. */
     public Map<String, byte[]> classes() {
         Map<String, byte[]> classes = new TreeMap<>();
         changed.forEach((name, bytes) -> classes.put(name, bytes.toByteArray()));

@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients can rely on with compound requests, whatever the order of grants is. Checks a table from its commands,
- * effects and views, without the reference table.
+ * Checks the guarantees of compound requests, which must hold in any order of grants. It uses only the commands,
+ * effects and views of a table, not the reference table.
  */
 public final class CompoundInvariants {
     private static final Pattern FILED = Pattern.compile("(.*)~(\\d+)(.*)");
@@ -39,7 +39,7 @@ public final class CompoundInvariants {
     private final Set<Id> failed = new HashSet<>();
 
     private final Set<Id> lost = new HashSet<>();
-    /** Tokens that the request of each lock has named beside it, by token. */
+    /** For each lock, by token, the tokens of the held locks that its request named as its own. */
     private final Map<Long, List<Long>> beside = new HashMap<>();
     /** Token of the parent of each lock that is or was a child, by token. */
     private final Map<Long, Long> parents = new HashMap<>();
@@ -191,7 +191,10 @@ public final class CompoundInvariants {
         }
     }
 
-    /** Whether the first lock is the parent of the second one, or was requested beside it or beside its parent. */
+    /**
+     * Whether the first lock may coexist with the second, because it is the parent of the second, or an upgrade of the
+     * second or of its parent.
+     */
     private boolean admits(LockView.Holder one, LockView.Holder other) {
         List<Long> own = beside.getOrDefault(one.token(), List.of());
         return parentIn(other.name()) == one.token()
@@ -204,7 +207,10 @@ public final class CompoundInvariants {
         return matcher.matches() ? Long.parseLong(matcher.group(2)) : 0;
     }
 
-    /** Traces must not have both a path of one level and the same name without its slash. */
+    /**
+     * Returns the requested name for an internal name. This is ambiguous if a trace uses both {@code /a} and {@code a},
+     * so traces must not do that.
+     */
     private ResourceName requested(ResourceName filed) {
         String path = FILED.matcher(filed.text()).replaceFirst("$1$3");
         return requestedNames.stream()

@@ -114,7 +114,7 @@ public final class CompoundTraces {
                 }
             }
         } catch (RuntimeException e) {
-            // The test meets the same failure, and then shortens the trace.
+            // The test will hit the same failure when it replays the trace, and will then shrink it.
             hasFailed = true;
         }
     }

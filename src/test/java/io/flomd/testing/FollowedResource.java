@@ -16,17 +16,17 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/** What the effects so far tell about one resource. */
+/** The expected state of one resource, derived from the effects so far. */
 final class FollowedResource {
     private final ResourceName name;
     private final BooleanSupplier reordered;
     private final List<Waiting> line = new ArrayList<>();
     private final Set<Request> holding = new HashSet<>();
     private final Set<String> elements = new HashSet<>();
-    /** When something was granted last; two moments where the element does not tell which of two zones it is of. */
+    /** The time of the last grant. There are two candidates if it is unknown which of two time zones applied. */
     private List<Moment> lastGrant = List.of();
 
-    /** What of a table's settings counts for one resource. */
+    /** The table settings that affect a single resource. */
     record Settings(int maxOvertakes, ZoneId zone) {
         private boolean hasBound() {
             return maxOvertakes >= 0;
@@ -42,9 +42,12 @@ final class FollowedResource {
     private static final class Waiting {
         final Request request;
         final ResourceName path;
-        /** At least this often overtaken while there was a bound. */
+        /** Number of overtakes that certainly happened while the overtaking limit was enabled. */
         int overtakings;
-        /** How often more, perhaps: by a command that set a bound or took it away, before or after it did. */
+        /**
+         * Number of additional overtakes that may count, because they happened in a command that enabled or disabled
+         * the limit.
+         */
         int unsure;
 
         Waiting(Request request, ResourceName path) {
@@ -53,7 +56,7 @@ final class FollowedResource {
         }
     }
 
-    /** @param reordered whether effects do not tell the order of waiters, because of options of requests */
+    /** @param reordered whether request options may have reordered the waiters in a way that the effects do not show */
     FollowedResource(ResourceName name, BooleanSupplier reordered) {
         this.name = name;
         this.reordered = reordered;
@@ -76,14 +79,14 @@ final class FollowedResource {
         require(held, "released but not held", effect);
     }
 
-    /** The lock goes over to the keeper's session. */
+    /** Moves the lock to the internal session that keeps it. */
     void keep(LockEffect.Kept effect) {
         boolean held = holding.remove(new Request(effect.session(), effect.request()));
         require(held, "kept but not held", effect);
         holding.add(new Request(effect.keeper(), effect.keeper().counter()));
     }
 
-    /** @param settings those that may have been in force: two, where the command changed them */
+    /** @param settings the settings that may have applied; there are two if the command changed them */
     void grant(LockEffect.Granted effect, long nowMicros, List<Settings> settings) {
         Request request = new Request(effect.session(), effect.request());
         for (Waiting earlier : List.copyOf(line)) {
@@ -128,8 +131,8 @@ final class FollowedResource {
     }
 
     /**
-     * @throws AssertionError if the view is not what the effects tell, or a waiter is left who could be granted, and
-     *     nothing is due
+     * @throws AssertionError if the view contradicts the effects, or if a waiter could be granted although no deadline
+     *     is due
      */
     void check(LockView.Resource resource, long nowMicros, Settings settings, boolean isDue) {
         Set<Request> held = new HashSet<>();

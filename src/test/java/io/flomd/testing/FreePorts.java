@@ -11,9 +11,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * Unused ports of this host, for programs that need a port number before they start. They stay free while such a
- * program is down: unlike the ports that a system chooses for a listener, neither outgoing connections nor the servers
- * of other tests get them.
+ * Provides unused ports for programs that need a port number before they start. The ports stay free while such a
+ * program is down, because they are outside the ephemeral range and no other test receives them.
  */
 public final class FreePorts {
     /** Number of processes that run tests at the same time, each with a range of its own; see pom.xml. */
@@ -28,12 +27,12 @@ public final class FreePorts {
 
     private FreePorts() {}
 
-    /** One that is free now. */
+    /** Returns a port that is currently free. */
     public static int one() {
         IOException last = null;
         for (int tries = 0; tries < 1000; tries++) {
             int port = FIRST + Math.floorMod(NEXT.getAndIncrement(), RANGE);
-            // Does not listen, because a process that another thread is starting keeps the socket for a moment.
+            // Bind without listening, because a process that another thread is starting may briefly inherit the socket.
             try (Socket free = new Socket()) {
                 free.setReuseAddress(true);
                 free.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));

@@ -26,7 +26,7 @@ public final class FullListener implements AutoCloseable {
 
     private FullListener() {}
 
-    /** At a free TCP port of loopback. */
+    /** Creates a full listener on a free loopback port. */
     public static FullListener tcp() {
         try {
             FullListener full = new FullListener();
@@ -48,7 +48,7 @@ public final class FullListener implements AutoCloseable {
         return full;
     }
 
-    /** At a Unix domain socket. */
+    /** Creates a full listener on a Unix domain socket. */
     public static FullListener unix(Path path) {
         try {
             FullListener full = new FullListener();

@@ -9,11 +9,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Who may hold a resource beside whom, seen from the view of it alone. */
+/** Checks that the holders in the view of a resource are compatible with each other. */
 final class HolderInvariants {
     private HolderInvariants() {}
 
-    /** @throws AssertionError if two holders exclude each other or are together too many */
+    /** @throws AssertionError if two holders conflict, or if the holders exceed the capacity */
     static void check(LockView.Resource resource) {
         require(resource.type() == resource.name().type(), "the type is not that of the name", resource);
         long lastToken = Long.MIN_VALUE;
@@ -64,7 +64,9 @@ final class HolderInvariants {
         return !StatelessRules.related(one.name(), other.name()) || StatelessRules.compatible(one.mode(), other.mode());
     }
 
-    /** Whether the resource's holders leave room for the waiter now; of a timestamp only whether a slot is free. */
+    /**
+     * Whether the current holders allow the waiter to be granted. For a timestamp, this checks only for a free slot.
+     */
     static boolean leaveRoomFor(LockView.Waiter waiter, LockView.Resource resource) {
         if (resource.type() == ResourceType.SIMPLE || resource.type() == ResourceType.HIERARCHICAL) {
             return resource.holders().stream()

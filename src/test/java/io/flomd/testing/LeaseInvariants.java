@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What clients of leases rely on, however often and in whichever order their commands come. */
+/** Checks the guarantees of leases, which must hold even if commands are duplicated or reordered. */
 final class LeaseInvariants {
     private final Set<Request> granted = new HashSet<>();
     private final Set<Request> over = new HashSet<>();
@@ -24,7 +24,7 @@ final class LeaseInvariants {
 
     private record Request(SessionId session, long number) {}
 
-    /** @throws AssertionError if one does not hold */
+    /** @throws AssertionError if an invariant is violated */
     void check(LockCommand command, List<LockEffect> effects) {
         if (command instanceof LockCommand.Tick tick) {
             monotonicMicros = Math.max(monotonicMicros, tick.monotonicMicros());
@@ -56,7 +56,7 @@ final class LeaseInvariants {
             require(!early || ended.reason() != null, "a kept lock was free before its time", effect);
         } else if (effect instanceof LockEffect.LeaseReply stands) {
             if (stands.status() == LeaseStatus.OPENED) {
-                // Its secret may have had a life before, which is forgotten.
+                // The same secret may have been used by an earlier lease that the table has since forgotten.
                 granted.removeIf(request -> request.session.equals(stands.session()));
                 over.removeIf(request -> request.session.equals(stands.session()));
             }

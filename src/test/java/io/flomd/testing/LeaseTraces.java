@@ -18,9 +18,8 @@ import java.util.Objects;
 import java.util.Random;
 
 /**
- * Random traces of clients with leases among those with connections: numbers that are repeated, late, in another order
- * or with other words, times of all kinds, monotonic time that advances in small and large steps or stands still, and
- * administrators who end leases and locks.
+ * Generates random traces that mix lease clients with connection clients. They include duplicate, late, reordered and
+ * reused request numbers, all kinds of timeouts, irregular advances of monotonic time, and revocations by operators.
  */
 public final class LeaseTraces {
     private static final long SECOND = 1_000_000;
@@ -32,7 +31,7 @@ public final class LeaseTraces {
     private final Random random;
     private final long firstToken;
     private final List<ResourceName> names;
-    /** Requests with options in the trace; those of leases have the same ones. */
+    /** The requests of the trace that have options. Lease requests reuse these options. */
     private final List<AcquireRequest> withOptions;
 
     private final List<Client> clients = new ArrayList<>();
@@ -40,12 +39,12 @@ public final class LeaseTraces {
     private long nowMicros;
     private long monotonicMicros;
 
-    /** A client with a lease, and what it has asked for with it. */
+    /** A client with a lease, and the requests that it has made. */
     private static final class Client {
         final LeaseKey key;
         final List<LeaseCommand.Acquire> asked = new ArrayList<>();
         long lastNumber;
-        /** When its lease ends if that lives for as long as it said last. */
+        /** When the lease expires, assuming the time to live that the client sent last. */
         long endsMicros;
 
         Client(long number) {
@@ -55,7 +54,7 @@ public final class LeaseTraces {
 
     private LeaseTraces(Random random, Trace trace) {
         this.random = random;
-        // Nothing is held with token 0.
+        // Token 0 is reserved for requests that hold no lock.
         this.firstToken = 1 + trace.firstToken();
         this.names = trace.steps().stream()
                 .map(LockCommand::resource)
@@ -73,12 +72,12 @@ public final class LeaseTraces {
         }
     }
 
-    /** A trace about two to four names of all types. */
+    /** Returns a trace with two to four resource names of any type. */
     public static Trace mixed(Random random) {
         return among(Traces.mixed(random), random);
     }
 
-    /** A trace with long lines, in which every other request has options that FLoM does not know. */
+    /** Returns a trace with long queues, in which half of the requests have options. */
     public static Trace withOptions(Random random) {
         return among(Traces.withOptions(random), random);
     }
@@ -94,7 +93,7 @@ public final class LeaseTraces {
         return new Trace(trace.limits(), trace.zone(), trace.firstToken(), steps);
     }
 
-    /** That trace with leases among its sessions. */
+    /** Returns the given trace with lease commands mixed in. */
     static Trace among(Trace trace, Random random) {
         LeaseTraces traces = new LeaseTraces(random, trace);
         LockLimits limits = traces.limits(trace.limits());
@@ -110,7 +109,7 @@ public final class LeaseTraces {
         return new Trace(limits, trace.zone(), traces.firstToken, traces.steps);
     }
 
-    /** Any of them. One whose lease has probably ended mostly has a new one. */
+    /** Returns a random client. If its lease has probably expired, it usually gets a new one. */
     private Client client() {
         int place = random.nextInt(clients.size());
         Client client = clients.get(place);
@@ -165,7 +164,7 @@ public final class LeaseTraces {
         steps.add(new LeaseCommand.Open(client.key, nowMicros, info, ttl));
     }
 
-    /** Mostly the next number, sometimes one further on, so that those between come late. */
+    /** Adds a request, usually with the next number. Sometimes it skips numbers, which then arrive late. */
     private void acquire(Client client) {
         long number = random.nextInt(10) == 0
                 ? 1 + random.nextLong(client.lastNumber + 3)
@@ -202,7 +201,7 @@ public final class LeaseTraces {
         return TIMES_SECONDS[random.nextInt(TIMES_SECONDS.length)] * SECOND;
     }
 
-    /** The same request again, as it was, with other times, or another one under its number. */
+    /** Repeats a request, either unchanged, with different timeouts, or as a different request with the same number. */
     private void repeat(Client client) {
         if (client.asked.isEmpty()) {
             return;
@@ -217,14 +216,14 @@ public final class LeaseTraces {
         }
     }
 
-    /** One of the last few mostly. */
+    /** Returns one of the client's requests, usually a recent one. */
     private LeaseCommand.Acquire anyOf(Client client) {
         int count = client.asked.size();
         int back = random.nextInt(random.nextInt(4) == 0 ? count : Math.min(count, 4));
         return client.asked.get(count - 1 - back);
     }
 
-    /** Now and then a number that comes only later, or never. */
+    /** Adds a release, occasionally for a request that arrives later or never. */
     private void release(Client client) {
         long number = client.asked.isEmpty() || random.nextInt(12) == 0
                 ? client.lastNumber + 1 + random.nextInt(3)
@@ -232,7 +231,7 @@ public final class LeaseTraces {
         steps.add(new LeaseCommand.Release(client.key, number, nowMicros, random.nextBoolean()));
     }
 
-    /** More numbers than a lease remembers, one after the other or with many between them that come late or never. */
+    /** Releases more request numbers than a lease remembers, either consecutively or with gaps. */
     private void giveUpMany(Client client) {
         int step = random.nextInt(4) == 0 ? 2 : 1;
         for (int i = 0; i < 70; i++) {
@@ -261,7 +260,7 @@ public final class LeaseTraces {
         }
     }
 
-    /** Mostly it stands still; not every leader may end leases yet. */
+    /** Occasionally advances the monotonic time. Some ticks do not allow leases to expire, as after a leader change. */
     private void passTime() {
         int dice = random.nextInt(100);
         if (dice < 70) {

@@ -13,7 +13,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Random traces with leases lead to every answer, so that tests which use them are not empty. */
+/** Checks that the random lease traces produce every kind of reply, so that the tests that use them are meaningful. */
 class LeaseTracesTest {
     private static final int TRACES = 300;
 
@@ -23,7 +23,7 @@ class LeaseTracesTest {
     private final Set<Class<?>> news = new HashSet<>();
 
     @Test
-    void leadToEveryStandingAndEveryEndOfALease() {
+    void tracesCoverEveryLeaseStatusAndCloseReason() {
         for (int seed = 0; seed < TRACES; seed++) {
             Trace trace = LeaseTraces.mixed(new Random(seed));
             ReferenceLockTable table = trace.newReference();
@@ -31,7 +31,7 @@ class LeaseTracesTest {
                 table.apply(command).forEach(this::note);
             }
         }
-        // Parents have traces of their own.
+        // Child locks are covered by other traces.
         assertThat(standings)
                 .isEqualTo(EnumSet.complementOf(EnumSet.of(LeaseStatus.UNKNOWN, LeaseStatus.PARENT_ENDED)));
         assertThat(refusals)

@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A folder that a program is changing: files come and go while the test reads it. */
+/** Reads a folder in which another program is concurrently creating and deleting files. */
 public final class LiveFolder {
     private LiveFolder() {}
 
-    /** Everything below the folder at some moment. */
+    /** Returns all files and folders below the given folder. */
     public static List<Path> all(Path folder) {
         while (true) {
             try (Stream<Path> found = Files.walk(folder)) {

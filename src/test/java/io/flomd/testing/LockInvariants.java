@@ -25,13 +25,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * What must be true of a lock table after every command, whatever happened before. It follows one table from its first
- * command on, by the commands and effects alone, and compares what it knows from them with the table's view.
+ * Checks the invariants of a lock table after every command. It derives the expected state from all commands and
+ * effects since the table was created, and compares it with the table's view.
  */
 public final class LockInvariants {
-    /** The widest of all limits so far: what was let in under one stays under a narrower one. */
+    /** The highest value of each limit so far. Anything that was admitted stays when a limit is lowered. */
     private LockLimits widest;
-    /** Limits in force. While a command changes them: both, the old ones before the new ones. */
+    /** The current settings. While a command changes them, the list has the old settings followed by the new ones. */
     private List<Settings> settings;
 
     private long settingsVersion;
@@ -41,7 +41,7 @@ public final class LockInvariants {
     private final LeaseInvariants leases = new LeaseInvariants();
     private long lastToken = Long.MIN_VALUE;
     private long lastMicros = Long.MIN_VALUE;
-    /** Names that were asked for with options, so that effects do not tell the order of waiters. */
+    /** Names that were requested with options. For these, the effects do not reveal the order of waiters. */
     private final Set<ResourceName> reordered = new HashSet<>();
 
     public LockInvariants(LockLimits limits, ZoneId zone) {
@@ -50,7 +50,7 @@ public final class LockInvariants {
     }
 
     /**
-     * Looks at one more command, its effects and the table after it.
+     * Checks the table after a command.
      *
      * @throws AssertionError if an invariant does not hold
      */
@@ -61,7 +61,8 @@ public final class LockInvariants {
     /**
      * Checks the invariants after a command.
      *
-     * @param isDue whether a resource has a deadline that is due: only there may a waiter remain that could be granted
+     * @param isDue tests whether a resource has a due deadline, which is the only case in which a grantable waiter may
+     *     remain
      */
     public void check(LockCommand command, List<LockEffect> effects, LockView view, Predicate<ResourceName> isDue) {
         require(view.atMicros() >= lastMicros, "time ran backwards", view.atMicros());
@@ -70,9 +71,7 @@ public final class LockInvariants {
         checkView(view, isDue);
     }
 
-    /**
-     * Takes note of one more command without looking at the table, which was checked after the same commands before.
-     */
+    /** Records a command without checking the table, for a sequence of commands that was already checked. */
     public void follow(LockCommand command, List<LockEffect> effects) {
         if (command instanceof LockCommand.OpenSession open && everOpened.add(open.session())) {
             openSessions.add(open.session());

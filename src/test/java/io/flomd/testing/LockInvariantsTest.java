@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each invariant is seen to fail on a table that breaks it. */
+/** Checks that each invariant fails on a table that violates it. */
 class LockInvariantsTest {
     private static final SessionId SESSION = new SessionId(0, 1);
     private static final long NOW_MICROS = 1_700_000_000_000_000L;
@@ -35,7 +35,7 @@ class LockInvariantsTest {
         "x.y, x.y, EX, EX, x, an element held twice",
         "_s_x[1], _s_x[1], EX, EX, 1, an element was handed out twice"
     })
-    void twoHoldersThatExcludeEachOther(
+    void detectsIncompatibleHolders(
             String first,
             String second,
             LockMode firstMode,
@@ -49,7 +49,7 @@ class LockInvariantsTest {
     }
 
     @Test
-    void tokensThatDoNotGrow() {
+    void detectsTokensThatDoNotIncrease() {
         create("a");
         grant(1, "a", LockMode.PR, 2, null);
         grant(2, "a", LockMode.PR, 2, null);
@@ -57,7 +57,7 @@ class LockInvariantsTest {
     }
 
     @Test
-    void aWaiterWhoCouldBeGranted() {
+    void detectsWaiterThatShouldHaveBeenGranted() {
         create("a");
         grant(1, "a", LockMode.PR, 1, null);
         enqueue(2, "a", LockMode.PR);
@@ -65,7 +65,7 @@ class LockInvariantsTest {
     }
 
     @Test
-    void aWaiterWhoIsOvertakenTooOften() {
+    void detectsWaiterOvertakenTooOften() {
         create("a");
         grant(1, "a", LockMode.PR, 1, null);
         enqueue(2, "a", LockMode.EX);
@@ -74,7 +74,7 @@ class LockInvariantsTest {
     }
 
     @Test
-    void aHolderThatWasNeverGranted() {
+    void detectsHolderThatWasNeverGranted() {
         create("a");
         grant(1, "a", LockMode.PR, 1, null);
         effects.remove(1);

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * The tests of this class wait more than they work, and share nothing: several run at the same time. None may have a
- * thread die of an exception, which Awaitility takes for a failure of whichever test waits.
+ * Marks a class whose tests mostly wait and share no state, so that they can run concurrently. No thread of these tests
+ * may die from an exception, because Awaitility would report it as a failure of any test that is waiting.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Inherited

@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Gives the steps of a trace their numbers. A step says in place of its number how far it is from the next one: 0 is
- * the next, -2 the one before the last, 3 leaves out three. So a trace that steps are left out of is as orderly as
- * before.
+ * Assigns command numbers to the steps of a trace. A step stores an offset from the next expected number: 0 is the next
+ * number, a negative offset repeats an earlier one, and 3 skips three. The numbering therefore stays valid when
+ * shrinking removes steps.
  */
 final class Numbering {
     private final Map<SessionId, Long> lastNumbers = new HashMap<>();
     private final Map<SessionId, List<LockCommand.Acquire>> acquired = new HashMap<>();
 
-    /** The step as a command of the table. */
+    /** Converts the step to a command with its actual number. */
     LockCommand of(LockCommand step) {
         if (step instanceof LockCommand.OpenSession open) {
             lastNumbers.putIfAbsent(open.session(), 0L);
@@ -44,7 +44,7 @@ final class Numbering {
         return step;
     }
 
-    /** Returns what a step that revokes a lock says in place of this number of a request. */
+    /** Returns the relative value that a revocation step must store to refer to this request. */
     long stepFor(SessionId session, long request) {
         return session.isLease() || session.isKept() ? request : request - 1 - lastNumbers.getOrDefault(session, 0L);
     }
@@ -52,7 +52,7 @@ final class Numbering {
     private long number(LockCommand.SessionCommand step) {
         Long last = lastNumbers.get(step.session());
         if (last == null) {
-            // Before its session is opened, any number is too early.
+            // The session is not open yet, so the table ignores any number.
             return 1;
         }
         if (step.number() == 0) {
@@ -62,8 +62,9 @@ final class Numbering {
     }
 
     /**
-     * The request that was the so many last but one for that resource, or a number that no request has; leases have
-     * numbers of their own. A negative number counts back from the session's next command.
+     * Resolves the relative request number of a revocation step. A value of n refers to the n-th most recent request
+     * for the resource, counted from 0, or to no request if there are fewer. A negative value counts back from the
+     * session's next command. Leases use absolute numbers.
      */
     private long request(LockCommand.RevokeLock step) {
         if (step.session().isLease() || step.session().isKept()) {

@@ -174,7 +174,7 @@ record ReferenceArrivals(ReferenceState state) {
             return Refusal.IMPOSSIBLE;
         } else if (state.isGrantable(request, resource)) {
             state.grant(request, resource);
-            // Waiters get nothing until a take-over has all its parts.
+            // No waiter may be granted until the takeover has all its locks.
             if (options.priority() > 0 && (request.whole() == null || !options.takesOver())) {
                 state.walkOnce(resource);
             }

@@ -32,7 +32,7 @@ final class ReferenceCompound {
     int stepsBack;
     boolean isAnswered;
 
-    /** Null after the task has made another request. */
+    /** The task that made the request, or null once that task has made another request. */
     @Nullable
     String task;
 

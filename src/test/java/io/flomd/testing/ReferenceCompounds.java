@@ -89,7 +89,7 @@ final class ReferenceCompounds {
                 .toList();
     }
 
-    /** Returns the part that effects name if none is in a queue. */
+    /** Returns the part that effects refer to when no part is queued. */
     private Part shown(ReferenceCompound whole) {
         return missing(whole).stream().findFirst().orElse(whole.parts.get(0));
     }
@@ -281,7 +281,10 @@ final class ReferenceCompounds {
         }
     }
 
-    /** Steps back if the request would wait for itself and has a provisional part there. Returns whether it does. */
+    /**
+     * Makes the request step back if it would wait for its own provisional lock on the resource. Returns whether it
+     * did.
+     */
     boolean stepsBackInstead(ReferenceRequest request, ReferenceResource resource) {
         ReferenceCompound whole = request.whole();
         if (whole != null

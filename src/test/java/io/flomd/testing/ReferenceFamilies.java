@@ -57,7 +57,7 @@ final class ReferenceFamilies {
                 && !(parent.isOptional() && named(part.wanted).isEmpty());
     }
 
-    /** Returns the locks on or above the part's name that it names and that can have children. */
+    /** Returns the possible parents of the part: the locks that it identifies, on the same name or an ancestor path. */
     private List<Holder> named(RequestPart wanted) {
         Parent parent = wanted.parent();
         ReferenceResource resource = state.resource(wanted.resource());

@@ -18,7 +18,7 @@ record ReferenceGroups(ReferenceState state) {
     /**
      * A plain or a compound request.
      *
-     * @param begunMicros begin of the wait, also at other servers
+     * @param begunMicros when the client began to wait, including waits on other servers
      */
     private record Member(
             SessionId session,
@@ -31,7 +31,10 @@ record ReferenceGroups(ReferenceState state) {
             return session.equals(other.session) && number == other.number;
         }
 
-        /** Within a second, a request of the same process on another session may be the same one. */
+        /**
+         * Whether this request is newer than the other. Requests of one process that start within a second may be the
+         * same request, resent on another session.
+         */
         boolean isLaterThan(Member other) {
             String process = client.process();
             boolean mayBeTheSame =

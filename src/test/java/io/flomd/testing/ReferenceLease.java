@@ -17,7 +17,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A lease of the reference table with its requests: those that live, and the last 64 that have ended. */
+/** A lease of the reference table, with its active requests and the last 64 finished ones. */
 final class ReferenceLease {
     private static final int REMEMBERED_REQUESTS = 64;
     private static final int REMEMBERED_GAPS = 64;
@@ -28,18 +28,18 @@ final class ReferenceLease {
     long ttlMicros;
     long endsMicros;
     final List<Request> requests = new ArrayList<>();
-    /** The first to end first. */
+    /** The finished requests, oldest outcome first. */
     private final List<Request> ended = new ArrayList<>();
 
     private long highestForgotten;
-    /** Numbers below it that never came. */
+    /** Numbers below the highest forgotten one that were never used. */
     private final SortedSet<Long> missing = new TreeSet<>();
 
-    /** A request with its times, which are steady ones; {@link Long#MAX_VALUE} stands for never. */
+    /** A request with its deadlines in monotonic time. {@link Long#MAX_VALUE} means never. */
     static final class Request {
         final long number;
         final long order;
-        /** Null for a request that was given back before it came. */
+        /** Null if the release arrived before the request. */
         @Nullable
         final AcquireRequest asked;
 
@@ -102,7 +102,7 @@ final class ReferenceLease {
             }
         }
 
-        /** When time changes something. */
+        /** Returns the next deadline of the request. */
         long deadlineMicros() {
             return switch (status) {
                 case WAITING -> waitEndsMicros;
@@ -111,7 +111,7 @@ final class ReferenceLease {
             };
         }
 
-        /** What is due and has not ended yet has a microsecond left: nothing would stand for all time. */
+        /** Returns the remaining time. An overdue request reports one microsecond, because 0 means unlimited. */
         long leftMicros(long monotonicMicros) {
             if (status == LeaseStatus.KEPT) {
                 return Math.max(0, keptUntilMicros - monotonicMicros);
@@ -171,7 +171,7 @@ final class ReferenceLease {
         return next - first;
     }
 
-    /** What an effect says about one of the requests. */
+    /** Updates the request to which the effect refers. */
     void follow(LockEffect effect, long monotonicMicros) {
         if (effect instanceof LockEffect.Granted granted) {
             startTimes(granted.request(), monotonicMicros);
@@ -199,13 +199,16 @@ final class ReferenceLease {
         request.keptUntilMicros = monotonicMicros + request.times.keepMicros();
     }
 
-    /** Returns null for a compound request, which does not end with the first of its locks. */
+    /**
+     * Returns the plain request with this number. Returns null for a compound request, which outlives the release of
+     * one lock.
+     */
     private @Nullable Request plain(long number) {
         Request request = request(number);
         return request == null || request.isCompound() ? null : request;
     }
 
-    /** Nothing that follows changes how a request has ended. */
+    /** Records the outcome of a request. Later calls do not change it. */
     void end(@Nullable Request request, LeaseStatus status, @Nullable Refusal refusal) {
         if (request == null || ended.contains(request)) {
             return;
@@ -220,7 +223,7 @@ final class ReferenceLease {
         }
     }
 
-    /** That much later; never, if it is nothing. */
+    /** Adds a duration to a time. A duration of 0 means never. */
     static long after(long monotonicMicros, long micros) {
         return micros == 0 ? Long.MAX_VALUE : monotonicMicros + micros;
     }

@@ -31,21 +31,21 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
     private final ReferenceState state;
     private final List<ReferenceLease> leases = new ArrayList<>();
     private final List<Kept> kept = new ArrayList<>();
-    /** The oldest first. */
+    /** The recently closed leases, oldest first. */
     private final List<Ended> ended = new ArrayList<>();
 
     private long monotonicMicros;
     private long nextOrder;
-    /** How many effects of the present command are known here. */
+    /** Number of effects of the current command that were already processed. */
     private int followed;
 
-    /** A lock that belongs to no client any more, and when it is free. */
+    /** A kept lock and the time at which it expires. */
     private record Kept(Session keeper, long freeMicros, long order) {}
 
-    /** A lease that does not come back. */
+    /** A closed lease, which cannot be opened again. */
     private record Ended(LeaseKey key, long atMicros) {}
 
-    /** Something that ends by time. */
+    /** The deadline of a lease, a request or a kept lock. */
     private record Due(long atMicros, long order, Object what) {}
 
     ReferenceLeases(ReferenceState state) {
@@ -57,7 +57,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         return dues().stream().mapToLong(Due::atMicros).min().orElse(Long.MAX_VALUE);
     }
 
-    /** What the lease has; null if there is none. */
+    /** Returns the view of the lease, or null if it does not exist. */
     @Nullable
     LeaseView view(LeaseKey key) {
         ReferenceLease lease = lease(key);
@@ -250,7 +250,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         return null;
     }
 
-    /** Ends what is due, as much as makes 200 of work. */
+    /** Expires the leases and requests that are due, up to 200 units of work. */
     void endWhatIsDue() {
         ended.removeIf(old -> old.atMicros + REMEMBERED_MICROS <= monotonicMicros);
         int work = 0;
@@ -290,7 +290,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         }
     }
 
-    /** Keeps a lock for its minimum time after its lease has ended, unless an administrator ended the lease. */
+    /** Closes the lease. Its locks are kept for their minimum hold time, unless an operator has revoked the lease. */
     private void end(ReferenceLease lease, SessionEnd end, @Nullable String reason) {
         List<Request> held = lease.requests.stream()
                 .filter(request -> request.status == LeaseStatus.HELD)
@@ -304,7 +304,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         state.close(lease.session, end, null, reason);
     }
 
-    /** The time of a wait or a lock is over. */
+    /** Expires a request that has reached its wait timeout or its maximum hold time. */
     private void end(Request request) {
         ReferenceLease lease = leases.stream()
                 .filter(owner -> owner.requests.contains(request))
@@ -350,7 +350,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
     }
 
     /**
-     * Gives the lock to a session of its own.
+     * Moves the lock to an internal session that keeps it.
      *
      * @param untilMicros {@link Long#MAX_VALUE} if the lock is kept only while children run
      */
@@ -371,7 +371,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         }
     }
 
-    /** Ends the lock with this token if it is kept, and its time is over. */
+    /** Releases the kept lock with this token if its minimum hold time has passed. */
     void endIfKeptForChildren(long token) {
         Session keeper = state.session(new SessionId(65_537, token));
         if (keeper != null
@@ -381,7 +381,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         }
     }
 
-    /** Takes note of what the effects say that came since the last time. */
+    /** Processes the effects that were emitted since the last call. */
     void follow() {
         for (LockEffect effect : state.effects.subList(followed, state.effects.size())) {
             ReferenceLease lease = effect.session() == null ? null : lease(effect.session());
@@ -413,7 +413,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         return ended.stream().anyMatch(old -> old.key.equals(key));
     }
 
-    /** The lease, which lives on by this; if there is none, null, and that is answered. */
+    /** Renews and returns the lease. If it does not exist, emits a reply that says so and returns null. */
     private @Nullable ReferenceLease renewed(LeaseKey key, long number) {
         ReferenceLease lease = lease(key);
         if (lease == null) {

@@ -23,12 +23,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The slow, obvious lock table: lists, no indexes, everything computed again at each command. It is what the real one
- * is compared with, so it states the rules a second time. It has the newest table level only.
+ * A slow but simple implementation of the lock table, against which the real one is tested. It uses plain lists and
+ * recomputes everything for each command. It implements only the newest table level.
  *
- * <p>Of timestamp formats it knows the codes of {@link TimestampRules}; it never runs out of timestamps. It knows
- * neither deadlocks nor the limits of bytes, children and upgrades, and it leaves no waiter for the next command. Its
- * {@link Refusal#NOT_COVERED} has no text.
+ * <p>It supports only the timestamp codes of {@link TimestampRules}, and never runs out of timestamps. It does not
+ * implement deadlock detection or the limits on memory, children and upgrades, and it grants all waiters in one
+ * command. Its {@link Refusal#NOT_COVERED} has no reason text.
  */
 public final class ReferenceLockTable implements LockCommand.Handler {
     private long settingsVersion;
@@ -40,7 +40,7 @@ public final class ReferenceLockTable implements LockCommand.Handler {
         this.leases = state.leases;
     }
 
-    /** Changes the table and returns, in order, everything the world must be told. */
+    /** Applies a command and returns its effects in order. */
     public List<LockEffect> apply(LockCommand command) {
         state.effects = new ArrayList<>();
         leases.begin(command);
@@ -59,32 +59,32 @@ public final class ReferenceLockTable implements LockCommand.Handler {
         return state.effects;
     }
 
-    /** When the next deadline is due, in microseconds since 1970; {@link Long#MAX_VALUE} if there is none. */
+    /** Returns the next deadline in microseconds since the epoch, or {@link Long#MAX_VALUE} if there is none. */
     public long nextDeadlineMicros() {
         return state.nextDeadlineMicros();
     }
 
     /**
-     * Deadline of the next lease, or lock with a time of its own, in monotonic time; {@link Long#MAX_VALUE} if none
-     * does.
+     * Returns the next deadline of a lease or lease request in monotonic time, or {@link Long#MAX_VALUE} if there is
+     * none.
      */
     public long nextLeaseDeadlineMicros() {
         return leases.nextDeadlineMicros();
     }
 
-    /** What the lease has; null if there is none. */
+    /** Returns the view of the lease, or null if it does not exist. */
     public @Nullable LeaseView lease(LeaseKey key) {
         return leases.view(key);
     }
 
-    /** What is held and awaited now. */
+    /** Returns all current holders and waiters. */
     public LockView view() {
         return state.view();
     }
 
     /**
-     * Whether it is the command's turn: the next of its session, of a session that is open, a session newer than all of
-     * its node.
+     * Whether the table accepts the command: it must be next in its open session, or open a session that is newer than
+     * all others of its node.
      */
     private boolean isNext(LockCommand command) {
         if (command instanceof LockCommand.OpenSession open) {
@@ -182,7 +182,7 @@ public final class ReferenceLockTable implements LockCommand.Handler {
         }
     }
 
-    /** Ignores tasks: {@code DeadlockSearchTest} has its own reference. */
+    /** Deadlock detection is not implemented here. {@code DeadlockSearchTest} tests it separately. */
     @Override
     public void onEndDeadlock(LockCommand.EndDeadlock command) {
         throw new IllegalArgumentException(command.toString());
@@ -200,7 +200,7 @@ public final class ReferenceLockTable implements LockCommand.Handler {
         }
     }
 
-    /** Refuses levels: the reference has the newest one only. */
+    /** Not supported, because the reference table implements only the newest table level. */
     @Override
     public void onRaiseLevel(LockCommand.RaiseLevel command) {
         throw new IllegalArgumentException(command.toString());
@@ -228,7 +228,7 @@ public final class ReferenceLockTable implements LockCommand.Handler {
         return session;
     }
 
-    /** The address, or the first half of one of IPv6; null for a client of this host. */
+    /** Returns the client's IPv4 address or the first 64 bits of its IPv6 address, or null for a local client. */
     static @Nullable String sourceOf(SessionInfo info) {
         if (info.transport().equals("unix") || !info.peerAddress().contains(":")) {
             return null;
@@ -267,7 +267,7 @@ public final class ReferenceLockTable implements LockCommand.Handler {
                 .filter(waiter -> waiter.name().equals(name))
                 .toList();
         if (!held.isEmpty()) {
-            // A client has not asked for the filed name of a child.
+            // A child lock cannot be released by its internal name.
             if (held.get(0).request().whole() == null) {
                 state.releaseAndWalk(held.get(0), rollback);
             }

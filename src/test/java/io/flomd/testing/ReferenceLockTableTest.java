@@ -15,7 +15,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Sentences of the FLoM specification about the table that all others are compared with. */
+/** Checks the reference table itself against statements of the FLoM specification. */
 class ReferenceLockTableTest {
     private static final long START_MICROS =
             ChronoUnit.MICROS.between(Instant.EPOCH, Instant.parse("2026-01-02T03:04:05.25Z"));
@@ -34,7 +34,7 @@ class ReferenceLockTableTest {
     }
 
     @Test
-    void aSetGoesRoundByOneFromItsOldPlace() {
+    void rotatesSetStartPositionByOnePerGrant() {
         assertThat(acquire(1, "red.green.blue", LockMode.EX)).contains("granted 1 red");
         assertThat(acquire(2, "red.green.blue", LockMode.EX)).containsExactly("granted 2 green");
         assertThat(release(1, "red.green.blue")).containsExactly("released 1");
@@ -45,7 +45,7 @@ class ReferenceLockTableTest {
     }
 
     @Test
-    void valuesOfATransactionalSequenceComeBackFirstInFirstOut() {
+    void reissuesRolledBackSequenceValuesInFifoOrder() {
         for (int session = 1; session <= 3; session++) {
             assertThat(acquire(session, "_S_x[3]", LockMode.EX)).contains("granted " + session + " " + session);
         }
@@ -58,7 +58,7 @@ class ReferenceLockTableTest {
     }
 
     @Test
-    void timestampsAreGrantedOncePerSecondToTheLineInOrder() {
+    void grantsOneTimestampPerSecondInQueueOrder() {
         assertThat(acquire(1, "_t_%H:%M:%S[9]", LockMode.EX)).contains("granted 1 08:34:05");
         assertThat(acquire(2, "_t_%H:%M:%S[9]", LockMode.EX)).containsExactly("enqueued 2");
         assertThat(acquire(3, "_t_%H:%M:%S[9]", LockMode.EX)).containsExactly("enqueued 3");
@@ -70,7 +70,7 @@ class ReferenceLockTableTest {
     }
 
     @Test
-    void aLockReachesAncestorsAndDescendantsButNotSiblings() {
+    void pathLockBlocksAncestorsAndDescendantsButNotSiblings() {
         assertThat(acquire(1, "/a/b", LockMode.EX)).containsExactly("created /a", "granted 1 null");
         assertThat(acquire(2, "/a", LockMode.EX)).containsExactly("enqueued 2");
         assertThat(acquire(3, "/a/b/c", LockMode.CR)).containsExactly("enqueued 3");
@@ -79,7 +79,7 @@ class ReferenceLockTableTest {
     }
 
     @Test
-    void stateOutlivesItsSessionsByLifespanAndOneSecond() {
+    void keepsUnusedResourceForLifespanPlusOneSecond() {
         assertThat(acquire(1, "n[2]", LockMode.EX)).contains("created n[2]");
         close(1);
         assertThat(tick(1_999_999)).isEmpty();

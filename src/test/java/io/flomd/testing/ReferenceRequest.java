@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * One request in the reference table.
  *
- * @param sinceMicros when it was made, in microseconds since 1970
- * @param immediate whether it is still being answered for the first time
- * @param arrival place in the order in which requests reached existing resources; 0 before that
- * @param priority what it asked for, or the highest since its turn has come
- * @param whole request of which this is a part; null for a plain one
+ * @param sinceMicros time of the request, in microseconds since the epoch
+ * @param immediate whether the request has not received its first answer yet
+ * @param arrival position among the requests that have reached an existing resource, or 0 before that
+ * @param priority the requested priority, or a higher one after a promotion
+ * @param whole the compound request to which this part belongs, or null for a plain request
  */
 record ReferenceRequest(
         SessionId session,
@@ -101,7 +101,7 @@ record ReferenceRequest(
                     leftMicros);
         }
 
-        /** The same lock of a session that keeps it, whose request has the token for its number. */
+        /** Returns this lock as held by the internal session that keeps it. Its request number is its token. */
         Holder keptBy(SessionId keeper) {
             ReferenceRequest moved = new ReferenceRequest(
                     keeper,
@@ -184,7 +184,10 @@ record ReferenceRequest(
                 && task.equals(holder.request.asked.task());
     }
 
-    /** Whether the lock belongs to the same connection or request, or to the same task or one around it. */
+    /**
+     * Whether the lock belongs to the same connection, compound request or task as this request, or to an enclosing
+     * task.
+     */
     boolean isOfOwnerOf(Holder holder) {
         ReferenceRequest held = holder.request;
         String task = asked.task();
@@ -193,27 +196,27 @@ record ReferenceRequest(
                 || (task != null && holding != null && (task + ":").startsWith(holding + ":"));
     }
 
-    /** Copy of this request when its turn has come. */
+    /** Returns a copy of this request with a raised priority. */
     ReferenceRequest first(int newPriority) {
         return new ReferenceRequest(session, number, asked, sinceMicros, immediate, arrival, newPriority, whole);
     }
 
-    /** How many elements of a set it needs. */
+    /** Returns the number of set elements that the request needs. */
     int elements() {
         return Math.max(1, quantity());
     }
 
-    /** Number that is smaller for what comes before in a line. */
+    /** Returns the sort key of the request in a queue. */
     long order() {
         return arrival - priority * 1_000_000_000L;
     }
 
-    /** Whether this comes before the other in a line. */
+    /** Whether this request comes before the other one in a queue. */
     boolean isBefore(ReferenceRequest other) {
         return order() < other.order();
     }
 
-    /** Whether this is what the session asked for with that number. */
+    /** Whether this request has the given session, name and number. */
     boolean is(SessionId other, ResourceName name, long otherNumber) {
         return session.equals(other) && number == otherNumber && name().equals(name);
     }
@@ -222,7 +225,7 @@ record ReferenceRequest(
         return is(other.session, other.name(), other.number);
     }
 
-    /** Begin of the wait, also for other servers. */
+    /** Returns when the client began to wait, including waits on other servers. */
     long begunMicros() {
         return sinceMicros - 1_000L * asked.options().waitedMillis();
     }

@@ -18,37 +18,40 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** One resource of the reference table: lists, and every question answered by going through them. */
+/** One resource of the reference table. It stores plain lists and answers every question by scanning them. */
 final class ReferenceResource {
     private static final int LEVELS_OVERTAKEN = 200;
 
     final ResourceName name;
     final int lifespanMillis;
-    /** Where it was created from, if that was bounded then. */
+    /** The source address that created the resource, or null if there was no limit per source at that time. */
     @Nullable
     String createdFrom;
 
     final List<ReferenceRequest.Holder> holders = new ArrayList<>();
     final List<ReferenceRequest> waiters = new ArrayList<>();
-    /** When it is removed, in microseconds since 1970; {@link Long#MAX_VALUE} while a session is attached. */
+    /**
+     * When the resource is removed, in microseconds since the epoch, or {@link Long#MAX_VALUE} while a session is
+     * attached.
+     */
     long idleDeadlineMicros = Long.MAX_VALUE;
 
     private final List<ReferenceRequest.Holder> everyGrant = new ArrayList<>();
-    /** Grants that count as overtakings, because they were made while there was a bound. */
+    /** The grants that count as overtakes, because they were made while the overtaking limit was enabled. */
     private final List<CountedGrant> countedGrants = new ArrayList<>();
-    /** How many of these overtook a waiter, for those that were asked about since the last one. */
+    /** Cache of how often each waiter was overtaken. It is cleared after each counted grant. */
     private final Map<ReferenceRequest, Long> overtakings = new IdentityHashMap<>();
 
     private final List<String> returnedValues = new ArrayList<>();
     private long freshValues;
     private int grantsByPriority;
-    /** When something was granted last; of interest for timestamps. */
+    /** The time of the last grant. Only timestamp resources use it. */
     private @Nullable Moment lastGrant;
 
     /**
-     * A grant that counts as an overtaking.
+     * A grant that counts as an overtake.
      *
-     * @param below the paths below that of the grant whose waiters count it
+     * @param below the descendant paths whose waiters count it
      */
     private record CountedGrant(ReferenceRequest request, Set<List<String>> below) {
         boolean overtakes(ReferenceRequest waiter) {
@@ -63,7 +66,7 @@ final class ReferenceResource {
         this.lifespanMillis = lifespanMillis;
     }
 
-    /** Whether it could not satisfy the request even if no lock were held. */
+    /** Whether the resource could not satisfy the request even if no lock were held. */
     boolean isImpossible(ReferenceRequest request) {
         String element = request.asked().options().element();
         return switch (name.type()) {
@@ -102,7 +105,7 @@ final class ReferenceResource {
                 .noneMatch(waiter -> StatelessRules.related(waiter.name(), request.name()));
     }
 
-    /** Whether it can grant anything at this moment: a timestamp only has one element in a while. */
+    /** Whether the resource has a value to issue now. A timestamp resource has only one per interval. */
     boolean hasElementNow(long nowMicros, ZoneId zone) {
         return name.type() != ResourceType.TIMESTAMP || isNewElement(nowMicros, zone);
     }
@@ -114,25 +117,22 @@ final class ReferenceResource {
                 .noneMatch(waiter -> mustNotBeOvertaken(waiter, maxOvertakes));
     }
 
-    /** Waiters for one certain element block no other request. */
+    /** Whether the waiter is a barrier. A waiter for a specific set element never is. */
     private boolean mustNotBeOvertaken(ReferenceRequest waiter, int maxOvertakes) {
         return waiter.asked().options().element() == null
                 && (waiter.priority() > 0 || (maxOvertakes >= 0 && overtakings(waiter) >= maxOvertakes));
     }
 
     /**
-     * Whether the session's own locks alone keep the request from being granted. Requests of a lease are strangers to
-     * each other.
+     * Whether the session's own locks are enough to block the request. This never applies to a lease, whose requests
+     * are independent.
      */
     boolean waitsForItself(ReferenceRequest request) {
         List<ReferenceRequest.Holder> own = request.session().isLease() ? List.of() : holdersOf(request.session());
         return !own.isEmpty() && !isUpgrade(request) && !fitsWith(own, request);
     }
 
-    /**
-     * Whether the request would be queued after a waiter that must not be overtaken any more and that waits for locks
-     * of the same session.
-     */
+    /** Whether the request would be queued after a barrier that is waiting for locks of the same session. */
     boolean isBehindWaiterForIts(ReferenceRequest request, int maxOvertakes) {
         List<ReferenceRequest.Holder> own = request.session().isLease() ? List.of() : holdersOf(request.session());
         return !own.isEmpty()
@@ -144,7 +144,7 @@ final class ReferenceResource {
                         .anyMatch(waiter -> !fitsWith(own, waiter));
     }
 
-    /** How many related requests that came later than this waiter were granted while there was a bound. */
+    /** Returns how many later requests for related names were granted while the overtaking limit was enabled. */
     private long overtakings(ReferenceRequest waiter) {
         return overtakings.computeIfAbsent(
                 waiter,
@@ -160,8 +160,8 @@ final class ReferenceResource {
     }
 
     /**
-     * The first 200 paths below that of the request at or below which an earlier request waits, in the order of their
-     * first waiters.
+     * Returns the first 200 descendant paths that have an earlier waiter in their subtree, ordered by their first
+     * waiter.
      */
     private Set<List<String>> overtakenBelow(ReferenceRequest request) {
         Map<List<String>, Long> firstArrivals = new HashMap<>();
@@ -206,7 +206,7 @@ final class ReferenceResource {
         };
     }
 
-    /** Whose lock does not fit with the request: that of the first of them, if it is one of the first sixteen. */
+    /** Returns the first holder that blocks the request, if it is among the first sixteen holders. */
     @Nullable
     ReferenceRequest holderInTheWayOf(ReferenceRequest request) {
         return holders.stream()
@@ -217,7 +217,7 @@ final class ReferenceResource {
                 .orElse(null);
     }
 
-    /** Whether the request cannot be granted while that lock is held. */
+    /** Whether the holder blocks the request. */
     boolean isInTheWay(ReferenceRequest.Holder holder, ReferenceRequest request) {
         ReferenceRequest held = holder.request();
         String element = request.asked().options().element();
@@ -226,7 +226,7 @@ final class ReferenceResource {
                 && (element == null || holder.slots().contains(slotOf(element)));
     }
 
-    /** The newest locks without which the request fits, but none that may stay. */
+    /** Returns the newest locks that must be revoked to grant the request, and no more than necessary. */
     List<ReferenceRequest.Holder> fewestInTheWay(ReferenceRequest request) {
         List<ReferenceRequest.Holder> staying = new ArrayList<>(holders);
         List<ReferenceRequest.Holder> ending = new ArrayList<>();
@@ -259,9 +259,9 @@ final class ReferenceResource {
     }
 
     /**
-     * Makes a holder of the request.
+     * Grants the request.
      *
-     * @param overtakes whether that counts as an overtaking of those who came earlier
+     * @param overtakes whether the grant counts as overtaking the earlier waiters
      */
     ReferenceRequest.Holder grant(
             ReferenceRequest request, long token, long nowMicros, ZoneId zone, boolean overtakes) {
@@ -286,7 +286,10 @@ final class ReferenceResource {
         return holder;
     }
 
-    /** Every grant moves the start of the search by one, whichever slot it took. */
+    /**
+     * Chooses the set elements for a grant. Each grant advances the start of the search by one, regardless of which
+     * element it takes.
+     */
     private List<Integer> nextSlots(ReferenceRequest request) {
         String element = request.asked().options().element();
         if (element != null) {
@@ -341,7 +344,7 @@ final class ReferenceResource {
         }
     }
 
-    /** Puts a request into its place in the line. */
+    /** Inserts a request at its position in the queue. */
     void enqueue(ReferenceRequest request) {
         int place = 0;
         while (place < waiters.size() && waiters.get(place).isBefore(request)) {
@@ -351,8 +354,8 @@ final class ReferenceResource {
     }
 
     /**
-     * Counts a grant to a request with a priority that is in the way of an earlier one with a lower priority. At the
-     * sixteenth, the one of these that has waited longest becomes the first.
+     * Counts a priority grant that blocks an earlier waiter with a lower priority. After sixteen such grants, the
+     * longest of these waiters is promoted.
      */
     private void countPriority(ReferenceRequest.Holder holder) {
         ReferenceRequest granted = holder.request();
@@ -383,7 +386,7 @@ final class ReferenceResource {
         }
     }
 
-    /** The next moment at which time alone may change something, in microseconds since 1970. */
+    /** Returns the next deadline of the resource, in microseconds since the epoch. */
     long deadlineMicros(long nowMicros, ZoneId zone) {
         boolean waitsForTime =
                 name.type() == ResourceType.TIMESTAMP && !waiters.isEmpty() && holders.size() < name.capacity();
@@ -393,8 +396,8 @@ final class ReferenceResource {
     }
 
     /**
-     * What its deadline counts among the 200 of a command: a timestamp that is not unique by its format alone counts
-     * most.
+     * Returns how much the deadline counts towards the work limit of 200. A timestamp with a repeating format counts
+     * the most.
      */
     int deadlineWork() {
         return name.type() != ResourceType.TIMESTAMP || idleDeadlineMicros != Long.MAX_VALUE
@@ -429,7 +432,7 @@ final class ReferenceResource {
                 .orElseThrow();
     }
 
-    /** What that request of a lease holds or awaits. */
+    /** Returns the lock that the given lease request holds or waits for. */
     LeasedLock leased(SessionId session, long number) {
         return holdersOf(session).stream().anyMatch(holder -> holder.request().number() == number)
                 ? holder(session, number).leased()

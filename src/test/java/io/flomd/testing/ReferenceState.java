@@ -20,7 +20,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Everything that the reference table knows, and the steps that several of its commands share. */
+/** The state of the reference table, and the operations that several of its commands share. */
 final class ReferenceState {
     /** Time for which an unused resource is kept after its lifespan. */
     private static final long GRACE_MILLIS = 1_000;
@@ -51,12 +51,12 @@ final class ReferenceState {
 
     long nowMicros;
 
-    /** In the order of their deadlines: what was due at an earlier command, and was too much for it. */
+    /** Deadlines that were due at an earlier command but exceeded its work limit, in order. */
     private final List<Due> overdue = new ArrayList<>();
 
     long nextToken;
 
-    /** A resource and when something must happen to it, in microseconds since 1970. */
+    /** A resource and its deadline, in microseconds since the epoch. */
     private record Due(ReferenceResource resource, long micros) {}
 
     /** An open session and the resources that it is attached to, in order of attachment. */
@@ -64,15 +64,15 @@ final class ReferenceState {
         final SessionId id;
         SessionInfo info;
         final List<ReferenceResource> attached = new ArrayList<>();
-        /** What it shares limits with; null for none. */
+        /** The source address to which per-client limits apply, or null if there is none. */
         @Nullable
         final String source;
 
         long lastNumber;
-        /** What the session asked for last, if that existed. */
+        /** The resource that the session requested last, if it existed. */
         @Nullable
         ReferenceResource lastAsked;
-        /** Whether it has ever let go of anything. */
+        /** Whether the session was ever detached from a resource. */
         boolean hasLetGo;
 
         Session(SessionId id, SessionInfo info, @Nullable String source) {
@@ -118,10 +118,10 @@ final class ReferenceState {
     }
 
     /**
-     * Lets deadlines take effect that are due at the given time: the 200 earliest (a timestamp counts as more), and
-     * that of the resource which the command names.
+     * Processes the deadlines that are due: the earliest ones up to 200 units of work, and that of the resource which
+     * the command names.
      *
-     * @param named what the command names, if it does
+     * @param named the resource that the command names, or null
      */
     void passTime(long untilMicros, @Nullable ResourceName named) {
         List<Due> due = new ArrayList<>(overdue);
@@ -173,7 +173,7 @@ final class ReferenceState {
         later.add(() -> walk(resource));
     }
 
-    /** Goes through the line, and ends waits that became hopeless by that. */
+    /** Grants the waiters of the resource, and refuses any that have become self-blocked as a result. */
     void walk(ReferenceResource resource) {
         walkOnce(resource);
         endHopelessWaits(resource);
@@ -198,7 +198,7 @@ final class ReferenceState {
         }
     }
 
-    /** Grants the first waiter that can be granted, until there is none. */
+    /** Grants waiters in order until none can be granted. */
     void walkOnce(ReferenceResource resource) {
         overdue.removeIf(left -> left.resource == resource);
         int index = 0;
@@ -228,7 +228,9 @@ final class ReferenceState {
         }
     }
 
-    /** Ends a wait in a queue or for a creation. A client does not learn that its request steps back. */
+    /**
+     * Cancels a queued request or a wait for creation. The client is not notified if its request is only stepping back.
+     */
     void endWait(ReferenceRequest waiter) {
         forget(waiter);
         ReferenceCompound whole = waiter.whole();
@@ -242,7 +244,7 @@ final class ReferenceState {
         }
     }
 
-    /** Refuses a new or a waiting request. A part takes its whole request with it. */
+    /** Refuses a new or waiting request. Refusing one part fails the entire compound request. */
     void refuse(ReferenceRequest request, Refusal refusal, @Nullable SessionInfo other, @Nullable String reason) {
         forget(request);
         ReferenceCompound whole = request.whole();
@@ -271,7 +273,7 @@ final class ReferenceState {
         }
     }
 
-    /** Refuses what the session waits for, and ends it if it then holds nothing. */
+    /** Refuses the session's waiting requests, and closes the session if it holds no lock. */
     void drain(Session session) {
         compounds.of(session).forEach(whole -> compounds.refuse(whole, Refusal.RETIRED, null, null));
         for (ReferenceRequest awaiting : List.copyOf(awaitingCreation)) {
@@ -292,7 +294,7 @@ final class ReferenceState {
         }
     }
 
-    /** Ends the session: first its waits for creation, then, resource by resource, its waits and its locks. */
+    /** Closes the session. It cancels the waits for creation first, and then the waiters and locks of each resource. */
     void close(Session session, SessionEnd end, @Nullable ResourceName resourceOfViolation, @Nullable String reason) {
         sessions.remove(session);
         closed.add(session);
@@ -325,7 +327,10 @@ final class ReferenceState {
         effects.add(new LockEffect.SessionEnded(session.id, end, resourceOfViolation, reason));
     }
 
-    /** Every session lets go of what it neither holds nor awaits, but for what it asked for last. */
+    /**
+     * Detaches every session from the resources that it neither holds nor waits for, except the one that it requested
+     * last.
+     */
     void letGoOfWhatIsIdle() {
         for (Session session : sessions) {
             for (ReferenceResource resource : List.copyOf(session.attached)) {
@@ -410,7 +415,7 @@ final class ReferenceState {
         return null;
     }
 
-    /** The requests that wait for the creation of the resource, whatever path of it they want. */
+    /** Returns the requests that wait for the creation of the resource, for any of its paths. */
     List<ReferenceRequest> creationWaits(ResourceName asked) {
         ResourceName name = StatelessRules.resourceOf(asked);
         return awaitingCreation.stream()

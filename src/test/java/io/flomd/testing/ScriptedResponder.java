@@ -11,13 +11,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Answers each datagram with those of a script: none, one or several; to datagrams beyond the script it is silent. */
+/**
+ * A UDP server that answers each datagram with the scripted replies, of which there may be none or several. It ignores
+ * datagrams once the script is used up.
+ */
 public final class ScriptedResponder implements AutoCloseable {
     private final MulticastSocket socket;
     private final List<List<String>> script;
     private final List<String> received = new CopyOnWriteArrayList<>();
 
-    /** A responder at a free port of loopback. */
+    /** Starts a responder on a free loopback port. */
     public ScriptedResponder(List<List<String>> script) {
         this(open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)), script);
     }
@@ -30,7 +33,7 @@ public final class ScriptedResponder implements AutoCloseable {
         thread.start();
     }
 
-    /** A responder at a free port, in this group on this interface. */
+    /** Starts a responder on a free port that joins the multicast group on the given interface. */
     public static ScriptedResponder inGroup(String group, NetworkInterface on, List<List<String>> script) {
         MulticastSocket socket = open(new InetSocketAddress(0));
         try {
@@ -71,7 +74,7 @@ public final class ScriptedResponder implements AutoCloseable {
                 }
             }
         } catch (IOException closed) {
-            // That is how a test ends.
+            // The test has closed the socket.
         }
     }
 

@@ -15,10 +15,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A server on a free loopback port that does to every connection what a script says, whatever the client sends, and
- * keeps what it sent.
+ * A server on a free loopback port that runs the same script on every connection and records what the clients send.
  *
- * <p>Before the first step it waits for one message of the client. When the client ends, so does the connection.
+ * <p>It waits for one message from the client before the first step, and closes the connection when the client does.
  */
 public final class ScriptedServer implements AutoCloseable {
     /** The XML declaration that begins every message. */
@@ -26,7 +25,7 @@ public final class ScriptedServer implements AutoCloseable {
 
     private static final String END = "</msg>";
 
-    /** One thing to do. */
+    /** One step of a script. */
     public sealed interface Step {}
 
     /** Sends these characters. */
@@ -38,13 +37,13 @@ public final class ScriptedServer implements AutoCloseable {
     /** Waits for another message of the client. */
     public record Await() implements Step {}
 
-    /** Closes the connection in order. */
+    /** Closes the connection gracefully. */
     public record Close() implements Step {}
 
     /** Breaks the connection with a reset. */
     public record Reset() implements Step {}
 
-    /** Keeps the connection open so long after the client ended it. */
+    /** Keeps the connection open for the given time after the client has closed it. */
     public record Linger(long millis) implements Step {}
 
     private final ServerSocket listener;
@@ -67,18 +66,18 @@ public final class ScriptedServer implements AutoCloseable {
         daemon(this::acceptAll);
     }
 
-    /** Step 16 with this return code. */
+    /** Returns an immediate answer (step 16) with this return code. */
     public static Send first(int rc) {
         return new Send(HEADER + "<msg level=\"3\" verb=\"1\" step=\"16\"><session peerid=\"srv\"/><answer rc=\"" + rc
                 + "\"/></msg>");
     }
 
-    /** Step 24 or 32 with this return code. */
+    /** Returns a later answer (step 24 or 32) with this return code. */
     public static Send later(int step, int rc) {
         return new Send(HEADER + "<msg level=\"3\" verb=\"1\" step=\"" + step + "\"><answer rc=\"" + rc + "\"/></msg>");
     }
 
-    /** A grant as flomd gives it, with a fencing token. */
+    /** Returns a grant with a fencing token, as flomd sends it. */
     public static Send granted(long token) {
         return new Send(HEADER
                 + "<msg level=\"3\" verb=\"1\" step=\"16\"><session peerid=\"srv\"/><answer rc=\"0\" token=\"" + token
@@ -107,7 +106,7 @@ public final class ScriptedServer implements AutoCloseable {
                 daemon(() -> serve(socket));
             }
         } catch (IOException serverClosed) {
-            // That is how a test ends.
+            // The test has closed the listener.
         }
     }
 
@@ -137,7 +136,7 @@ public final class ScriptedServer implements AutoCloseable {
             }
             pause(lingerMillis);
         } catch (IOException clientIsGone) {
-            // What the client does is for the test to judge.
+            // Ignore connection errors. The test checks the client's behavior.
         }
     }
 

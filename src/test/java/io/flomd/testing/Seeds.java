@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  * {@code mvn verify} runs a quarter of them, and {@code .ci/run} all.
  */
 public final class Seeds {
-    /** How many smaller inputs are tried at most, so that a slow property still reports its failure soon. */
+    /** Maximum number of shrinking attempts, so that a slow property still reports its failure quickly. */
     private static final int MAX_SHRINKS = 5_000;
 
     private Seeds() {}
 
-    /** An input made of steps, some of which may be left out to make it smaller. */
+    /** An input that consists of steps. It is shrunk by removing some of them. */
     public interface Steps<T extends Steps<T>> {
         int size();
 
@@ -35,7 +35,7 @@ public final class Seeds {
     }
 
     /**
-     * Runs the property with inputs of that many seeds.
+     * Checks the property with the given number of random inputs.
      *
      * @throws AssertionError naming the seed and the smallest failing input, if the property throws
      */
@@ -53,8 +53,8 @@ public final class Seeds {
     }
 
     /**
-     * Like {@link #check}, with several seeds at a time. After a failure no further seed begins, and the lowest one
-     * that has failed is shrunk.
+     * Like {@link #check}, but runs several seeds in parallel. After a failure, no further seed is started, and the
+     * lowest failing one is shrunk.
      */
     public static <T extends Steps<T>> void checkInParallel(
             int threads, int tries, Function<Random, T> generator, Consumer<T> property) {
@@ -79,7 +79,7 @@ public final class Seeds {
         if (failed != null) {
             T input = generator.apply(random(failed.getKey()));
             T smallest = shrink(input, property);
-            // With threads, a failure may not recur.
+            // A failure that depends on thread timing may not occur again.
             Throwable again = failureOf(property, smallest);
             T shown = again == null ? input : smallest;
             throw new AssertionError(
@@ -95,7 +95,7 @@ public final class Seeds {
     }
 
     /**
-     * Runs the property with the random numbers of that many seeds, where inputs cannot be made smaller.
+     * Checks the property with the given number of seeds, for inputs that cannot be shrunk.
      *
      * @throws AssertionError naming the seed, if the property throws
      */
@@ -112,14 +112,15 @@ public final class Seeds {
         return Long.getLong("seed", 0);
     }
 
-    /** Returns the number of seeds to run of those that a test wants. */
+    /** Returns how many of the test's seeds to run, depending on the system properties. */
     public static long runs(int tries) {
         int divisor = Integer.getInteger("seeds.divisor", 1);
         return Long.getLong("seeds", Long.getLong("seed") == null ? (tries + divisor - 1) / divisor : 1);
     }
 
     /**
-     * Seeds that differ by one give unrelated numbers; {@code new Random(seed)} alone would not from the first draw.
+     * Returns a generator for the seed. The seed is scrambled, because {@code new Random(seed)} starts with similar
+     * values for adjacent seeds.
      */
     private static Random random(long seed) {
         long mixed = (seed + 1) * 0x9E3779B97F4A7C15L;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** A failure is found, made small, and can be repeated. */
+/** Checks that a failing input is found, shrunk and reproducible. */
 class SeedsTest {
     @Test
     void reportsTheSeedAndTheSmallestFailingInput() {
@@ -19,20 +19,20 @@ class SeedsTest {
     }
 
     @Test
-    void reportsTheSeedOfAnInputThatCannotBeMadeSmaller() {
+    void reportsSeedOfInputThatCannotBeShrunk() {
         assertThatThrownBy(() -> Seeds.checkEach(100, random -> allDiffer(numbers(random))))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageMatching("-Dseed=\\d+: two are equal");
     }
 
     @Test
-    void givesEverySeedOtherNumbers() {
+    void differentSeedsProduceDifferentNumbers() {
         List<List<Integer>> inputs = new ArrayList<>();
         Seeds.checkLists(20, SeedsTest::numbers, inputs::add);
         assertThat(inputs).doesNotHaveDuplicates().isNotEmpty();
     }
 
-    /** Enough inputs that some are equal, whatever the seed. */
+    /** Returns enough numbers that some are equal for any seed. */
     private static List<Integer> numbers(Random random) {
         return random.ints(20, 0, 10).boxed().toList();
     }

@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A port of loopback where clients find a server that can be frozen, ended and replaced. While it is frozen,
- * connections to it stand and can be made, as with a stopped process, and nothing arrives.
+ * A TCP proxy on a fixed loopback port, behind which a test can freeze, stop and replace a server. While it is frozen,
+ * connections stay open and new ones are accepted, but no data is forwarded, as with a suspended process.
  */
 public final class ServerPlace implements AutoCloseable {
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
@@ -23,7 +23,7 @@ public final class ServerPlace implements AutoCloseable {
 
     private boolean isFrozen;
     private boolean holdsAnswers;
-    /** Connections that carry nothing any more. */
+    /** Connections on which no data is forwarded any more. */
     private Set<Socket> stranded = Set.of();
 
     /** @param server port where the server listens */
@@ -41,7 +41,7 @@ public final class ServerPlace implements AutoCloseable {
         return entrance.getLocalPort();
     }
 
-    /** How many connections clients have made. */
+    /** Returns the number of connections that clients have opened. */
     public int visits() {
         return visits.get();
     }
@@ -72,7 +72,7 @@ public final class ServerPlace implements AutoCloseable {
         }
     }
 
-    /** Returns when the caller has gone; when the server goes, so does the caller. */
+    /** Forwards data in one direction until the connection is closed. */
     private void carry(Socket from, Socket to, boolean isAnswer) throws IOException {
         byte[] bytes = new byte[8192];
         try {
@@ -104,12 +104,14 @@ public final class ServerPlace implements AutoCloseable {
         isFrozen = true;
     }
 
-    /** Requests arrive from now on, and answers do not. */
+    /** From now on, forwards requests but holds back answers. */
     public synchronized void holdAnswers() {
         holdsAnswers = true;
     }
 
-    /** Connections that stand carry nothing from now on, and new ones do: another server has taken over the address. */
+    /**
+     * Stops forwarding on existing connections but serves new ones, as if another server had taken over the address.
+     */
     public synchronized void strand() {
         stranded = Set.copyOf(sockets);
     }
@@ -121,7 +123,7 @@ public final class ServerPlace implements AutoCloseable {
         notifyAll();
     }
 
-    /** Breaks all connections; from now on each is closed as soon as it is made. */
+    /** Closes all connections, and closes each new one immediately. */
     public void end() {
         server = 0;
         for (Socket socket : sockets) {
@@ -129,7 +131,7 @@ public final class ServerPlace implements AutoCloseable {
         }
     }
 
-    /** Another server is there from now on. */
+    /** Forwards new connections to the given server. */
     public void begin(int newServer) {
         server = newServer;
     }
@@ -152,7 +154,7 @@ public final class ServerPlace implements AutoCloseable {
                     try {
                         work.run();
                     } catch (IOException over) {
-                        // This is how it ends.
+                        // The socket was closed, which ends the forwarding.
                     }
                 },
                 "server-place");

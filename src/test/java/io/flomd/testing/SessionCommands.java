@@ -8,12 +8,12 @@ import io.flomd.table.SessionInfo;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Commands of sessions with the numbers that come next, as an engine gives them. */
+/** Creates session commands with consecutive numbers, as an engine does. */
 public final class SessionCommands {
 
     private final Map<SessionId, Long> numbers = new HashMap<>();
 
-    /** The beginning of a session. */
+    /** Returns the command that opens the session. */
     public static LockCommand open(SessionId session, long nowMicros) {
         return new LockCommand.OpenSession(
                 session, nowMicros, new SessionInfo("test", "client " + session.counter(), null, 0));

@@ -9,11 +9,14 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The rules of the FLoM specification that need no state, written down a second time so that a slip in the lock table
- * is not repeated in its tests.
+ * An independent implementation of the stateless rules of the FLoM specification, so that the tests do not share a
+ * mistake with the lock table.
  */
 final class StatelessRules {
-    /** Holder row, request column, each in the order NL CR CW PR PW EX; {@code +} is compatible. */
+    /**
+     * The compatibility matrix. Rows are held modes and columns are requested modes, both in the order NL CR CW PR PW
+     * EX. A {@code +} means compatible.
+     */
     private static final List<String> MATRIX = List.of(
             "++++++", //
             "+++++-", //
@@ -22,7 +25,7 @@ final class StatelessRules {
             "++----", //
             "+-----");
 
-    /** The levels of every path so far: the rules ask for those of a few names millions of times. */
+    /** Cache of the levels of each path, because the same few names are split millions of times. */
     private static final Map<ResourceName, List<String>> LEVELS = new ConcurrentHashMap<>();
 
     private StatelessRules() {}
@@ -50,7 +53,7 @@ final class StatelessRules {
                 : asked;
     }
 
-    /** Whether requests for the two names can meet: equal names, or paths of which one is the other's ancestor. */
+    /** Whether locks on the two names can conflict: the names are equal, or one is an ancestor path of the other. */
     static boolean related(ResourceName one, ResourceName other) {
         if (one.type() != ResourceType.HIERARCHICAL || other.type() != ResourceType.HIERARCHICAL) {
             return one.equals(other);
@@ -66,17 +69,17 @@ final class StatelessRules {
         return Arrays.asList(set.text().split("\\."));
     }
 
-    /** Whether it is a set of which an element might not fit in an answer. */
+    /** Whether the name is a set with an element that is too long for an answer. */
     static boolean hasTooLongElement(ResourceName name) {
         return name.type() == ResourceType.SET && elements(name).stream().anyMatch(element -> element.length() > 400);
     }
 
-    /** How many may hold a lock at one time, for the types that count holders. */
+    /** Returns the maximum number of concurrent holders, for the types that have one. */
     static int slots(ResourceName resource) {
         return resource.type() == ResourceType.SET ? elements(resource).size() : resource.capacity();
     }
 
-    /** The mode that is shown: types without modes are exclusive. */
+    /** Returns the effective mode, which is exclusive for types without modes. */
     static LockMode shownMode(ResourceName name, LockMode asked) {
         return switch (name.type()) {
             case SIMPLE, HIERARCHICAL -> asked;
@@ -84,7 +87,7 @@ final class StatelessRules {
         };
     }
 
-    /** The quantity that is shown: only numeric resources have one. */
+    /** Returns the effective quantity of a request, which depends on the resource type. */
     static int shownQuantity(ResourceName name, int asked) {
         return switch (name.type()) {
             case NUMERIC -> asked;

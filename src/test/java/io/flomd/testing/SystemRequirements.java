@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * What the tests of the profile {@code system} need of the machine. Where it is missing they are reported as skipped
- * and the reason is on the console; with {@code FLOMD_SYSTEM_TESTS=required} in the environment, as in {@code .ci/run},
- * they fail instead.
+ * Checks that the machine has what the tests of the {@code system} profile need. If something is missing, the test is
+ * skipped and the reason is printed. With {@code FLOMD_SYSTEM_TESTS=required} in the environment, as in
+ * {@code .ci/run}, the test fails instead.
  */
 public final class SystemRequirements {
     private static final List<String> FOLDERS = List.of("/usr/sbin", "/sbin", "/usr/bin", "/bin");
@@ -27,7 +27,8 @@ public final class SystemRequirements {
     private SystemRequirements() {}
 
     /**
-     * Aborts the test, or fails it, unless it can make network namespaces, as root on Linux, and finds the programs.
+     * Skips or fails the test unless it can create network namespaces (as root on Linux) and the programs are
+     * installed.
      */
     public static void requireNamespaces(String... programs) {
         refuseIf(missingForNamespaces(System.getProperty("os.name"), System.getProperty("user.name"))
@@ -35,8 +36,8 @@ public final class SystemRequirements {
     }
 
     /**
-     * Aborts the test if the kernel does not route multicast. No package brings that, so it is reported even where
-     * tests are required.
+     * Skips the test if the kernel does not route multicast. This never fails the test, because no package can provide
+     * the feature.
      */
     public static void requireMulticastRouting() {
         if (!Files.exists(Path.of("/proc/net/ip_mr_vif"))) {
@@ -52,8 +53,8 @@ public final class SystemRequirements {
     }
 
     /**
-     * The {@code java} of a JDK 25, beside the one that runs the tests; aborts the test if there is none. No package of
-     * Debian brings it.
+     * Returns the {@code java} command of a JDK 25 that is installed next to the current JDK. Skips the test if there
+     * is none, because Debian has no package for it.
      */
     public static Path requireJava25() {
         try (Stream<Path> all = Files.list(Path.of("/usr/lib/jvm"))) {
@@ -65,18 +66,18 @@ public final class SystemRequirements {
                 return java.get();
             }
         } catch (IOException noFolder) {
-            // Then there is none either.
+            // Treat an unreadable folder like a missing JDK.
         }
         refuse("there is no JDK 25 in /usr/lib/jvm", null);
         throw new IllegalStateException("the test goes on");
     }
 
-    /** Aborts the test, or fails it, unless it finds the programs. */
+    /** Skips or fails the test unless the programs are installed. */
     public static void requirePrograms(String... programs) {
         refuseIf(missingProgram(programs));
     }
 
-    /** Why this user of this system cannot make network namespaces, or nothing. */
+    /** Returns the reason why this user cannot create network namespaces on this system, if there is one. */
     static Optional<String> missingForNamespaces(String system, String user) {
         if (!"Linux".equals(system)) {
             return Optional.of("network namespaces need Linux, this is " + system);
@@ -87,7 +88,7 @@ public final class SystemRequirements {
         return Optional.empty();
     }
 
-    /** The first of the programs that is not installed, or nothing. */
+    /** Returns the first of the programs that is not installed, if there is one. */
     static Optional<String> missingProgram(String... programs) {
         return Arrays.stream(programs)
                 .filter(program -> !isInstalled(program))
@@ -99,7 +100,7 @@ public final class SystemRequirements {
         missing.ifPresent(SystemRequirements::refuse);
     }
 
-    /** Aborts the test, or fails it, for something that it found missing by itself. */
+    /** Skips or fails the test because of a missing requirement that the test has detected itself. */
     public static void refuse(String reason) {
         refuse(reason, System.getenv("FLOMD_SYSTEM_TESTS"));
     }

@@ -8,7 +8,7 @@ import org.opentest4j.TestAbortedException;
 
 class SystemRequirementsTest {
     @Test
-    void namesTheFirstThingThatIsMissing() {
+    void reportsFirstMissingRequirement() {
         assertThat(SystemRequirements.missingForNamespaces("Windows 11", "root"))
                 .contains("network namespaces need Linux, this is Windows 11");
         assertThat(SystemRequirements.missingForNamespaces("Linux", "nobody"))
@@ -20,7 +20,7 @@ class SystemRequirementsTest {
     }
 
     @Test
-    void aSkippedTestIsReportedAndARequiredOneFails() {
+    void missingRequirementSkipsTestOrFailsItWhenRequired() {
         assertThatThrownBy(() -> SystemRequirements.refuse("a reason of this test", null))
                 .isInstanceOf(TestAbortedException.class)
                 .hasMessageContaining("a reason of this test");

@@ -3,7 +3,7 @@ package io.flomd.testing;
 import io.flomd.table.LockLimits;
 import io.flomd.table.TableLimit;
 
-/** Limits as a test wants them: those that it names, in the order of {@link TableLimit}. */
+/** Creates limits for tests from values in the order of {@link TableLimit}. */
 public final class TestLimits {
     private TestLimits() {}
 

@@ -14,8 +14,8 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
 /**
- * The tests through a server once more, in the same JVM, with another server: by a system property that
- * {@code TestServer} looks at.
+ * Runs the server tests again in the same JVM, with a system property that makes {@code TestServer} start a different
+ * kind of server.
  */
 public final class TestsAgain implements TestExecutionListener {
     private final String property;
@@ -34,7 +34,7 @@ public final class TestsAgain implements TestExecutionListener {
                 .build();
     }
 
-    /** Runs all of them with this value of the property. */
+    /** Runs the selected tests with this value of the property. */
     public void run(String value) {
         String before = System.getProperty(property);
         Launcher launcher = LauncherFactory.create();
@@ -51,12 +51,12 @@ public final class TestsAgain implements TestExecutionListener {
         }
     }
 
-    /** What went wrong in any run, with the value. */
+    /** Returns the failures of all runs, each with the value of the property. */
     public List<String> failures() {
         return List.copyOf(failures);
     }
 
-    /** How many tests all runs had. */
+    /** Returns the total number of tests in all runs. */
     public long tests() {
         return tests;
     }

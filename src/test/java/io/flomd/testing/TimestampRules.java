@@ -7,16 +7,16 @@ import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.time.zone.ZoneOffsetTransition;
 
-/**
- * The format of a timestamp resource: how often it changes and how a time looks. Knows the codes that {@link Traces}
- * uses, and no more.
- */
+/** Reference implementation of timestamp formats. It supports only the codes that {@link Traces} uses. */
 final class TimestampRules {
     private static final long SECOND_MICROS = 1_000_000;
 
     private TimestampRules() {}
 
-    /** The least distance of two grants in microseconds, or 0 if the format changes less often than once an hour. */
+    /**
+     * Returns the minimum interval between two grants in microseconds, or 0 if the format changes less often than once
+     * an hour.
+     */
     static long resolutionMicros(ResourceName timestamp) {
         String format = format(timestamp);
         long fraction = 1;
@@ -35,7 +35,10 @@ final class TimestampRules {
         return containsOneOf(format, "%H", "%I") ? 3_600 * SECOND_MICROS : 0;
     }
 
-    /** Whether the format alone tells any two buckets apart, but for the hour that repeats. */
+    /**
+     * Whether the format distinguishes any two intervals, except in the hour that repeats when daylight saving time
+     * ends.
+     */
     static boolean isComplete(ResourceName timestamp) {
         String format = format(timestamp);
         long resolution = resolutionMicros(timestamp);
@@ -45,12 +48,12 @@ final class TimestampRules {
         return format.contains("%s") || (date && format.contains("%H") && minute && second);
     }
 
-    /** How many codes the format has, of those that are known here. */
+    /** Returns the number of supported conversion codes in the format. */
     static int codes(ResourceName timestamp) {
         return format(timestamp).split("[%#]", -1).length - 1;
     }
 
-    /** The time, given in microseconds since 1970, as an element of the resource. */
+    /** Formats a time, given in microseconds since the epoch, as a value of the resource. */
     static String element(ResourceName timestamp, long micros, ZoneId zone) {
         ZonedDateTime time = local(micros, zone);
         String text = format(timestamp);
@@ -93,10 +96,10 @@ final class TimestampRules {
     }
 
     /**
-     * A moment by two clocks, in microseconds since 1970.
+     * An instant in microseconds since the epoch.
      *
-     * @param micros by the clock of the world
-     * @param localMicros by the clock on the wall
+     * @param micros the time in UTC
+     * @param localMicros the local time
      */
     record Moment(long micros, long localMicros) {
         static Moment of(long micros, ZoneId zone) {
@@ -105,8 +108,8 @@ final class TimestampRules {
     }
 
     /**
-     * Whether two grants at these times are a bucket apart on the clock of the world and, unless the format tells that
-     * clock itself, on the clock on the wall.
+     * Whether the second instant is in a later interval than the first. This must hold in UTC and, unless the format
+     * identifies the UTC time, also in local time.
      */
     static boolean laterBucket(ResourceName timestamp, Moment last, Moment now) {
         long resolution = resolutionMicros(timestamp);
@@ -117,7 +120,7 @@ final class TimestampRules {
         return later && (laterOnTheWall || universal);
     }
 
-    /** When the next bucket begins, on either clock, in microseconds since 1970. */
+    /** Returns when the next interval begins in UTC or in local time, in microseconds since the epoch. */
     static long nextBoundaryMicros(ResourceName timestamp, long nowMicros, ZoneId zone) {
         long resolution = resolutionMicros(timestamp);
         long untilNext = resolution - nowMicros % resolution;
@@ -126,8 +129,8 @@ final class TimestampRules {
     }
 
     /**
-     * The first time after now, in microseconds since 1970, at which time alone may let another be granted: a bucket
-     * begins that is later than that of the last grant.
+     * Returns the next time at which an interval begins that is later than that of the last grant, in microseconds
+     * since the epoch.
      */
     static long nextOpenMicros(ResourceName timestamp, Moment last, long nowMicros, ZoneId zone) {
         long moment = nextBoundaryMicros(timestamp, nowMicros, zone);

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A lock table's first settings and the commands for it.
+ * The initial settings of a lock table and a sequence of commands for it.
  *
- * @param steps the commands, numbered as {@link Numbering} says
- * @param zone where timestamp resources take the local time from
+ * @param steps the commands, with relative numbers as described in {@link Numbering}
+ * @param zone the time zone of timestamp resources
  * @param firstToken the first fencing token
  */
 public record Trace(LockLimits limits, ZoneId zone, long firstToken, List<LockCommand> steps)
@@ -31,7 +31,7 @@ public record Trace(LockLimits limits, ZoneId zone, long firstToken, List<LockCo
         return new ReferenceLockTable(limits, zone, firstToken);
     }
 
-    /** Copy whose sessions have clients at these addresses in turn. */
+    /** Returns a copy in which the sessions use the given client addresses in rotation. */
     Trace from(List<String> addresses) {
         List<LockCommand> placed = new ArrayList<>();
         for (LockCommand step : steps) {
@@ -52,10 +52,7 @@ public record Trace(LockLimits limits, ZoneId zone, long firstToken, List<LockCo
         return steps.stream().map(numbering::of).toList();
     }
 
-    /**
-     * The commands after which every table must be empty: all sessions close, and a long time passes, for leases as
-     * well.
-     */
+    /** Returns commands that leave any table empty: they close all sessions, and advance both clocks by a long time. */
     public List<LockCommand> closing() {
         Numbering numbering = new Numbering();
         steps.forEach(numbering::of);
@@ -70,12 +67,12 @@ public record Trace(LockLimits limits, ZoneId zone, long firstToken, List<LockCo
                 .mapToLong(step -> step instanceof LockCommand.Tick tick ? tick.monotonicMicros() : 0)
                 .max()
                 .orElse(0);
-        // The first ends leases, the last forgets them.
+        // The first ticks expire the leases, and the last ones make the table forget them.
         for (int left = steps.size(); left >= -200; left -= 200) {
             monotonicMicros += LONG_AFTER_MICROS;
             closing.add(new LockCommand.Tick(endMicros, monotonicMicros, true));
         }
-        // One lets 200 deadlines take effect.
+        // Each tick processes at most 200 deadlines.
         for (int left = steps.size(); left >= 0; left -= 200) {
             closing.add(new LockCommand.Tick(endMicros + LONG_AFTER_MICROS));
         }

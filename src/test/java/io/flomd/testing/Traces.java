@@ -22,10 +22,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Random traces in which conflicts are common: few sessions, few names, time that mostly stands still. They also hold
- * what clients should not do: command numbers that are repeated or left out, releases of names never asked for,
- * commands of sessions that are not open, sessions that are opened again, clocks that go backwards; and administrators
- * who change limits and time zones.
+ * Generates random traces with frequent conflicts: few sessions, few names, and time that rarely advances. The traces
+ * also include misbehavior: repeated or skipped command numbers, releases of names that were never requested, commands
+ * for closed sessions, reopened sessions, and clocks that go backwards. Operators change the limits and the time zone.
  */
 public final class Traces {
     private static final int FEW_SESSIONS = 4;
@@ -57,14 +56,14 @@ public final class Traces {
             "/x" + "/y".repeat(64));
     private static final int[] LIFESPANS_MILLIS = {-1, 0, 0, 1, 500, 3_000};
     private static final int[] OVERTAKES = {16, -1, 0, 1, 2};
-    /** Some tasks within others; those without a name are unknown. */
+    /** Task names, some of them nested. An empty name stands for an unknown task. */
     private static final List<String> TASKS = List.of("", "", "1", "1:2", "1:3", "2");
 
-    /** The second one is ten seconds before clocks in central Europe go back by an hour. */
+    /** Start times of traces. The second is ten seconds before daylight saving time ends in central Europe. */
     private static final List<Instant> STARTS =
             List.of(Instant.parse("2023-11-14T22:13:20Z"), Instant.parse("2024-10-27T00:59:50Z"));
 
-    /** Addresses of clients; of those of IPv6 two are in one network. */
+    /** Client addresses. Two of the IPv6 addresses are in the same network. */
     private static final List<String> SOURCES = List.of(
             "192.0.2.7:4711",
             "192.0.2.8:4711",
@@ -76,7 +75,7 @@ public final class Traces {
     private static final List<ZoneId> ZONES =
             List.of(ZoneId.of("UTC"), ZoneId.of("Asia/Kolkata"), ZoneId.of("Europe/Rome"));
 
-    /** Beyond it tables know no transitions. */
+    /** Table zones have no offset transitions after this time. */
     private static final long LAST_START_SECOND =
             Instant.parse("2090-01-01T00:00:00Z").getEpochSecond();
 
@@ -94,10 +93,10 @@ public final class Traces {
     private boolean hasOptions;
 
     /**
-     * What all traces of a generator have in common.
+     * The parameters of one trace generator.
      *
-     * @param limits makes the limits that the table begins with, and each that it is given later
-     * @param zones of which one is the table's at a time
+     * @param limits creates the initial limits and those of each later reconfiguration
+     * @param zones the time zones from which the table's zone is chosen
      * @param commands adds the commands
      */
     private record Kind(
@@ -110,20 +109,23 @@ public final class Traces {
         this.names = names.stream().map(ResourceName::of).toList();
     }
 
-    /** A trace about one to three names of one type, or more paths. */
+    /** Returns a trace with one to three names of the given type, or more names for paths. */
     public static Trace of(ResourceType type, Random random) {
         int names = type == ResourceType.HIERARCHICAL ? 3 + random.nextInt(4) : 1 + random.nextInt(3);
         Kind kind = new Kind(FEW_SESSIONS, Traces::limits, ZONES, Traces::someCommands);
         return generate(random, kind, some(names, NAMES.get(type), random));
     }
 
-    /** A trace about two to four names of all types. */
+    /** Returns a trace with two to four resource names of any type. */
     public static Trace mixed(Random random) {
         Kind kind = new Kind(FEW_SESSIONS, Traces::limits, ZONES, Traces::someCommands);
         return generate(random, kind, some(2 + random.nextInt(3), allNames(), random));
     }
 
-    /** A trace with long waiting lines: many sessions want one thing, or, every other time, paths of one tree. */
+    /**
+     * Returns a trace with long queues: many sessions request one resource or, in half of the traces, paths of one
+     * tree.
+     */
     public static Trace crowded(Random random) {
         ResourceType[] types = ResourceType.values();
         ResourceType type = random.nextBoolean() ? ResourceType.HIERARCHICAL : types[random.nextInt(types.length)];
@@ -134,8 +136,7 @@ public final class Traces {
     }
 
     /**
-     * A trace about hundreds of names, whose deadlines come together now and then: more than take effect at one
-     * command.
+     * Returns a trace with hundreds of names, in which more deadlines are sometimes due than one command may process.
      */
     public static Trace many(Random random) {
         List<String> names = new ArrayList<>();
@@ -152,7 +153,7 @@ public final class Traces {
         return generate(random, new Kind(FEW_SESSIONS, limits, ZONES, Traces::rounds), names);
     }
 
-    /** A trace in any time zone of this JDK, about names of which every other is a timestamp, within small limits. */
+    /** Returns a trace in a random time zone and with small limits, in which half of the names are timestamps. */
     public static Trace anywhere(Random random) {
         List<String> names = some(2, allNames(), random);
         List<String> times = some(2, NAMES.get(ResourceType.TIMESTAMP), random);
@@ -160,14 +161,14 @@ public final class Traces {
         return generate(random, kind, List.of(names.get(0), times.get(0), names.get(1), times.get(1)));
     }
 
-    /** A trace about names of all types, whose clients are in five places and may not have many resources from each. */
+    /** Returns a trace whose clients have five different addresses and a low limit of resources per source. */
     public static Trace ofSources(Random random) {
         Function<Random, LockLimits> limits = any -> limits(any).with(TableLimit.RESOURCES_PER_SOURCE, any.nextInt(3));
         Kind kind = new Kind(FEW_SESSIONS, limits, ZONES, Traces::someCommands);
         return generate(random, kind, some(5, allNames(), random)).from(SOURCES);
     }
 
-    /** A trace with long lines, in which every other request has options that FLoM does not know. */
+    /** Returns a trace with long queues, in which half of the requests have options. */
     public static Trace withOptions(Random random) {
         ResourceType[] types = ResourceType.values();
         ResourceType type = types[random.nextInt(types.length)];
@@ -211,7 +212,7 @@ public final class Traces {
         return new Trace(limits, zone, random.nextInt(1_000), traces.commands);
     }
 
-    /** Some time, often seconds before clocks in the zone are set. */
+    /** Returns a random start time, often a few seconds before the zone changes its offset. */
     private static Instant start(ZoneId zone, Random random) {
         if (random.nextBoolean()) {
             Instant any = Instant.ofEpochSecond(random.nextLong(LAST_START_SECOND));
@@ -238,7 +239,7 @@ public final class Traces {
                 1 + random.nextInt(3));
     }
 
-    /** Now and then so small that they are reached. */
+    /** Returns random limits, which are sometimes low enough to be reached. */
     private static LockLimits limits(Random random) {
         return random.nextInt(3) > 0 ? wideLimits(random) : smallLimits(random);
     }
@@ -257,7 +258,10 @@ public final class Traces {
         }
     }
 
-    /** Many names are asked for at one moment, some sessions end, then time goes on by more than all lifespans. */
+    /**
+     * Adds rounds in which many names are requested at once, some sessions close, and the time advances beyond all
+     * lifespans.
+     */
     private void rounds() {
         for (int round = 0; round < 3; round++) {
             for (int client = 0; client < sessions.length; client++) {
@@ -304,7 +308,7 @@ public final class Traces {
         }
     }
 
-    /** Gives the client a new session; one that is not opened yet may be later. */
+    /** Gives the client a new session, which is opened either now or possibly later. */
     private void begin(int client, boolean open) {
         asked.remove(sessions[client]);
         sessions[client] = new SessionId(client % NODES, ++lastCounter);
@@ -354,14 +358,14 @@ public final class Traces {
         }
     }
 
-    /** Mostly settings newer than all before, sometimes some of before. */
+    /** Adds a reconfiguration, usually with a new version and sometimes with an outdated one. */
     private void configure() {
         long version = random.nextInt(5) == 0 ? random.nextLong(lastVersion + 1) : ++lastVersion;
         ZoneId zone = kind.zones.get(random.nextInt(kind.zones.size()));
         commands.add(new LockCommand.Configure(version, nowMicros, kind.limits.apply(random), Zones.table(zone)));
     }
 
-    /** Mostly the next number, sometimes one that was used before, sometimes one further on. */
+    /** Returns a relative command number: usually the next one, sometimes an earlier or a later one. */
     private long number() {
         int dice = random.nextInt(20);
         return dice == 0 ? -1 - random.nextInt(3) : dice == 1 ? 2 : 0;

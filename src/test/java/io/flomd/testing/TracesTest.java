@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** The random traces lead everywhere, so that tests which use them are not empty. */
+/** Checks that the random traces reach every kind of outcome, so that the tests that use them are meaningful. */
 class TracesTest {
     private static final int TRACES = 300;
 
@@ -27,7 +27,7 @@ class TracesTest {
     private final Set<ResourceType> grantedLate = EnumSet.noneOf(ResourceType.class);
 
     @Test
-    void leadToEveryEffectRefusalAndEndAndToLateGrantsOfEveryType() {
+    void tracesCoverEveryEffectRefusalCloseReasonAndDelayedGrant() {
         for (int seed = 0; seed < TRACES; seed++) {
             Trace trace = Traces.mixed(new Random(seed));
             ReferenceLockTable table = trace.newReference();
@@ -47,8 +47,7 @@ class TracesTest {
                         LockEffect.WaitEnded.class,
                         LockEffect.ResourceCreated.class,
                         LockEffect.ResourceRemoved.class);
-        // A table that is full by bytes has traces of its own: the reference table does not count bytes.
-        // So have resources of one source, leases, deadlocks, groups, and compound requests.
+        // Other traces cover the memory limit, the limit per source, leases, deadlocks, groups and compound requests.
         assertThat(refusals)
                 .isEqualTo(EnumSet.complementOf(EnumSet.of(
                         Refusal.TABLE_FULL,
@@ -62,7 +61,7 @@ class TracesTest {
                         Refusal.TOO_MANY_CHILDREN,
                         Refusal.TOO_MANY_UPGRADES,
                         Refusal.PARENT_ENDED)));
-        // Only clusters lose nodes; their simulation does.
+        // The cluster simulation covers the loss of nodes.
         assertThat(ends)
                 .isEqualTo(EnumSet.complementOf(
                         EnumSet.of(SessionEnd.NODE_LOST, SessionEnd.EXPIRED, SessionEnd.KEPT_LONG_ENOUGH)));
@@ -70,7 +69,7 @@ class TracesTest {
     }
 
     @Test
-    void everyGeneratorSetsLimitsAndZoneAnew() {
+    void everyGeneratorChangesLimitsAndTimeZone() {
         List<Function<Random, Trace>> generators =
                 new ArrayList<>(List.of(Traces::mixed, Traces::crowded, Traces::many, Traces::anywhere));
         for (ResourceType type : ResourceType.values()) {
@@ -89,7 +88,7 @@ class TracesTest {
     }
 
     @Test
-    void ofManyNamesLeaveDeadlinesThatAreDue() {
+    void tracesWithManyNamesLeaveOverdueDeadlines() {
         LockTable table = Traces.many(new Random(1)).newTable();
         int behind = 0;
         for (LockCommand command : Traces.many(new Random(1)).commands()) {

@@ -15,18 +15,18 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A recorded conversation with the original server (src/test/resources/transcripts, see the README there).
+ * A recorded conversation with the original server; see the README in src/test/resources/transcripts.
  *
- * @param name of the scenario and of its file
- * @param about what it shows
- * @param events in the order of time
- * @param results one for each command of the original client that was run; empty for raw connections
- * @param details the whole recording, for keys that only some scenarios have
+ * @param name name of the scenario and of its file
+ * @param about description of the scenario
+ * @param events the events in chronological order
+ * @param results the result of each command of the original client; empty for raw connections
+ * @param details the entire recording, for keys that only some scenarios have
  */
 public record Transcript(String name, String about, List<Event> events, List<CommandResult> results, JsonNode details) {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
-    /** Who sent something. */
+    /** The direction in which a message was sent. */
     public enum Direction {
         CLIENT_TO_SERVER,
         SERVER_TO_CLIENT
@@ -51,7 +51,7 @@ public record Transcript(String name, String about, List<Event> events, List<Com
         return of(name, json(name));
     }
 
-    /** All conversations, by name; the recordings that are tables are left out. */
+    /** Returns all conversations, sorted by name. Recordings that are tables of results are left out. */
     public static List<Transcript> all() {
         List<Transcript> transcripts = new ArrayList<>();
         for (String name : names()) {
@@ -63,7 +63,7 @@ public record Transcript(String name, String about, List<Event> events, List<Com
         return transcripts;
     }
 
-    /** A recording as it is, for those that are tables and not conversations. */
+    /** Returns the raw JSON of a recording, for those that are tables of results instead of conversations. */
     public static JsonNode json(String name) {
         String file = "/transcripts/" + name + ".json";
         try (InputStream in = Transcript.class.getResourceAsStream(file)) {

@@ -2,17 +2,17 @@ package io.flomd.testing;
 
 import java.lang.management.ManagementFactory;
 
-/** How much memory is taken by what is still in use. */
+/** Measures the heap that is used by live objects. */
 public final class UsedHeap {
     private static final int MAX_COLLECTIONS = 5;
-    /** Difference between two collections below which another one is not worth its time. */
+    /** The measurement stops when two consecutive collections differ by less than this. */
     private static final long SETTLED_BYTES = 20_000;
 
     private UsedHeap() {}
 
     /**
-     * The least that several collections in a row leave, in bytes: what other threads leave behind for a moment is not
-     * in it.
+     * Returns the lowest heap usage after several garbage collections, in bytes. This excludes the temporary objects of
+     * other threads.
      */
     public static long bytes() {
         long least = afterCollection();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Time zones of the JDK as lock tables know them, each made once. */
+/** Caches the table zone for each time zone of the JDK. */
 final class Zones {
     /** Every zone of this JDK, in the order of their names. */
     static final List<ZoneId> ALL =

@@ -1,6 +1,7 @@
 /**
- * Tools for tests: seeded traces, the slow, obvious lock table that the real one is compared with, what system tests
- * need.
+ * Shared test fixtures: seeded random traces, the reference implementation of the lock table with its invariants,
+ * scripted servers, and checks for the requirements of system tests. Start with {@link io.flomd.testing.Seeds} and
+ * {@link io.flomd.testing.ReferenceLockTable}.
  */
 @NullMarked
 package io.flomd.testing;

@@ -9,13 +9,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EscapedTextTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "backup", "/a/b c", "_t_%Y[1]", "Zürich", "日本", "\uD83D\uDE00", "\"<>&'"})
-    void whatHasAShapeStaysAsItIs(String text) {
+    void leavesPrintableTextUnchanged(String text) {
         assertThat(EscapedText.isPlain(text)).isTrue();
         assertThat(EscapedText.of(text)).isSameAs(text);
     }
 
     @Test
-    void whatHasNoneIsEscaped() {
+    void escapesUnprintableCharacters() {
         assertThat(EscapedText.of("a\r\n\tb")).isEqualTo("a\\r\\n\\tb");
         assertThat(EscapedText.of("a\u001b[2J\u0000\u007f")).isEqualTo("a\\u001b[2J\\u0000\\u007f");
         assertThat(EscapedText.of("\u009b31m\u0085")).isEqualTo("\\u009b31m\\u0085");
@@ -26,13 +26,13 @@ class EscapedTextTest {
     }
 
     @Test
-    void theEscapesOfTwoTextsAreNeverTheSame() {
+    void escapesDifferentTextsDifferently() {
         assertThat(EscapedText.of("a\nb")).isNotEqualTo(EscapedText.of("a\\nb"));
         assertThat(EscapedText.of("a\\nb")).isEqualTo("a\\\\nb");
     }
 
     @Test
-    void noCharacterOfAnyPlaneEscapesTheEscape() {
+    void outputIsPrintableForEveryCodePoint() {
         for (int c = 0; c <= Character.MAX_CODE_POINT; c++) {
             String shown = EscapedText.of(new String(Character.toChars(c)));
             assertThat(shown.codePoints().noneMatch(EscapedText::isUnprintable))

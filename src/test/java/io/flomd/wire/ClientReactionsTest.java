@@ -15,7 +15,8 @@ import org.junit.jupiter.api.TestFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What the original client was given by servers of all kinds: ours can read the same, and write what the client said.
+ * Replays recorded exchanges of the original client: this codec must parse the same answers and write the same
+ * requests.
  */
 class ClientReactionsTest {
     /** The longest answer that the original client reads. */
@@ -27,7 +28,7 @@ class ClientReactionsTest {
             "16/0 1024 bytes", Reason.TOO_LONG);
 
     @TestFactory
-    Stream<DynamicTest> eachAnswerIsReadAsByTheOriginal() {
+    Stream<DynamicTest> parsesRecordedAnswersAsOriginalClientDid() {
         List<DynamicTest> tests = new ArrayList<>();
         for (JsonNode reaction : Transcript.json("client_reactions_to_fake_server")) {
             tests.add(dynamicTest(reaction.get("name").asString(), () -> judge(reaction)));
@@ -60,7 +61,7 @@ class ClientReactionsTest {
         }
     }
 
-    /** What was sent, without pauses and marks of how the connection ended. */
+    /** Returns the messages that were sent, without the markers for pauses and disconnects. */
     private static List<String> messages(JsonNode sent) {
         List<String> messages = new ArrayList<>();
         for (JsonNode piece : sent) {

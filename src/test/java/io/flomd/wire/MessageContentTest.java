@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What must, may and must not stand in a message, beyond the recorded probes. */
+/** Tests required, optional and forbidden message content that the recorded probes do not cover. */
 class MessageContentTest {
     private static final String NAME = "<resource name='YQ=='/>";
 
@@ -37,7 +37,7 @@ class MessageContentTest {
                 "<msg verb='4' step='8' \u00e9='\u00e9'><\u00e9/></msg>",
                 "<msg verb='4' step='8' a='>' b='<'></msg>",
             })
-    void whatIsLetPass(String text) throws MalformedMessageException {
+    void acceptsUnusualButValidMarkup(String text) throws MalformedMessageException {
         assertThat(read(text)).isEqualTo(new DiscoverRequest());
     }
 
@@ -68,12 +68,12 @@ class MessageContentTest {
                 "<msg verb='4' step='8'>\0</msg>",
                 "\ufeff<msg verb='4' step='8'></msg>",
             })
-    void whatIsNotMarkup(String text) {
+    void rejectsInvalidMarkup(String text) {
         assertThat(reasonOf(text)).isEqualTo(Reason.NOT_XML);
     }
 
     @Test
-    void whatIsNotUtf8() {
+    void rejectsInvalidUtf8() {
         for (int[] bad : new int[][] {{0xff}, {0xc3}, {0xc0, 0x80}, {0xed, 0xa0, 0x80}, {0xf5, 0x80, 0x80, 0x80}}) {
             byte[] bytes = bytes("<msg verb='4' step='8' a='....'></msg>");
             for (int i = 0; i < bad.length; i++) {
@@ -84,7 +84,7 @@ class MessageContentTest {
     }
 
     @Test
-    void elementsAreNestedAsDeepAsTheLimitOfTheMessageLets() throws MalformedMessageException {
+    void acceptsNestingUpToMessageSizeLimit() throws MalformedMessageException {
         int depth = 500;
         String nested = "<msg verb='4' step='8'>" + "<a>".repeat(depth) + "</a>".repeat(depth) + "</msg>";
         assertThat(read(nested)).isEqualTo(new DiscoverRequest());
@@ -110,7 +110,7 @@ class MessageContentTest {
                 "<msg verb='2' step='8'><resource name='YQ==' create='0'/></msg>",
                 "<msg verb='2' step='8'><resource name='YQ==' lifespan='0'/></msg>",
             })
-    void whatStandsInTheWrongPlace(String text) {
+    void rejectsMisplacedElementsAndAttributes(String text) {
         assertThat(reasonOf(text)).isEqualTo(Reason.UNEXPECTED_CONTENT);
     }
 
@@ -128,12 +128,12 @@ class MessageContentTest {
                 "<msg verb='4' step='16'><network address=''/></msg>",
                 "<msg verb='5' step='8'></msg>",
             })
-    void whatIsMissing(String text) {
+    void rejectsMessageWithoutRequiredContent(String text) {
         assertThat(reasonOf(text)).isEqualTo(Reason.MISSING_CONTENT);
     }
 
     @Test
-    void everyOtherVerbAndStepIsUnknown() {
+    void rejectsUnknownVerbAndStep() {
         for (int verb = -1; verb <= 7; verb++) {
             for (int step = -8; step <= 48; step++) {
                 String kind = verb + "/" + step;
@@ -147,7 +147,7 @@ class MessageContentTest {
     }
 
     @Test
-    void everyOtherLevelIsWrong() throws MalformedMessageException {
+    void rejectsUnsupportedProtocolLevel() throws MalformedMessageException {
         for (String level : new String[] {"0", "1", "2", "4", "-3", "33", "", "x3", "3000"}) {
             assertThat(reasonOf("<msg verb='9' level='" + level + "'></msg>")).isEqualTo(Reason.WRONG_LEVEL);
         }
@@ -156,7 +156,7 @@ class MessageContentTest {
     }
 
     @Test
-    void eachMessageCanBeRead() throws MalformedMessageException {
+    void parsesEveryMessageType() throws MalformedMessageException {
         assertThat(read("<msg verb='1' step='32'><session peerid='x'/><answer rc='6'/></msg>"))
                 .isEqualTo(new LockAnswer(32, null, 6, null, null));
         assertThat(read("<msg verb='1' step='16'><answer rc='-14' element='e'/><session peerid='x'/></msg>"))
@@ -171,7 +171,7 @@ class MessageContentTest {
     }
 
     @Test
-    void portsAreNumbersOf16Bits() throws MalformedMessageException {
+    void acceptsOnly16BitPorts() throws MalformedMessageException {
         for (int port : new int[] {0, 1, 65_535}) {
             assertThat(read("<msg verb='4' step='16'><network address='h' port='" + port + "'/></msg>"))
                     .isEqualTo(new DiscoverAnswer("h", port));
@@ -183,7 +183,7 @@ class MessageContentTest {
     }
 
     @Test
-    void aDatagramHoldsExactlyOneMessage() throws MalformedMessageException {
+    void requiresExactlyOneMessagePerDatagram() throws MalformedMessageException {
         byte[] query = bytes("xx<msg verb='4' step='8'></msg> \r\n");
         int length = query.length - 2;
         assertThat(MessageReader.readDatagram(query, 2, length, length - 3)).isEqualTo(new DiscoverRequest());
@@ -202,7 +202,7 @@ class MessageContentTest {
     }
 
     @Test
-    void whatAPeerSentIsSafeToLog() {
+    void errorMessageSanitizesInputOfPeer() {
         String name = "\u001b[31m\u007f" + "a".repeat(100);
         assertThatThrownBy(() -> read("<msg verb='4' step='16'><network " + "a".repeat(100) + "='1'/></msg>"))
                 .hasMessage("attribute '" + "a".repeat(Bytes.MAX_QUOTED_BYTES)

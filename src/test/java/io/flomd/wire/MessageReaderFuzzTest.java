@@ -10,9 +10,9 @@ import java.util.function.IntSupplier;
 import java.util.zip.CRC32;
 
 /**
- * Bytes in pieces of any sizes are the same messages, and end in the same failure; what was read can be written, and is
- * read as the same. The sizes and the limit follow from the bytes, so that inputs which hardly differ are cut at other
- * places.
+ * Checks that the parsed messages and the failure do not depend on how the input is split, and that parsed messages
+ * survive a round trip. The chunk sizes and the size limit are derived from the input, so that similar inputs are split
+ * differently.
  */
 class MessageReaderFuzzTest extends FuzzHarness {
     private static final int[] MAX_BYTES = {64, 4096, 4096};
@@ -58,7 +58,7 @@ class MessageReaderFuzzTest extends FuzzHarness {
         return seeds;
     }
 
-    /** What was read, and how it ended; an empty failure is none. */
+    /** The parsed messages and the failure, which is empty if there was none. */
     private record Outcome(List<FlomMessage> messages, String failure, boolean insideMessage) {}
 
     private static Outcome read(byte[] input, int maxBytes, IntSupplier pieceBytes) {
@@ -85,8 +85,8 @@ class MessageReaderFuzzTest extends FuzzHarness {
     private static void requireWritable(FlomMessage message) throws MalformedMessageException {
         byte[] written = MessageWriter.encode(message);
         FlomMessage again = MessageReader.readDatagram(written, 0, written.length, Integer.MAX_VALUE);
-        // What a type of resource has no use for is not written: of a request, it is the second reading that must be
-        // equal.
+        // The writer omits attributes that the resource type does not use, so a request is stable only after one round
+        // trip.
         FlomMessage expected = message instanceof FlomMessage.LockRequest ? again : message;
         requireEqual(MessageWriter.encode(again), written);
         requireEqual(again, expected);

@@ -38,7 +38,7 @@ class MessageReaderTest {
     }
 
     @Test
-    void aMessageOfOneByteMoreIsRefused() {
+    void rejectsMessageOneByteOverLimit() {
         MessageReader reader = new MessageReader(LENGTH - 1);
         feed(reader, UNLOCK);
         assertThat(reasonOf(reader)).isEqualTo(Reason.TOO_LONG);
@@ -71,7 +71,7 @@ class MessageReaderTest {
     }
 
     @Test
-    void whiteSpaceBetweenMessagesIsNoMessage() throws MalformedMessageException {
+    void ignoresWhiteSpaceBetweenMessages() throws MalformedMessageException {
         MessageReader reader = new MessageReader(1);
         feed(reader, " \t\r\n".repeat(100));
         assertThat(reader.next()).isNull();
@@ -79,7 +79,7 @@ class MessageReaderTest {
     }
 
     @Test
-    void aNulAfterAMessageSpoilsTheNextOne() throws MalformedMessageException {
+    void rejectsMessageThatFollowsNulByte() throws MalformedMessageException {
         MessageReader reader = new MessageReader(512);
         feed(reader, UNLOCK + "\0");
         assertThat(reader.next()).isNotNull();
@@ -124,7 +124,7 @@ class MessageReaderTest {
         "0x10, 0",
         "000000000000000000000000005, 5"
     })
-    void numbersAreReadAsByStrtol(String text, int number) throws MalformedMessageException {
+    void parsesNumbersLikeStrtol(String text, int number) throws MalformedMessageException {
         assertThat(lock("mode=\"" + text + "\"").mode()).isEqualTo(number);
         assertThat(lock("quantity=\"" + text + "\"").quantity()).isEqualTo(number);
         assertThat(lock("lifespan=\"" + text + "\"").lifespanMillis()).isEqualTo(number);
@@ -142,7 +142,7 @@ class MessageReaderTest {
     }
 
     @Test
-    void tokensHave64Bits() throws MalformedMessageException {
+    void parses64BitTokens() throws MalformedMessageException {
         for (long token : new long[] {0, 1, Long.MAX_VALUE, Long.MIN_VALUE}) {
             assertThat(answer("token=\"" + token + "\"").token()).isEqualTo(token);
         }
@@ -152,7 +152,7 @@ class MessageReaderTest {
     }
 
     @Test
-    void unknownAttributesAreRoomForExtensions() throws MalformedMessageException {
+    void ignoresUnknownAttributes() throws MalformedMessageException {
         LockRequest plain = lock("mode=\"5\"");
         assertThat(plain.tokenWanted()).isFalse();
         assertThat(lock("mode=\"5\" later=\"&lt;1&gt;\" x:y='z'")).isEqualTo(plain);
@@ -164,7 +164,7 @@ class MessageReaderTest {
     }
 
     @Test
-    void aTraceparentIsTakenInItsOneFormAndElseIgnored() throws MalformedMessageException {
+    void acceptsValidTraceparentAndIgnoresInvalidOne() throws MalformedMessageException {
         LockRequest plain = lock("mode=\"5\"");
         assertThat(plain.traceparent()).isNull();
         String trace = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
@@ -226,7 +226,7 @@ class MessageReaderTest {
                 "&AMP;",
                 "& amp;"
             })
-    void badEntitiesAreRefusedWhereverTheyStand(String entity) {
+    void rejectsInvalidEntitiesAnywhere(String entity) {
         assertThat(reasonOf(answerText("element=\"" + entity + "\""))).isEqualTo(Reason.NOT_XML);
         assertThat(reasonOfLock("unknown=\"" + entity + "\"")).isEqualTo(Reason.NOT_XML);
         assertThat(reasonOf("<msg verb='4' step='8'>" + entity + "</msg>")).isEqualTo(Reason.NOT_XML);
@@ -247,7 +247,7 @@ class MessageReaderTest {
         "YWJjZA, abcd",
         "\u00e9YQ==, a"
     })
-    void namesInBase64AreReadGenerously(String base64, String name) throws MalformedMessageException {
+    void decodesBase64NamesLeniently(String base64, String name) throws MalformedMessageException {
         LockRequest request = (LockRequest) read("<msg verb='1' step='8'><resource name='" + base64 + "'/></msg>");
         assertThat(request.name()).isEqualTo(name);
     }
@@ -259,7 +259,7 @@ class MessageReaderTest {
     }
 
     @Test
-    void aLongMessageThatCameInPiecesLeavesNoMemoryBehind() throws MalformedMessageException {
+    void releasesBufferAfterLongFragmentedMessage() throws MalformedMessageException {
         int longest = 1 << 20;
         byte[] bytes = bytes(UNLOCK.replace(" verb", " ".repeat(longest - LENGTH + 1) + "verb"));
         List<MessageReader> readers =

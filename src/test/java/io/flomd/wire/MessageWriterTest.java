@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What no recording holds: extensions, escaping, and what is left out. */
+/** Tests what the recordings do not cover: extensions, escaping and omitted attributes. */
 class MessageWriterTest {
     private static final String HEADER = "<?xml version=\"1.0\" encoding=\"UTF-8\" ?>";
 
@@ -28,7 +28,7 @@ class MessageWriterTest {
         "_s_a[1], ' wait=\"1\" create=\"0\" lifespan=\"70\"'",
         "_t_%S[1], ' wait=\"1\" create=\"0\" lifespan=\"70\"'"
     })
-    void theTypeOfTheNameDecidesWhatALockRequestCarries(String name, String attributes) {
+    void writesOnlyAttributesThatApplyToResourceType(String name, String attributes) {
         byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
         LockRequest request = new LockRequest("p", name, 5, true, -12, false, 70, false);
         LockRequest withToken = new LockRequest("p", name, 5, true, -12, false, 70, true);
@@ -45,7 +45,7 @@ class MessageWriterTest {
     }
 
     @Test
-    void aRequestWithOptionsHasANameThatOtherServersRefuse() throws MalformedMessageException {
+    void prefixesNameWithPlusWhenRequestHasOptions() throws MalformedMessageException {
         String text = "<\"why\">\n'&";
         assertThat(encode(withOptions("a.b", new OptionAttributes(0, null, null, null))))
                 .endsWith("<resource name=\"K2EuYg==\" wait=\"1\" quantity=\"2\" create=\"1\" lifespan=\"0\""
@@ -60,7 +60,8 @@ class MessageWriterTest {
 
     @ParameterizedTest
     @CsvSource({"+a, ''", "+a, ' quantity=\"2\"'", "a, ' priority=\"9\"'"})
-    void optionsNeedAPlusAndAPlusNeedsAnOption(String name, String attributes) throws MalformedMessageException {
+    void recognizesOptionsOnlyWithBothPlusPrefixAndAttribute(String name, String attributes)
+            throws MalformedMessageException {
         String message = encode(new LockRequest("p", name, 5, true, 0, true, 0, false));
         LockRequest read = (LockRequest) RecordedMessages.read(message.replace("/></msg>", attributes + "/></msg>"));
         assertThat(read.name()).isEqualTo(name);
@@ -68,7 +69,7 @@ class MessageWriterTest {
     }
 
     @Test
-    void anAnswerSaysWhereARequestWaitsAndWhatToMind() throws MalformedMessageException {
+    void writesQueuePositionAndWarning() throws MalformedMessageException {
         LockAnswer answer = new LockAnswer(16, "p", -14, null, null, "anna", null, 3, "\"a\"");
         assertThat(encode(answer))
                 .endsWith("<answer rc=\"-14\" holder=\"anna\" position=\"3\" warning=\"&quot;a&quot;\"/></msg>");
@@ -91,14 +92,14 @@ class MessageWriterTest {
     }
 
     @Test
-    void aRefusalMaySayWhoIsInTheWay() {
+    void writesBlockingHolderInRefusal() {
         assertThat(encode(new LockAnswer(16, "p", 4, null, null, "anna@web1 <job>[7]", null, 0, null)))
                 .isEqualTo(HEADER + "<msg level=\"3\" verb=\"1\" step=\"16\">"
                         + "<session peerid=\"p\"/><answer rc=\"4\" holder=\"anna@web1 &lt;job&gt;[7]\"/></msg>");
     }
 
     @Test
-    void onlyTheFirstAnswerSaysWhoTheServerIs() {
+    void writesServerIdOnlyInFirstAnswer() {
         for (int step : new int[] {24, 32}) {
             assertThat(encode(new LockAnswer(step, "p", -14, null, null)))
                     .isEqualTo(HEADER + "<msg level=\"3\" verb=\"1\" step=\"" + step + "\"><answer rc=\"-14\"/></msg>");
@@ -106,7 +107,7 @@ class MessageWriterTest {
     }
 
     @Test
-    void textsAreEscapedSoThatTheyAreReadAgain() throws MalformedMessageException {
+    void escapedTextSurvivesRoundTrip() throws MalformedMessageException {
         String text = "a&b<c>\"d'\t\r\n\u0001\u00e9\ud83d\udd12</msg>";
         String escaped = "a&amp;b&lt;c&gt;&quot;d'&#9;&#13;&#10;&#1;\u00e9\ud83d\udd12&lt;/msg&gt;";
         LockAnswer answer = new LockAnswer(16, text, 0, text, null);
@@ -128,7 +129,7 @@ class MessageWriterTest {
     }
 
     @Test
-    void longTextsFitToo() throws MalformedMessageException {
+    void writesLongTexts() throws MalformedMessageException {
         for (int length = 0; length < 1000; length += 7) {
             LockAnswer answer = new LockAnswer(16, "p".repeat(length), 0, "<".repeat(length / 3), 12L);
             assertThat(RecordedMessages.read(encode(answer))).isEqualTo(answer);
@@ -136,7 +137,7 @@ class MessageWriterTest {
     }
 
     @Test
-    void thereAreNoOtherSteps() {
+    void rejectsUnknownSteps() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> encode(new LockAnswer(40, null, 0, null, null)))
                 .withMessage("step 40 of an answer is not 16, 24 or 32");

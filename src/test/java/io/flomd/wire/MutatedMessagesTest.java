@@ -10,8 +10,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Messages with something cut out, doubled, or put in: they are read or refused, and that does not depend on how they
- * were cut.
+ * Mutates messages by deleting, duplicating and inserting bytes, and checks that the result does not depend on how the
+ * input is split.
  */
 class MutatedMessagesTest {
     private static final int MUTANTS = 20_000;
@@ -63,7 +63,7 @@ class MutatedMessagesTest {
     private int refused;
 
     @Test
-    void areReadOrRefusedHoweverTheyAreCut() {
+    void resultDoesNotDependOnHowInputIsSplit() {
         Seeds.checkLists(MUTANTS, MutatedMessagesTest::mutant, this::isReadOrRefused);
         assertThat(read).as("mutants that are still messages").isGreaterThan((int) Seeds.runs(MUTANTS) / 10);
         assertThat(refused).as("mutants that are not").isGreaterThan((int) Seeds.runs(MUTANTS) / 10);
@@ -91,7 +91,9 @@ class MutatedMessagesTest {
         }
     }
 
-    /** The messages, and the reason for which the rest is refused, when the bytes come in pieces of this size. */
+    /**
+     * Feeds the bytes in chunks of this size, and returns the parsed messages followed by the reason for any failure.
+     */
     private static List<Object> outcome(byte[] bytes, int size) {
         MessageReader reader = new MessageReader(LIMIT_BYTES);
         List<Object> outcome = new ArrayList<>();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import tools.jackson.databind.JsonNode;
 
-/** Compares how the original server and this parser judge 90 messages. The only differences are named here. */
+/** Compares this parser with the original server on 90 recorded messages. All known differences are listed here. */
 class ParserProbesTest {
     private static final List<JsonNode> PROBES = probes();
 
@@ -34,22 +34,20 @@ class ParserProbesTest {
             Map.entry("verb 0", Reason.UNKNOWN_MESSAGE),
             Map.entry("verb 1 step 40", Reason.UNKNOWN_MESSAGE));
 
-    /** The original looks at one line only, or up to a NUL only, where our names must match as a whole. */
+    /** The original matches a name only against one line or up to a NUL byte, whereas flomd matches the entire name. */
     private static final Set<String> NAMES_THAT_ONLY_THE_ORIGINAL_TAKES =
             Set.of("NAME 'a\\nb'", "NAME 'a\\n!!'", "NAME '/a\\n'", "NAME with NUL inside");
 
-    /**
-     * Names that match the pattern of timestamps; that their format is of no use is seen when the resource is created.
-     */
+    /** These names match the timestamp pattern. Their format is rejected later, when the resource is created. */
     private static final Set<String> FORMATS_WITHOUT_A_SECOND = Set.of("NAME '_t_%d[1]'", "NAME '_t_S[1]'");
 
     @TestFactory
-    Stream<DynamicTest> eachProbeIsJudgedAsByTheOriginal() {
+    Stream<DynamicTest> acceptsAndRejectsSameProbesAsOriginalServer() {
         return PROBES.stream().map(probe -> dynamicTest(name(probe), () -> judge(probe)));
     }
 
     @Test
-    void eachNamedDifferenceIsAProbe() {
+    void everyListedDifferenceRefersToRecordedProbe() {
         List<String> names = PROBES.stream().map(ParserProbesTest::name).toList();
         assertThat(names)
                 .hasSize(90)

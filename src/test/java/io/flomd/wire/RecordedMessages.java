@@ -16,8 +16,8 @@ final class RecordedMessages {
     private RecordedMessages() {}
 
     /**
-     * Each different well-formed message of level 3, once. Messages that were sent in pieces are among those that were
-     * not.
+     * Returns each distinct well-formed message of protocol level 3. Messages that were sent in fragments also occur
+     * unfragmented.
      */
     static List<String> distinct() {
         Set<String> messages = new LinkedHashSet<>();

@@ -12,14 +12,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Everything that the original programs were recorded to send can be read, however it is cut, and is written back
+ * Checks that every recorded message of the original programs is parsed, however it is split, and is written back
  * unchanged.
  */
 class RecordedMessagesTest {
     private static final List<String> MESSAGES = RecordedMessages.distinct();
 
     @Test
-    void recordingsHoldEveryMessageThatTheOriginalsUse() {
+    void recordingsCoverEveryMessageTypeOfOriginalPrograms() {
         List<String> kinds = MESSAGES.stream()
                 .map(message -> message.replaceAll("(?s).* (verb=\"\\d+\" step=\"\\d+\").*", "$1"))
                 .distinct()
@@ -75,7 +75,7 @@ class RecordedMessagesTest {
     }
 
     @Test
-    void bytesMayComeOneByOne() throws MalformedMessageException {
+    void parsesInputFedOneByteAtATime() throws MalformedMessageException {
         MessageReader reader = new MessageReader(512);
         for (String message : MESSAGES) {
             List<FlomMessage> read = new ArrayList<>();
@@ -88,7 +88,7 @@ class RecordedMessagesTest {
     }
 
     @Test
-    void allMessagesMayComeInOnePieceOrInPiecesOfAnySize() throws MalformedMessageException {
+    void parsesConcatenatedMessagesInChunksOfAnySize() throws MalformedMessageException {
         List<FlomMessage> expected = new ArrayList<>();
         for (String message : MESSAGES) {
             expected.add(RecordedMessages.read(message));
@@ -108,7 +108,7 @@ class RecordedMessagesTest {
     }
 
     @Test
-    void buffersMayBeOnTheHeapOrDirectAndAreUsedUp() throws MalformedMessageException {
+    void consumesHeapAndDirectBuffers() throws MalformedMessageException {
         for (String message : MESSAGES) {
             byte[] bytes = bytes("xx" + message + "yy");
             ByteBuffer direct = ByteBuffer.allocateDirect(bytes.length);

@@ -10,8 +10,9 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * List whose entries have ascending numbers. Adding and removing take constant time on average. Searching by number
- * takes logarithmic time, so that a view can continue after its last page. Not thread-safe.
+ * A list whose entries are sorted by a numeric key and are usually added at the end. Appending and removing take
+ * amortized constant time. Searching by key takes logarithmic time, which lets a paged view resume where it stopped.
+ * Not thread-safe.
  */
 public final class AppendList<T extends AppendList.Entry> implements Iterable<T> {
     private static final @Nullable Entry[] NONE = {};
@@ -27,7 +28,10 @@ public final class AppendList<T extends AppendList.Entry> implements Iterable<T>
 
     private int size;
 
-    /** Added to the index of an entry to get its slot, so that all entries can move without being touched. */
+    /**
+     * The array slot of an entry is its index plus this offset. This allows shifting the array without updating each
+     * entry.
+     */
     private int offset;
 
     /** An entry, which can be in only one list at a time. */
@@ -35,7 +39,10 @@ public final class AppendList<T extends AppendList.Entry> implements Iterable<T>
         int index;
     }
 
-    /** Adds entries in order. Adding before others takes at most linear time, however many are added together. */
+    /**
+     * Adds sorted entries at their positions. If they belong before existing entries, the whole batch takes about
+     * linear time.
+     */
     public void add(List<T> added, ToLongFunction<T> numberOf) {
         if (size == 0 || numberOf.applyAsLong(added.get(0)) >= numberOf.applyAsLong(at(end - 1))) {
             added.forEach(this::add);
@@ -54,7 +61,10 @@ public final class AppendList<T extends AppendList.Entry> implements Iterable<T>
         }
     }
 
-    /** Places the entry before this slot. Only earlier entries move, which usually are few. */
+    /**
+     * Inserts the entry before the given slot. Only the entries in front of it are moved, and there are usually few of
+     * them.
+     */
     private void insert(T entry, int before) {
         int slot = before - 1;
         int free = slot;
@@ -88,7 +98,7 @@ public final class AppendList<T extends AppendList.Entry> implements Iterable<T>
     public void add(T entry) {
         if (end == entries.length) {
             if (size > entries.length / 2) {
-                // Entries keep their index, so none of them is touched.
+                // Copying keeps every entry in its slot, so no index needs an update.
                 entries = Arrays.copyOf(entries, 2 * entries.length);
             } else {
                 move(Math.max(1, entries.length));
@@ -133,7 +143,7 @@ public final class AppendList<T extends AppendList.Entry> implements Iterable<T>
         return new From(start);
     }
 
-    /** Returns the entries with a greater number. */
+    /** Returns the entries whose key is greater than the given number, in order. */
     public Iterable<T> after(long number, ToLongFunction<T> numberOf) {
         return () -> new From(firstAfter(number, numberOf));
     }
@@ -153,7 +163,7 @@ public final class AppendList<T extends AppendList.Entry> implements Iterable<T>
         return low;
     }
 
-    /** Returns the index of the next entry, or the limit. */
+    /** Returns the first occupied slot at or after the index, or the limit if there is none. */
     private int nextUsed(int index, int limit) {
         int used = index;
         while (used < limit && entries[used] == null) {

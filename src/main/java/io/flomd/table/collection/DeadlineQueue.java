@@ -4,8 +4,9 @@ import java.util.Arrays;
 import java.util.function.ToIntFunction;
 
 /**
- * Binary heap of items by deadline, then by {@link Item#order}. Each item knows its index, so that it can be removed
- * quickly. This happens to most unused resources, because clients request them again before the deadline.
+ * A binary heap of items, ordered by deadline and then by {@link Item#order}. Each item stores its heap index, so it
+ * can be removed without a search. Removal is the common case, because most unused resources are requested again before
+ * they expire.
  */
 public final class DeadlineQueue<T extends DeadlineQueue.Item> {
     /** An item with a deadline. */
@@ -29,7 +30,7 @@ public final class DeadlineQueue<T extends DeadlineQueue.Item> {
 
     private static final int MIN_SLOTS = 16;
 
-    /** Items from index 1 on; none is due before its parent at half the index. */
+    /** The heap, starting at index 1. The parent of index {@code i} is {@code i / 2}. */
     private Item[] heap = new Item[MIN_SLOTS];
 
     private int size;
@@ -53,8 +54,8 @@ public final class DeadlineQueue<T extends DeadlineQueue.Item> {
     }
 
     /**
-     * Removes due items in order of deadline and runs the action for each, until the actions have reported this much
-     * work.
+     * Removes due items in order of deadline and runs the action for each, until the work that the actions return adds
+     * up to {@code maxWork}.
      */
     @SuppressWarnings("unchecked") // only items of type T are added
     public void runDue(long nowMicros, int maxWork, ToIntFunction<T> action) {
@@ -92,7 +93,7 @@ public final class DeadlineQueue<T extends DeadlineQueue.Item> {
         }
     }
 
-    /** Moves the item up or down from this free index to its position. */
+    /** Puts the item into the free slot, and moves it up or down until the heap is in order. */
     private void sift(Item item, int free) {
         int index = free;
         while (index > 1 && isBefore(item, heap[index / 2])) {

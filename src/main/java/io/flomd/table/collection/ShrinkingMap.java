@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class ShrinkingMap<K, V> {
-    /** Maximum size that is not worth shrinking, because the map will probably grow again. */
+    /** A map that never grew beyond this size is not shrunk, because it would probably grow again. */
     private static final int SMALL = 16;
 
     private final UnaryOperator<Map<K, V>> copy;

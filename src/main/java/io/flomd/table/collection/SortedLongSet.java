@@ -2,7 +2,7 @@ package io.flomd.table.collection;
 
 import java.util.Arrays;
 
-/** A sorted array of numbers, which takes eight to sixteen bytes for each. Adding one moves all greater ones. */
+/** A set of longs in a sorted array, which uses 8 to 16 bytes per value. Adding a value takes linear time. */
 public final class SortedLongSet {
     private long[] sorted = new long[4];
     private int size;

@@ -21,7 +21,7 @@ final class Strftime {
     static final int YEAR = 1;
     static final int MONTH = 2;
     static final int DAY = 4;
-    // These follow from a date, but do not identify it.
+    // These fields can be derived from a date, but are not enough to identify one.
     static final int DAY_OF_YEAR = 2048;
     static final int WEEKDAY = 4096;
     static final int CENTURY = 8192;
@@ -45,7 +45,7 @@ final class Strftime {
         return CODES.indexOf(code) >= 0;
     }
 
-    /** Returns what a code shows of a time, as a set of the bits above. */
+    /** Returns the date and time fields that a conversion code prints, as a bit set of the constants of this class. */
     static int fieldsOf(char code) {
         return switch (code) {
             case 'Y', 'y' -> YEAR;
@@ -185,7 +185,7 @@ final class Strftime {
         };
     }
 
-    /** Returns a number for the date, which is equal for dates with equal fields. */
+    /** Returns a hash of the given fields of the date. */
     static long fingerprint(int fields, LocalDate date) {
         if ((fields & DATE) == DATE) {
             return date.toEpochDay();
@@ -247,7 +247,7 @@ final class Strftime {
             case 'r' -> 11;
             case 'R', 'z' -> 5;
             case 's', 'Z' -> TableZone.MAX_NAME_LENGTH;
-            // &#9; and &#10;
+            // Tab and newline are escaped as XML entities of four and five bytes.
             case 't' -> 4;
             case 'n' -> 5;
             default -> 2;

@@ -90,8 +90,8 @@ public final class TableZone {
     }
 
     /**
-     * Returns the first moment, not before the given one, at which the local time is at least the given one; both in
-     * microseconds.
+     * Returns the earliest instant, not before {@code notBeforeMicros}, at which the local time is at least
+     * {@code localMicros}.
      */
     public long firstAtLocal(long notBeforeMicros, long localMicros) {
         int period = index(Math.floorDiv(notBeforeMicros, SECOND_MICROS));

@@ -11,7 +11,7 @@ import java.util.List;
  * second (FLoM protocol, timestamp resource).
  */
 public final class TimestampFormat {
-    /** Maximum number of codes and fractions, each of which takes time at every grant. */
+    /** Maximum number of conversion codes and fractions in a format. It bounds the formatting time of a grant. */
     public static final int MAX_CODES = 64;
 
     private static final int MAX_FRACTION_DIGITS = 6;
@@ -60,7 +60,7 @@ public final class TimestampFormat {
         parse(format);
     }
 
-    /** Whether the format has too many codes, or makes too long elements. */
+    /** Whether the format has too many codes, or can produce text that exceeds the maximum length. */
     public boolean isTooLong() {
         int length = 0;
         for (Part part : parts) {
@@ -76,9 +76,7 @@ public final class TimestampFormat {
         return resolutionMicros;
     }
 
-    /**
-     * Whether moments in different local buckets always have different texts. A bucket is as long as the resolution.
-     */
+    /** Whether the format prints enough fields to distinguish any two local times that differ at its resolution. */
     public boolean isComplete() {
         int needed = Strftime.DATE | Strftime.HOUR;
         if (resolutionMicros <= 60 * SECOND) {
@@ -94,7 +92,10 @@ public final class TimestampFormat {
         return (known & needed) == needed;
     }
 
-    /** Whether moments have different texts even when the local time repeats. */
+    /**
+     * Whether the format also distinguishes instants that have the same local time, as happens when daylight saving
+     * time ends.
+     */
     public boolean isUniversal() {
         return (fields & Strftime.EPOCH) != 0 || (isComplete() && (fields & Strftime.OFFSET) != 0);
     }
@@ -171,7 +172,7 @@ public final class TimestampFormat {
         return out.toString();
     }
 
-    /** Stops after the first code above the limit. */
+    /** Parses the format. Stops as soon as it has more than {@link #MAX_CODES} codes. */
     private void parse(String format) {
         StringBuilder literal = new StringBuilder();
         int i = 0;

@@ -7,13 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 
 class AppendListTest {
     private static final int MANY = 100_000;
 
-    private final AppendList<Numbered> roll = new AppendList<>();
+    private final AppendList<Numbered> list = new AppendList<>();
 
     @Test
     void agreesWithASortedMap() {
@@ -26,42 +27,42 @@ class AppendListTest {
             if (expected.isEmpty() || random.nextInt(10) < (grows ? 7 : 3)) {
                 List<Numbered> added = new ArrayList<>();
                 if (random.nextInt(10) == 0) {
-                    // Some that come before others, as those with a priority.
+                    // Add some entries that sort before the existing ones, as waiters with a priority do.
                     added.add(new Numbered(--lowest));
                     added.add(new Numbered(number + 1));
                 } else {
                     added.add(new Numbered(number + 1 + random.nextInt(5)));
                 }
-                roll.add(added, entry -> entry.number);
+                list.add(added, entry -> entry.number);
                 added.forEach(entry -> expected.put(entry.number, entry));
                 number = expected.lastKey();
             } else {
                 List<Numbered> all = new ArrayList<>(expected.values());
                 Numbered gone = all.get(random.nextInt(all.size()));
-                roll.remove(gone);
+                list.remove(gone);
                 expected.remove(gone.number);
             }
-            assertThat(roll.size()).isEqualTo(expected.size());
-            assertThat(roll.isEmpty()).isEqualTo(expected.isEmpty());
-            assertThat(roll).containsExactlyElementsOf(expected.values());
+            assertThat(list.size()).isEqualTo(expected.size());
+            assertThat(list.isEmpty()).isEqualTo(expected.isEmpty());
+            assertThat(list).containsExactlyElementsOf(expected.values());
             long after = random.nextInt((int) number + 2);
-            assertThat(roll.after(after, entry -> entry.number))
+            assertThat(list.after(after, entry -> entry.number))
                     .containsExactlyElementsOf(expected.tailMap(after, false).values());
         }
     }
 
     @Test
-    void aPlaceIsFoundInFewSteps() {
+    void findsPositionInFewComparisons() {
         List<Numbered> all = new ArrayList<>();
         for (int i = 0; i < MANY; i++) {
             all.add(new Numbered(i));
-            roll.add(all.get(i));
+            list.add(all.get(i));
         }
         for (int i = 1000; i < MANY / 2; i++) {
-            roll.remove(all.get(i));
+            list.remove(all.get(i));
         }
         int[] compared = {0};
-        Iterable<Numbered> after = roll.after(500, entry -> {
+        Iterable<Numbered> after = list.after(500, entry -> {
             compared[0]++;
             return entry.number;
         });
@@ -71,16 +72,33 @@ class AppendListTest {
     }
 
     @Test
-    void whatIsNotThereCannotBeRemoved() {
+    void mergesLargeBatchBetweenExistingEntries() {
+        List<Numbered> odd = new ArrayList<>();
+        for (int i = 0; i < 40; i += 2) {
+            list.add(new Numbered(i));
+            odd.add(new Numbered(i + 1));
+        }
+
+        list.add(odd, entry -> entry.number);
+
+        assertThat(list)
+                .extracting(entry -> entry.number)
+                .containsExactlyElementsOf(LongStream.range(0, 40).boxed().toList());
+        odd.forEach(list::remove);
+        assertThat(list).hasSize(20).allMatch(entry -> entry.number % 2 == 0);
+    }
+
+    @Test
+    void rejectsRemovalOfAbsentEntry() {
         Numbered entry = new Numbered(1);
-        assertThatThrownBy(() -> roll.remove(entry)).isInstanceOf(IllegalStateException.class);
-        roll.add(entry);
+        assertThatThrownBy(() -> list.remove(entry)).isInstanceOf(IllegalStateException.class);
+        list.add(entry);
         AppendList<Numbered> other = new AppendList<>();
         assertThatThrownBy(() -> other.remove(entry)).isInstanceOf(IllegalStateException.class);
-        roll.remove(entry);
-        assertThatThrownBy(() -> roll.remove(entry)).isInstanceOf(IllegalStateException.class);
-        assertThat(roll.iterator().hasNext()).isFalse();
-        assertThatThrownBy(() -> roll.iterator().next()).isInstanceOf(java.util.NoSuchElementException.class);
+        list.remove(entry);
+        assertThatThrownBy(() -> list.remove(entry)).isInstanceOf(IllegalStateException.class);
+        assertThat(list.iterator().hasNext()).isFalse();
+        assertThatThrownBy(() -> list.iterator().next()).isInstanceOf(java.util.NoSuchElementException.class);
     }
 
     private static final class Numbered extends AppendList.Entry {

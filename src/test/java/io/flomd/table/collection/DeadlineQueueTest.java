@@ -14,7 +14,7 @@ class DeadlineQueueTest {
             Comparator.comparingLong((Job job) -> job.deadlineMicros).thenComparingLong(job -> job.order);
 
     @Test
-    void theEarliestIsMetFirstWhateverWasNotedBefore() {
+    void runsDueItemsInDeadlineOrderAfterRandomRescheduling() {
         Seeds.checkEach(300, random -> {
             DeadlineQueue<Job> deadlines = new DeadlineQueue<>();
             List<Job> all = new ArrayList<>();

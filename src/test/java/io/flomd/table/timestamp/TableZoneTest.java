@@ -26,7 +26,7 @@ class TableZoneTest {
                     new Period(20_000, 3600, "WINTER")));
 
     @Test
-    void aPeriodBeginsAtItsSecond() {
+    void offsetChangesExactlyAtStartOfPeriod() {
         assertThat(ZONE.at(10_000 * SECOND - 1).period().name()).isEqualTo("WINTER");
         assertThat(ZONE.at(10_000 * SECOND).period().name()).isEqualTo("SUMMER");
         assertThat(ZONE.localMicros(10_000 * SECOND)).isEqualTo(17_200 * SECOND);
@@ -35,7 +35,7 @@ class TableZoneTest {
     }
 
     @Test
-    void aLocalTimeComesWhenAClockOnTheWallFirstShowsItOrMore() {
+    void findsFirstInstantAtOrAfterLocalTime() {
         assertThat(ZONE.firstAtLocal(0, 5_000 * SECOND)).isEqualTo(1_400 * SECOND);
         assertThat(ZONE.firstAtLocal(7, 0)).isEqualTo(7);
         // This local time is skipped.
@@ -46,7 +46,7 @@ class TableZoneTest {
     }
 
     @Test
-    void zonesAreEqualByWhatTheyAre() {
+    void zonesAreEqualWhenIdAndPeriodsAreEqual() {
         TableZone same = new TableZone("Test/Zone", ZONE.periods());
         assertThat(same).isEqualTo(ZONE).hasSameHashCodeAs(ZONE).hasToString("Test/Zone");
         assertThat(new TableZone("Other", ZONE.periods())).isNotEqualTo(ZONE);
@@ -55,13 +55,13 @@ class TableZoneTest {
 
     @ParameterizedTest
     @MethodSource
-    void isNoZone(List<Period> periods, String rule) {
+    void rejectsInvalidPeriods(List<Period> periods, String rule) {
         assertThatThrownBy(() -> new TableZone("x", periods))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(rule);
     }
 
-    static Stream<Arguments> isNoZone() {
+    static Stream<Arguments> rejectsInvalidPeriods() {
         List<Period> tooMany = new ArrayList<>(List.of(ALWAYS));
         IntStream.range(0, TableZone.MAX_PERIODS).forEach(i -> tooMany.add(new Period(i, 0, "UTC")));
         return Stream.of(

@@ -23,7 +23,7 @@ class TimestampFormatTest {
     private static final TableZone ROME = ZoneTables.of(ZoneId.of("Europe/Rome"));
     private static final String CODES = "aAbBcCdDeFgGhHIjklmMpPrRsSTuUVwWxXyYzZ";
 
-    /** What strftime of the GNU C library printed in this zone, code by code. */
+    /** The expected values are the output of glibc's strftime in this zone, for each code. */
     @ParameterizedTest
     @CsvSource(
             delimiter = ';',
@@ -44,7 +44,7 @@ class TimestampFormatTest {
                 .isEqualTo(expected);
     }
 
-    /** As strftime of the GNU C library printed it for 2026-02-14 14:34:05 in India. */
+    /** The expected values are the output of glibc's strftime for 2026-02-14 14:34:05 in India. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
                     %010Y  | "0000002026"
@@ -75,15 +75,15 @@ class TimestampFormatTest {
                     %4j    | "0045"
                     %3#a   | "%3#a"
                     """)
-    void flagsAndWidthsMeanWhatTheyMeanInC(String format, String expected) {
+    void handlesFlagsAndWidthsAsTheCLibraryDoes(String format, String expected) {
         TableZone india = ZoneTables.of(ZoneId.of("Asia/Kolkata"));
         assertThat(parse(format).format(1_771_059_845_000_000L, india, false)).isEqualTo(expected);
     }
 
-    /** Nodes of release 3db6ca8 write zeros, and all nodes of a cluster must grant the same element. */
+    /** Nodes of release 0.3 pad with zeros, and all nodes of a cluster must issue the same value. */
     @ParameterizedTest
     @CsvSource({"2, '001771059845.0'", "3, '  1771059845.0'"})
-    void theTableLevelDecidesWhatPadsSecondsSinceTheEpoch(int level, String expected) {
+    void paddingOfEpochSecondsDependsOnTableLevel(int level, String expected) {
         LockTable table = new LockTable(level, LockLimits.INITIAL, ROME, 1);
         SessionId session = new SessionId(0, 1);
         AcquireRequest request = new AcquireRequest(ResourceName.of("_t_%12s#f[1]"), LockMode.EX, 1, false, true, 0);
@@ -117,7 +117,7 @@ class TimestampFormatTest {
         "%S\\:%M, 19\\:52",
         "%%%S, %19"
     })
-    void fractionsAreCutOffAndUnknownCodesStay(String format, String expected) {
+    void truncatesFractionsAndKeepsUnknownCodes(String format, String expected) {
         assertThat(parse(format).format(1_795_402_339_407_999L, ROME, false)).isEqualTo(expected);
     }
 
@@ -139,18 +139,18 @@ class TimestampFormatTest {
         "%F%H%M#f, false",
         "%F%T#f, true"
     })
-    void aFormatIsCompleteIfEveryMomentLooksDifferent(String format, boolean complete) {
+    void formatIsCompleteWhenItDistinguishesAllLocalTimes(String format, boolean complete) {
         assertThat(parse(format).isComplete()).isEqualTo(complete);
     }
 
     @ParameterizedTest
     @CsvSource({"%s, true", "%F%T%z, true", "%F%T, false", "%T%z, false", "%F%T%Z, false"})
-    void aFormatIsUniversalIfTheRepeatedHourLooksDifferentToo(String format, boolean universal) {
+    void formatIsUniversalWhenItDistinguishesRepeatedHour(String format, boolean universal) {
         assertThat(parse(format).isUniversal()).isEqualTo(universal);
     }
 
     @Test
-    void aFormatIsTooLongByItsCodesOrByTheLongestElementAndOnePastEach() {
+    void formatIsTooLongAboveCodeOrLengthLimit() {
         assertThat(isTooLong("%S".repeat(TimestampFormat.MAX_CODES))).isFalse();
         assertThat(isTooLong("%S".repeat(TimestampFormat.MAX_CODES + 1))).isTrue();
         assertThat(isTooLong("#f".repeat(TimestampFormat.MAX_CODES + 1))).isTrue();
@@ -165,7 +165,7 @@ class TimestampFormatTest {
     }
 
     @Test
-    void noCodeMakesMoreThanItsGreatestLength() {
+    void noCodeExceedsItsMaximumLength() {
         for (char code : CODES.toCharArray()) {
             for (long day = 0; day < 400; day++) {
                 String text = parse("%" + code).format((1_700_000_000 + day * 86_399) * 1_000_000, ROME, false);
@@ -175,14 +175,14 @@ class TimestampFormatTest {
     }
 
     @Test
-    void momentsThatLookDifferentTellDifferentThings() {
+    void differentTextsHaveDifferentFingerprints() {
         Seeds.checkEach(500, random -> {
             StringBuilder text = new StringBuilder();
             for (int codes = 1 + random.nextInt(3); codes > 0; codes--) {
                 text.append('%').append(CODES.charAt(random.nextInt(CODES.length())));
             }
             TimestampFormat format = parse(text + (random.nextBoolean() ? "#ff" : ""));
-            // Around the end of summer time of 2024, where most things happen.
+            // Use times around the end of daylight saving time in 2024, which has the most edge cases.
             long base = 1_729_990_800_000_000L + random.nextInt(7200) * 1_000_000L - 3_600_000_000L;
             for (int i = 0; i < 200; i++) {
                 long one = base + random.nextInt(1_000) * 10_000L * (random.nextBoolean() ? 1 : 360_000);
@@ -197,7 +197,7 @@ class TimestampFormatTest {
     }
 
     @Test
-    void momentsThatTellDifferentThingsLookDifferent() {
+    void differentFingerprintsHaveDifferentTexts() {
         String withoutZone = CODES.replace("z", "").replace("Z", "");
         Seeds.checkEach(500, random -> {
             StringBuilder text = new StringBuilder();

@@ -12,7 +12,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** If one lock of an ending session cannot be released, the table releases the others and throws the failure. */
-class SessionEndTest {
+class SessionCleanupTest {
     private static final SessionId A = new SessionId(0, 1);
     private static final SessionId B = new SessionId(0, 2);
     private static final List<String> NAMES = List.of("first", "/a/b", "broken", "n[3]", "last");
@@ -21,7 +21,7 @@ class SessionEndTest {
     private final SessionCommands commands = new SessionCommands();
 
     @Test
-    void everyPartIsReleasedThoughOneFails() {
+    void releasesRemainingLocksWhenOneReleaseFails() {
         table.apply(SessionCommands.open(A, 0));
         table.apply(SessionCommands.open(B, 0));
         NAMES.forEach(name -> acquire(A, name, true));

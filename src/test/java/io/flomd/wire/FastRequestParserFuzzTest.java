@@ -10,10 +10,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * What the reader of usual requests takes for a message is that message by the rules of markup, and ends where any
- * message ends.
+ * Checks that whenever the fast parser accepts an input, the general parser produces the same message and the same end
+ * position.
  */
-class UsualRequestsFuzzTest extends FuzzHarness {
+class FastRequestParserFuzzTest extends FuzzHarness {
     private static final String END = "</msg>";
 
     @Override
@@ -55,7 +55,7 @@ class UsualRequestsFuzzTest extends FuzzHarness {
     }
 
     @Test
-    void whatClientsWereRecordedToAskForIsUsualUnlessItIsNegative() throws Exception {
+    void parsesAllRecordedRequestsExceptThoseWithNegativeNumbers() throws Exception {
         List<String> unusual = new ArrayList<>();
         for (String text : RecordedMessages.distinct()) {
             byte[] bytes = RecordedMessages.bytes(text);

@@ -14,18 +14,18 @@ import org.junit.jupiter.api.Test;
  * For each released or granted lock in a tree, a command checks only a few paths, however many locks and waiters there
  * are. The test counts steps, not time.
  */
-class TreeWorkTest {
+class HierarchicalResourceCostTest {
     private static final SessionId HOLDER = new SessionId(0, 1);
     private static final SessionId WAITER = new SessionId(0, 2);
     private static final SessionId OTHER = new SessionId(0, 3);
     private static final int MANY = 5_000;
-    /** Steps for each holder and waiter: its path, those above it, and its grant. */
+    /** Allowed steps for each holder and waiter, which cover its path, its ancestors and its grant. */
     private static final long STEPS = 6;
 
     private final SessionCommands commands = new SessionCommands();
 
     @Test
-    void readersOfOnePathThatEndTogetherAreOneVisitToThoseBelow() {
+    void releasingManyReadersOfOnePathVisitsDescendantsOnce() {
         LockTable table = table(16);
         for (int i = 0; i < MANY; i++) {
             acquire(table, HOLDER, "/a", LockMode.PR);
@@ -38,7 +38,7 @@ class TreeWorkTest {
     }
 
     @Test
-    void locksOnManyLevelsThatEndTogetherAreOneVisitToThoseBelow() {
+    void releasingLocksOnManyLevelsVisitsDescendantsOnce() {
         LockTable table = table(16);
         String path = "";
         for (int level = 0; level < (int) TableLimit.PATH_LEVELS.initial() - 1; level++) {
@@ -55,7 +55,7 @@ class TreeWorkTest {
     }
 
     @Test
-    void manyGrantsOvertakeOnlyThoseWhoCameBefore() {
+    void manyGrantsVisitOnlyEarlierWaiters() {
         LockTable table = table(16);
         acquire(table, HOLDER, "/a", LockMode.EX);
         for (int i = 0; i < MANY; i++) {
@@ -69,7 +69,7 @@ class TreeWorkTest {
     }
 
     @Test
-    void manyWhoMustNotBeOvertakenAndGoTogetherAreOneVisitToThoseBehindThem() {
+    void cancellingManyBarriersVisitsLaterWaitersOnce() {
         LockTable table = table(0);
         acquire(table, HOLDER, "/a", LockMode.EX);
         for (int i = 0; i < MANY; i++) {
@@ -83,7 +83,7 @@ class TreeWorkTest {
     }
 
     @Test
-    void thoseBelowWhoMustNotBeOvertakenHoldUpOnePathAbove() {
+    void takesFewStepsWhenManyBarriersBlockOneAncestor() {
         LockTable table = table(0);
         acquire(table, HOLDER, "/a", LockMode.EX);
         for (int i = 0; i < MANY; i++) {
@@ -97,7 +97,7 @@ class TreeWorkTest {
     }
 
     @Test
-    void aGrantAboveManyPathsLooksAtFewOfThem() {
+    void grantVisitsFewOfManyDescendants() {
         LockTable table = table(16);
         for (int i = 0; i < MANY; i++) {
             acquire(table, HOLDER, "/a/b/" + i, LockMode.PR);
@@ -113,7 +113,7 @@ class TreeWorkTest {
     }
 
     @Test
-    void eachCommandThatServesAPartOfManyLooksAtFew() {
+    void eachBatchOfGrantsVisitsFewPaths() {
         LockTable table = table(16);
         acquire(table, HOLDER, "/a/b", LockMode.EX);
         acquire(table, OTHER, "/a/c", LockMode.EX);
@@ -133,7 +133,7 @@ class TreeWorkTest {
     }
 
     @Test
-    void whoComesToTheLimitIsNoMatterForSessionsThatWaitElsewhere() {
+    void newBarrierDoesNotVisitSessionsWaitingOnUnrelatedPaths() {
         LockTable table = table(16);
         acquire(table, HOLDER, "/a/b", LockMode.EX);
         acquire(table, HOLDER, "/a/c", LockMode.PR);

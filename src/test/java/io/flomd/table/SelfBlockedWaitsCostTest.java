@@ -10,10 +10,10 @@ import io.flomd.testing.TestLimits;
 import org.junit.jupiter.api.Test;
 
 /**
- * Finding waits that their own session blocks takes few steps: the table checks each session and each waiter a few
- * times, and does not compare all of them with each other.
+ * Checks that finding self-blocked waiters takes linear rather than quadratic work in the number of sessions and
+ * waiters.
  */
-class HopelessWorkTest {
+class SelfBlockedWaitsCostTest {
     private static final int SESSIONS = 2_000;
     private static final int WAITERS = 20_000;
     private static final long MAX_STEPS = 3L * (SESSIONS + WAITERS);
@@ -24,16 +24,16 @@ class HopelessWorkTest {
     private final LockTable table = new LockTable(TestLimits.of(10, 200_000, 20_000, 16, 10), TableZone.UTC, 1);
 
     @Test
-    void manySessionsThatHoldUnitsAndWaitForMore() {
+    void takesFewStepsWhenManySessionsHoldUnitsAndWaitForMore() {
         crowd("units[1000000]", LockMode.EX, 1, 500_000, 990_000);
     }
 
     @Test
-    void manySessionsThatHoldAModeAndWaitForAnother() {
+    void takesFewStepsWhenManySessionsHoldOneModeAndWaitForAnother() {
         crowd("simple", LockMode.NL, 0, 0, 0);
     }
 
-    /** Each session holds a little and waits for nearly everything, but none blocks another. */
+    /** Creates many sessions that each hold a small part of the resource and wait for nearly all of it. */
     private void crowd(String name, LockMode held, int little, int half, int nearlyAll) {
         open(SESSIONS + 2);
         for (int i = 1; i <= SESSIONS; i++) {
@@ -51,7 +51,7 @@ class HopelessWorkTest {
     }
 
     @Test
-    void manyPathsBelowOneThatManyWaitFor() {
+    void takesFewStepsWhenManyPathsAreHeldBelowContendedPath() {
         open(4);
         for (int i = 0; i < WAITERS / 2; i++) {
             acquire(1, "/a/b/" + i, LockMode.NL, 0);

@@ -13,8 +13,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts the work for a timestamp request: parts of its format, and formatted texts. */
-class TimestampWorkTest {
-    /** The element, a possible next one, and a few that look like an issued one although their fingerprint differs. */
+class TimestampResourceCostTest {
+    /**
+     * The issued value, a possible next value, and a few that have a new fingerprint but the same text as an issued
+     * value.
+     */
     private static final int MAX_TEXTS = 5;
 
     private static final SessionId A = new SessionId(0, 1);
@@ -24,7 +27,7 @@ class TimestampWorkTest {
     private final LockTable table = new LockTable(LockLimits.INITIAL, zone("A", "A"), 1);
     private final SessionCommands commands = new SessionCommands();
 
-    /** Formats that print the same for nearly all checked times, or repeat soon. */
+    /** These formats print the same text for nearly all examined times, or repeat soon. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -41,7 +44,7 @@ class TimestampWorkTest {
                 "%%M%a%Z%z",
                 "%%H%B%A%U"
             })
-    void aRequestMakesFewTextsHoweverManyMomentsLookTheSame(String start) {
+    void formatsFewValuesEvenWhenManyInstantsPrintTheSame(String start) {
         String format = start + "%C".repeat(TimestampFormat.MAX_CODES - start.length() / 2);
         ResourceName name = ResourceName.of("_t_" + format + "[1000]");
         table.apply(SessionCommands.open(A, 0));
@@ -58,7 +61,7 @@ class TimestampWorkTest {
     }
 
     @Test
-    void anotherZoneMakesNoMoreTexts() {
+    void formatsFewValuesAfterTimeZoneChange() {
         ResourceName name = ResourceName.of("_t_%M[1000]");
         table.apply(SessionCommands.open(A, 0));
         AcquireRequest request = new AcquireRequest(name, LockMode.EX, 0, false, true, 0);
@@ -68,7 +71,7 @@ class TimestampWorkTest {
         table.apply(new LockCommand.Configure(1, 0, LockLimits.INITIAL, zone("B", "C")));
         TimestampResource resource = (TimestampResource) table.resources.get(name);
         int before = resource.formatCount;
-        // The last of sixty elements.
+        // This is the last of the sixty possible values.
         assertThat(table.apply(commands.acquire(A, 60 * 59 * SECOND, request)))
                 .singleElement()
                 .isInstanceOf(LockEffect.Granted.class);

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Rare states of sequences and timestamps: overflow, exhaustion, and changes of the clock. */
-class GeneratorsTest {
+class SequenceAndTimestampTest {
     private static final SessionId A = new SessionId(0, 1);
     private static final SessionId B = new SessionId(0, 2);
     private static final long SECOND = 1_000_000;
@@ -50,7 +50,7 @@ class GeneratorsTest {
     }
 
     @Test
-    void aFormatThatComesRoundIsExhaustedAndItsWaitersAreRefused() {
+    void refusesWaitersWhenRepeatingFormatRunsOutOfValues() {
         LockTable table = table(LockLimits.INITIAL, "UTC");
         Set<String> elements = new TreeSet<>();
         long now = 0;
@@ -69,12 +69,12 @@ class GeneratorsTest {
     }
 
     @Test
-    void aWaiterOfAnExhaustedFormatIsRefusedLate() {
+    void refusesQueuedRequestOnceFormatIsExhausted() {
         LockTable table = table(TestLimits.of(10, 10, 10, 16, 2), "UTC");
         acquire(table, A, "_t_%S[1]", 0);
         acquire(table, B, "_t_%S[1]", SECOND);
         acquire(table, B, "_t_%S[1]", SECOND);
-        // The second element is the last that may be remembered, so the waiter after it is refused.
+        // The second value reaches the limit of remembered values, so the next waiter is refused.
         assertThat(texts(table.apply(commands.close(A, 2 * SECOND))))
                 .containsExactly(
                         "released 1.1",
@@ -84,7 +84,7 @@ class GeneratorsTest {
     }
 
     @Test
-    void rememberedElementsAreBoundedAtTheLimitAndOnePastIt() {
+    void stopsIssuingTimestampsAtLimitOfRememberedValues() {
         LockTable table = table(TestLimits.of(10, 10, 10, 16, 3), "UTC");
         for (int i = 0; i < 3; i++) {
             assertThat(element(acquire(table, A, "_t_%S[9]", i * SECOND))).isEqualTo("0" + i);
@@ -96,7 +96,7 @@ class GeneratorsTest {
     }
 
     @Test
-    void noElementComesTwiceWhenDaylightSavingEnds() {
+    void issuesNoDuplicateWhenDaylightSavingEnds() {
         LockTable table = table(LockLimits.INITIAL, "Europe/Rome");
         // 02:30 summer time; half an hour later clocks go back to 02:00.
         long now = LocalDateTime.of(2026, 10, 25, 0, 30).toEpochSecond(ZoneOffset.UTC) * SECOND;
@@ -111,12 +111,12 @@ class GeneratorsTest {
             now += 10 * 60 * SECOND;
         }
         assertThat(elements).hasSize(grants);
-        // Three before clocks go back, none in the repeated hour, nine after it.
+        // There are three grants before the clocks go back, none in the repeated hour, and nine after it.
         assertThat(grants).isEqualTo(12);
     }
 
     @Test
-    void noHourComesTwiceInAZoneOfHalfHours() {
+    void issuesNoDuplicateHourInZoneWithHalfHourOffset() {
         LockTable table = table(LockLimits.INITIAL, "Asia/Kolkata");
         assertThat(element(acquire(table, A, "_t_%Y%m%d.%H[9]", 40 * 60 * SECOND)))
                 .isEqualTo("19700101.06");
@@ -131,7 +131,7 @@ class GeneratorsTest {
     }
 
     @Test
-    void whoWaitsInTheRepeatedHourIsServedByOneTickAtItsEnd() {
+    void grantsWaiterWithOneTickAfterRepeatedHour() {
         LockTable table = table(LockLimits.INITIAL, "Europe/Rome");
         ResourceName name = ResourceName.of("_t_%Y%m%d%H%M%S#ffffff[9]");
         // A microsecond before clocks go back from 03:00 to 02:00.
@@ -146,8 +146,8 @@ class GeneratorsTest {
     }
 
     /**
-     * Zones that changed their offset for good, most of them without a new name. The data is here because JDK releases
-     * differ.
+     * These zones changed their offset permanently, mostly without a new abbreviation. The data is inlined because it
+     * differs between JDK releases.
      */
     @ParameterizedTest
     @CsvSource({
@@ -158,7 +158,7 @@ class GeneratorsTest {
         "America/Caracas, 2007-12-09T07:00:00Z, -14400, VET, -16200, VET",
         "Asia/Pyongyang, 2015-08-14T15:00:00Z, 32400, KST, 30600, KST"
     })
-    void theNameOfTheZoneDoesNotMakeALocalTimeUnique(
+    void zoneAbbreviationDoesNotMakeRepeatedLocalTimeUnique(
             String zone, Instant change, int offset, String name, int offsetAfter, String nameAfter) {
         LockTable table = new LockTable(
                 LockLimits.INITIAL,
@@ -185,7 +185,7 @@ class GeneratorsTest {
     }
 
     @Test
-    void whoWaitsWhereClocksGoBackUnderTheSameNameIsServedByOneTick() {
+    void grantsWaiterWithOneTickWhenOffsetChangesButAbbreviationDoesNot() {
         long change = Instant.parse("2014-10-25T22:00:00Z").getEpochSecond();
         LockTable table = new LockTable(
                 LockLimits.INITIAL,
@@ -206,19 +206,19 @@ class GeneratorsTest {
     }
 
     @Test
-    void anotherTimeZoneGivesNoElementTwice() {
+    void issuesNoDuplicateAfterTimeZoneChange() {
         LockTable table = table(LockLimits.INITIAL, "Asia/Kolkata");
         assertThat(element(acquire(table, A, "_t_%F.%T[9]", SECOND))).isEqualTo("1970-01-01.05:30:01");
         table.apply(new LockCommand.Configure(1, 2 * SECOND, LockLimits.INITIAL, TableZone.UTC));
         assertThat(acquire(table, A, "_t_%F.%T[9]", 3 * SECOND)).containsExactly("enqueued 1.2 now");
         assertThat(table.nextDeadlineMicros()).isEqualTo((5 * 3600 + 1800 + 2) * SECOND);
-        // Back in the first zone, it is later than ever before.
+        // Back in the first zone, the local time is later than any issued value.
         assertThat(texts(table.apply(new LockCommand.Configure(
                         2, 4 * SECOND, LockLimits.INITIAL, ZoneTables.of(ZoneId.of("Asia/Kolkata"))))))
                 .containsExactly("granted 1.2 token 2 later 1970-01-01.05:30:04");
     }
 
-    /** Short names as C prints them. */
+    /** The expected abbreviations are the output of the C library. */
     @ParameterizedTest
     @CsvSource({
         "America/Sao_Paulo, -03",
@@ -228,14 +228,14 @@ class GeneratorsTest {
         "Europe/Moscow, MSK",
         "Asia/Pyongyang, KST"
     })
-    void theNameOfTheZoneIsThatOfC(String zone, String name) {
+    void zoneAbbreviationMatchesCLibrary(String zone, String name) {
         LockTable table = table(LockLimits.INITIAL, zone);
         long summer2018 = Instant.parse("2018-07-01T00:00:00Z").getEpochSecond() * SECOND;
         assertThat(element(acquire(table, A, "_t_%S.%Z[1]", summer2018))).isEqualTo("00." + name);
     }
 
     @Test
-    void aFormatThatLooksTheSameForDaysIsExhaustedByOneGrant() {
+    void formatWithConstantOutputIsExhaustedByOneGrant() {
         LockTable table = table(LockLimits.INITIAL, "UTC");
         for (String format : new String[] {"%%H%C", "%%S", "%%H%Y", "%%S%B"}) {
             String name = "_t_" + format + "[9]";

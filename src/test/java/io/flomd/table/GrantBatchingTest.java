@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * One command grants a limited number of waiters for a lock, and the next commands grant the others in the same order.
  */
-class ServiceSlicesTest {
+class GrantBatchingTest {
     private static final int SLICE = LockTable.MAX_SERVED_PER_COMMAND;
     private static final int MANY = 2 * SLICE + 10;
     private static final SessionId A = new SessionId(0, 1);
@@ -36,7 +36,7 @@ class ServiceSlicesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"simple", "/one/path", "/many/"})
-    void readersAreGrantedInSlicesAndInOrder(String name) {
+    void grantsReadersInBatchesAndInOrder(String name) {
         acquire(A, name.endsWith("/") ? "/many" : name, LockMode.EX, true);
         for (int i = 0; i < MANY; i++) {
             acquire(B, name.endsWith("/") ? name + i : name, LockMode.PR, true);
@@ -52,7 +52,7 @@ class ServiceSlicesTest {
     }
 
     @Test
-    void aWholeSliceLeavesNothing() {
+    void leavesNoOverdueWorkAfterExactlyOneBatch() {
         acquire(A, "x", LockMode.EX, true);
         for (int i = 0; i < SLICE; i++) {
             acquire(B, "x", LockMode.PR, true);
@@ -62,7 +62,7 @@ class ServiceSlicesTest {
     }
 
     @Test
-    void whatIsLeftIsInTheSnapshot() {
+    void snapshotIncludesWaitersOfLaterBatches() {
         acquire(A, "/x", LockMode.EX, true);
         for (int i = 0; i < MANY; i++) {
             acquire(B, "/x/" + i, LockMode.PR, true);
@@ -77,7 +77,7 @@ class ServiceSlicesTest {
     }
 
     @Test
-    void thoseWhoAwaitACreationAreTakenUpInSlices() {
+    void decidesWaitsForCreationInBatches() {
         awaitCreation();
         assertThat(granted(acquire(A, "/x/own", LockMode.EX, true)).size()).isEqualTo(1 + SLICE);
         assertThat(table.hasOverdueWork()).isTrue();
@@ -92,12 +92,12 @@ class ServiceSlicesTest {
     }
 
     @Test
-    void whoGivesUpBeforeItIsTakenUpGetsNothing() {
+    void doesNotGrantRequestCancelledBeforeItsBatch() {
         awaitCreation();
         acquire(A, "/x/own", LockMode.EX, true);
         String last = "/x/" + (MANY - 1);
         List<LockEffect> effects = table.apply(commands.release(B, 0, ResourceName.of(last), false));
-        // One more, because the command names the resource.
+        // One extra waiter is granted, because the command names the resource.
         assertThat(granted(effects).size()).isEqualTo(SLICE + 1);
         assertThat(effects.get(effects.size() - 1)).isInstanceOf(LockEffect.WaitEnded.class);
         assertThat(granted(tick())).hasSize(MANY - 2 * SLICE - 2);
@@ -115,7 +115,7 @@ class ServiceSlicesTest {
     }
 
     @Test
-    void waitersOfATimestampThatNeverComesAgainAreRefusedInSlices() {
+    void refusesWaitersOfExhaustedTimestampInBatches() {
         acquire(A, "_t_%S[1]", LockMode.EX, true);
         for (int i = 0; i < MANY; i++) {
             acquire(B, "_t_%S[1]", LockMode.EX, true);

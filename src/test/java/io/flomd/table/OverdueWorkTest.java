@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** If work is too much for one command, the next ones continue it, whatever they are, as does a restored table. */
-class LeftWorkTest {
+/** Checks that work beyond the limit of one command is continued by any later command, also in a restored table. */
+class OverdueWorkTest {
     private static final int SLICE = LockTable.MAX_SERVED_PER_COMMAND;
     private static final int MANY = 2 * SLICE + 50;
     private static final long HOUR_MICROS = 3_600_000_000L;
@@ -56,7 +56,7 @@ class LeftWorkTest {
     }
 
     @Test
-    void allReadersOfANewResourceAreGrantedThoughItsCreatorReleasesItAtOnce() {
+    void grantsAllReadersOfNewResourceWhenCreatorReleasesImmediately() {
         for (int i = 0; i < MANY; i++) {
             acquire(session(), "config", LockMode.PR, false);
         }
@@ -68,7 +68,7 @@ class LeftWorkTest {
     }
 
     @Test
-    void aTimestampThatManyAwaitedIsNotLate() {
+    void grantsTimestampOnTimeWhenManyRequestsAwaitedItsCreation() {
         apply(new LockCommand.Configure(1, 0, TestLimits.of(100, 10 * SLICE, 10 * SLICE, 0, 9), TableZone.UTC));
         for (int i = 0; i < MANY; i++) {
             acquire(session(), "_t_%Y%m%d%H[9]", LockMode.EX, false);
@@ -81,7 +81,7 @@ class LeftWorkTest {
     }
 
     @Test
-    void allWaitersOfATreeAreGrantedThoughOneOfThemWaitsBehindItself() {
+    void grantsRemainingTreeWaitersWhenOneIsSelfBlocked() {
         SessionId top = session();
         acquire(top, "/t", LockMode.PR, true);
         SessionId twice = session();
@@ -106,7 +106,7 @@ class LeftWorkTest {
      * unused.
      */
     @Test
-    void aRestoredTableKeepsAResourceAsLongAsTheOneThatItWasTakenOf() {
+    void restoredTableRemovesResourceAtSameTimeAsOriginal() {
         for (int i = 0; i < MANY + SLICE; i++) {
             acquire(session(), "/x/" + i, LockMode.PR, false);
         }
@@ -123,7 +123,7 @@ class LeftWorkTest {
     }
 
     @Test
-    void aTimestampThatWasExhaustedGoesOnWhenMoreElementsAreAllowed() {
+    void exhaustedTimestampResumesWhenLimitIsRaised() {
         acquire(session(), "_t_%S[9]", LockMode.EX, true);
         apply(new LockCommand.Tick(5_000_000));
         acquire(session(), "_t_%S[9]", LockMode.EX, true);

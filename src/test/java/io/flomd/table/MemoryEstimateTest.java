@@ -27,11 +27,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * For tables full of one kind of content, {@link MemoryEstimate} is at least the measured heap size, and not many times
- * as much.
+ * Fills tables with one kind of content each, and checks that {@link MemoryEstimate} is at least the measured heap size
+ * but not far above it.
  */
 @Tag("slow")
-class TableHeapTest {
+class MemoryEstimateTest {
     /** Sessions that share the locks. Their own memory is not measured, because it belongs to their connections. */
     private static final int SESSIONS = 50;
 
@@ -59,33 +59,33 @@ class TableHeapTest {
     enum Kind {
         SHORT_NAMES(30_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.lock(i, "r" + i);
             }
         },
         LONG_NAMES(3_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.lock(i, "r".repeat(3_000) + i);
             }
         },
         NUMBERS(30_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.lock(i, "r" + i + "[5]");
             }
         },
         /** Each session stays attached to the last resource. */
         USED_RESOURCES(30_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.lock(i, "r" + i);
                 test.unlock(i, "r" + i, false);
             }
         },
         UNUSED_RESOURCES(30_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.lock(i, "r" + i);
                 if (i == 29_999) {
                     for (int session = 0; session < SESSIONS; session++) {
@@ -94,16 +94,16 @@ class TableHeapTest {
                 }
             }
         },
-        ONE_LINE(40_000) {
+        ONE_QUEUE(40_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.lock(i, "r");
             }
         },
         /** A long queue that all but a few sessions leave. */
-        ONE_LINE_THAT_WAS_LONG(40_000) {
+        ONE_QUEUE_THAT_WAS_LONG(40_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.lock(i, "r");
                 if (i == 39_999) {
                     for (int session = 1; session < SESSIONS - 4; session++) {
@@ -112,58 +112,58 @@ class TableHeapTest {
                 }
             }
         },
-        MANY_LINES(20_000) {
+        MANY_QUEUES(20_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.lock(i, "r" + i / 2);
             }
         },
-        TASKS_IN_LINE(10_000) {
+        TASKS_IN_QUEUE(10_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.acquire(i, "r", LockMode.EX, true, "outer" + i + ":inner" + i + ":thread" + i);
             }
         },
         READERS(40_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.acquire(i, "r", LockMode.PR, true);
             }
         },
         AWAITED_CREATIONS(20_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.acquire(i, "r" + i, LockMode.EX, false);
             }
         },
         SETS(200) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.lock(i, "s" + i + ".a".repeat(1_900));
             }
         },
         WIDE_TREE(20_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.lock(i, "/a/b" + i);
             }
         },
         MANY_TREES(15_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.lock(i, "/a" + i);
             }
         },
         DEEP_TREES(50) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.lock(i, "/a" + i + "/b".repeat(999));
             }
         },
         /** Each path level has a waiter at the overtaking limit. */
         EXHAUSTED_TREES(2_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 int tree = i / 200;
                 if (i % 200 == 0) {
                     test.acquire(0, "/a" + tree + "/b".repeat(200), LockMode.PR, true);
@@ -174,10 +174,10 @@ class TableHeapTest {
                 }
             }
         },
-        /** Trees in which one of many paths is left. */
+        /** Trees that had many paths, of which only one remains. */
         TREES_THAT_WERE_WIDE(100_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.acquire(0, "/a" + i / 10_000 + "/b" + i, LockMode.PR, true);
                 if (i % 10_000 > 0) {
                     test.unlock(0, "/a" + i / 10_000 + "/b" + i, false);
@@ -187,10 +187,10 @@ class TableHeapTest {
                 }
             }
         },
-        /** Paths on which one of many locks is left. */
+        /** Paths that had many locks, of which only one remains. */
         PATHS_THAT_WERE_CROWDED(100_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.acquire(0, "/a" + i / 10_000, LockMode.PR, true);
                 if (i % 10_000 == 9_999) {
                     for (int left = 1; left < 10_000; left++) {
@@ -199,10 +199,10 @@ class TableHeapTest {
                 }
             }
         },
-        /** Sessions in which one of many waits for creation is left. */
+        /** Sessions that had many waits for creation, of which only one remains. */
         WAITS_THAT_WERE_MANY(100_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 int session = i / 4_000;
                 test.acquire(session, "r" + i, LockMode.EX, false);
                 if (i % 4_000 == 3_999) {
@@ -214,13 +214,13 @@ class TableHeapTest {
         },
         SEQUENCES(20_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.lock(i, "_S_s" + i / 1_000 + "[1000000]");
             }
         },
         ROLLED_BACK_NUMBERS(40_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.lock(i, "_S_s[1000000]");
                 if (i == 39_999) {
                     for (int session = 1; session < SESSIONS; session++) {
@@ -231,7 +231,7 @@ class TableHeapTest {
         },
         REMEMBERED_TIMES(20_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.nowMicros += 1_000_001;
                 test.lock(i, "_t_%S#ffffff[1]");
                 test.unlock(i, "_t_%S#ffffff[1]", false);
@@ -239,35 +239,35 @@ class TableHeapTest {
         },
         LONG_FORMATS(500) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.lock(i, "_t_t" + i + "a%S".repeat(60) + "[1]");
             }
         },
         EMPTY_LEASES(20_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.open(i);
             }
         },
         LEASES_WITH_A_LOCK(10_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.open(i);
                 test.lease(i, 1, "r" + i, 0);
             }
         },
         LEASES_WITH_MANY_LOCKS(30_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 if (i % 100 == 0) {
                     test.open(i / 100);
                 }
                 test.lease(i / 100, i % 100 + 1, "r" + i, 3_600_000_000L);
             }
         },
-        LEASES_IN_LINE(20_000) {
+        LEASES_IN_QUEUE(20_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 if (i % 100 == 0) {
                     test.open(i / 100);
                 }
@@ -276,7 +276,7 @@ class TableHeapTest {
         },
         LEASES_WITH_ENDED_REQUESTS(5_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.open(i);
                 for (int number = 1; number <= EndedRequests.REMEMBERED; number++) {
                     test.apply(new LeaseCommand.Release(key(i), number, test.nowMicros, false));
@@ -286,17 +286,17 @@ class TableHeapTest {
         /** Every second number is never used. */
         LEASES_WITH_SKIPPED_NUMBERS(3_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.open(i);
                 for (int number = 1; number <= EndedRequests.REMEMBERED + SkippedNumbers.MAX_RANGES; number++) {
                     test.apply(new LeaseCommand.Release(key(i), 2L * number, test.nowMicros, false));
                 }
             }
         },
-        /** The locks are kept, each until another time. */
+        /** Leases that remember kept locks, each with a different expiry time. */
         LEASES_WITH_KEPT_REQUESTS(3_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.open(i);
                 for (int number = 1; number <= EndedRequests.REMEMBERED; number++) {
                     test.lease(i, number, "r", 1 + number);
@@ -306,10 +306,10 @@ class TableHeapTest {
                 }
             }
         },
-        /** The leases have released their locks, each of which is kept until another time. */
+        /** Released locks that are kept, each with a different expiry time. */
         KEPT_LOCKS(20_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 if (i % 100 == 0) {
                     test.open(i / 100);
                 }
@@ -317,16 +317,16 @@ class TableHeapTest {
                 test.apply(new LeaseCommand.Release(key(i / 100), i % 100 + 1, test.nowMicros, false));
             }
         },
-        GROUPS_IN_LINES(20_000) {
+        GROUPS_IN_QUEUES(20_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.ask(i, Wish.of("r" + i / 10).group("g" + i));
             }
         },
         /** Each request of a group holds one lock provisionally, and waits for the second of three. */
         COMPOUND_REQUESTS(10_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.ask(
                         i == 0 ? 0 : 1 + i % (SESSIONS - 1),
                         i == 0
@@ -339,14 +339,14 @@ class TableHeapTest {
         /** Each lock has one child. Its token is the next odd number. */
         FAMILIES(5_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.ask(i, Wish.of("r" + i));
                 test.ask(i + 1, Wish.of("r" + i).under(2L * i + 1));
             }
         },
         ENDED_LEASES(40_000) {
             @Override
-            void add(TableHeapTest test, int i) {
+            void add(MemoryEstimateTest test, int i) {
                 test.open(i);
                 test.apply(new LeaseCommand.End(key(i), test.nowMicros));
             }
@@ -358,11 +358,11 @@ class TableHeapTest {
             this.count = count;
         }
 
-        abstract void add(TableHeapTest test, int i);
+        abstract void add(MemoryEstimateTest test, int i);
     }
 
     /** Bytes of a table: the estimate, and the measured heap size. */
-    private record Size(long reckoned, long taken) {}
+    private record Size(long estimated, long taken) {}
 
     /** Measures all kinds in a separate process, where no other test allocates memory. */
     @BeforeAll
@@ -376,7 +376,7 @@ class TableHeapTest {
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
                         System.getProperty("java.class.path"),
-                        TableHeapTest.class.getName())
+                        MemoryEstimateTest.class.getName())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (Scanner said = new Scanner(process.getInputStream(), StandardCharsets.UTF_8)) {
@@ -390,20 +390,20 @@ class TableHeapTest {
     /** Prints the sizes of a table of each kind. */
     public static void main(String[] arguments) {
         for (Kind kind : Kind.values()) {
-            // The first table loads classes.
-            new TableHeapTest().fill(kind);
-            Size size = new TableHeapTest().fill(kind);
-            System.out.println(kind + " " + size.reckoned + " " + size.taken);
+            // Fill one table first, so that class loading does not affect the measurement.
+            new MemoryEstimateTest().fill(kind);
+            Size size = new MemoryEstimateTest().fill(kind);
+            System.out.println(kind + " " + size.estimated + " " + size.taken);
         }
     }
 
     @ParameterizedTest
     @EnumSource(Kind.class)
-    void whatIsReckonedIsNotLessThanWhatTheHeapSays(Kind kind) {
+    void estimateIsAtLeastMeasuredHeapSize(Kind kind) {
         Size size = SIZES.get(kind);
         System.out.println(kind + " " + size);
-        assertThat(size.taken).as("measured bytes").isLessThanOrEqualTo(size.reckoned);
-        assertThat(size.reckoned).as("reckoned bytes").isLessThan(5 * size.taken);
+        assertThat(size.taken).as("measured bytes").isLessThanOrEqualTo(size.estimated);
+        assertThat(size.estimated).as("estimated bytes").isLessThan(5 * size.taken);
     }
 
     private Size fill(Kind kind) {

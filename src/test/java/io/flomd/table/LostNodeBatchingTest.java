@@ -10,8 +10,8 @@ import io.flomd.testing.TestLimits;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A lost node may have more locks than one command may free. */
-class LostNodeSlicesTest {
+/** Tests the loss of a node that has more locks than one command may release. */
+class LostNodeBatchingTest {
     private static final int SLICE = LockTable.MAX_LOST_PER_COMMAND;
     private static final SessionId FIRST = new SessionId(1, 1);
     private static final SessionId SECOND = new SessionId(1, 2);
@@ -22,7 +22,7 @@ class LostNodeSlicesTest {
     private final SessionCommands commands = new SessionCommands();
 
     @Test
-    void asManyLocksAsOneCommandMayFreeGoAtOnce() {
+    void releasesUpToBatchLimitInOneCommand() {
         hold(FIRST, SLICE - 1);
         hold(SECOND, 1);
         assertThat(ended(lose(2))).containsExactly("ended 1-1", "ended 1-2");
@@ -30,7 +30,7 @@ class LostNodeSlicesTest {
     }
 
     @Test
-    void whatIsMoreGoesWithTheNextTicks() {
+    void releasesRemainingLocksInLaterTicks() {
         hold(FIRST, SLICE - 1);
         hold(SECOND, 2);
         hold(THIRD, 1);
@@ -41,7 +41,7 @@ class LostNodeSlicesTest {
     }
 
     @Test
-    void othersGoOnMeanwhileAndGetTheLocksInTheirTurn() {
+    void servesOtherSessionsBetweenBatches() {
         hold(FIRST, SLICE);
         hold(SECOND, 1);
         hold(OTHER, 1);
@@ -62,7 +62,7 @@ class LostNodeSlicesTest {
     }
 
     @Test
-    void aNodeThatIsBackKeepsItsNewSessions() {
+    void keepsSessionsOpenedAfterNodeReturns() {
         hold(FIRST, SLICE);
         hold(SECOND, 1);
         lose(2);
@@ -72,7 +72,7 @@ class LostNodeSlicesTest {
     }
 
     @Test
-    void anOperatorMayEndOneBeforeItsTurn() {
+    void operatorCanRevokeLostSessionBeforeItsBatch() {
         hold(FIRST, SLICE);
         hold(SECOND, 1);
         lose(2);
@@ -82,7 +82,7 @@ class LostNodeSlicesTest {
     }
 
     @Test
-    void whatIsLeftIsInTheSnapshot() {
+    void snapshotIncludesRemainingLostSessions() {
         hold(FIRST, SLICE);
         hold(SECOND, 2);
         hold(OTHER, 1);

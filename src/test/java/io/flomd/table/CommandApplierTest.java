@@ -22,8 +22,8 @@ import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Commands that are repeated, late or early; operators' commands; and clients of sessions. */
-class CommandDeduplicatorTest {
+/** Tests duplicate and out-of-order commands, operator commands, and the identification of clients. */
+class CommandApplierTest {
     private static final SessionId A = new SessionId(0, 1);
     private static final SessionId B = new SessionId(0, 2);
     private static final SessionId C = new SessionId(0, 3);
@@ -47,7 +47,7 @@ class CommandDeduplicatorTest {
     }
 
     @Test
-    void aCommandThatOvertookAnotherIsIgnoredUntilItsTurn() {
+    void ignoresOutOfOrderCommandUntilItIsNext() {
         apply(open(A));
         now += 5_000_000;
         assertIgnored(release(A, 2, R));
@@ -57,7 +57,7 @@ class CommandDeduplicatorTest {
     }
 
     @Test
-    void aClosedSessionIsNotRevivedNorOneThatItsNodeLeftOut() {
+    void doesNotOpenClosedOrSkippedSessionIds() {
         apply(open(B));
         assertThat(apply(new CloseSession(B, 1, now))).containsExactly("ended 2 CLOSED");
         assertIgnored(open(B));
@@ -71,7 +71,7 @@ class CommandDeduplicatorTest {
     }
 
     @Test
-    void whatWasOpenedIsRememberedInASnapshot() {
+    void snapshotRemembersLastOpenedSessionId() {
         apply(open(B));
         apply(new CloseSession(B, 1, now));
         LockTable restored = WholeTable.restore(WholeTable.snapshot(table));
@@ -80,7 +80,7 @@ class CommandDeduplicatorTest {
     }
 
     @Test
-    void anOperatorEndsASessionAndWaitersGetItsLocks() {
+    void revokingSessionGrantsItsLocksToWaiters() {
         apply(open(A));
         apply(open(B));
         apply(acquire(A, 1, R));
@@ -93,7 +93,7 @@ class CommandDeduplicatorTest {
     }
 
     @Test
-    void anAdministratorTakesOneLockAndOnlyThatOne() {
+    void revokesOnlyTheNamedLock() {
         apply(open(A));
         apply(open(B));
         apply(acquire(A, 1, R));
@@ -108,7 +108,7 @@ class CommandDeduplicatorTest {
     }
 
     @Test
-    void anAdministratorTakesAPlaceInLineOrAWaitForCreation() {
+    void revokesQueuedRequestAndWaitForCreation() {
         apply(open(A));
         apply(open(B));
         apply(acquire(A, 1, R));
@@ -122,7 +122,7 @@ class CommandDeduplicatorTest {
     }
 
     @Test
-    void settingsChangeAndALateRepetitionDoesNotSetThemBack() {
+    void lateDuplicateDoesNotRevertNewerSettings() {
         apply(open(A));
         apply(open(B));
         apply(acquire(A, 1, R, LockMode.PR));
@@ -144,7 +144,7 @@ class CommandDeduplicatorTest {
     }
 
     @Test
-    void aLowerLimitHoldsForWhatComesNext() {
+    void lowerLimitAppliesOnlyToNewRequests() {
         apply(open(A));
         apply(acquire(A, 1, R));
         apply(acquire(A, 2, ResourceName.of("s")));
@@ -153,7 +153,7 @@ class CommandDeduplicatorTest {
     }
 
     @Test
-    void aTimestampWaitsForItsLastLocalTimeInTheNewZoneToo() {
+    void timestampWaitsForLaterLocalTimeAfterZoneChange() {
         ResourceName name = ResourceName.of("_t_%H:%M:%S[9]");
         apply(open(A));
         apply(new Configure(1, now, LIMITS, ZoneTables.of(ZoneOffset.ofHours(1))));
@@ -166,7 +166,7 @@ class CommandDeduplicatorTest {
     }
 
     @Test
-    void everyTableKnowsWhoIsBehindASession() {
+    void replicaKnowsIdentityOfSession() {
         apply(open(A));
         assertThat(apply(new Identify(A, 1, now, "machine 7", "anna@web1 job[7]")))
                 .isEmpty();
@@ -178,7 +178,7 @@ class CommandDeduplicatorTest {
     }
 
     @Test
-    void textsFromOutsideAreCutAndSurviveUtf8() {
+    void truncatesClientTextSoThatItSurvivesUtf8RoundTrip() {
         String limit = "x".repeat(BoundedText.MAX_LENGTH);
         assertThat(BoundedText.of(limit)).isEqualTo(limit);
         assertThat(BoundedText.of(limit + "y")).isEqualTo(limit);
@@ -186,7 +186,7 @@ class CommandDeduplicatorTest {
         String process = limit.substring(0, SessionInfo.MAX_PROCESS_LENGTH);
         assertThat(new Identify(A, 1, now, null, process).process()).isEqualTo(process);
         assertThat(new Identify(A, 1, now, null, process + "y").process()).isEqualTo(process);
-        // A surrogate pair that is cut in two, and half a pair.
+        // Test a surrogate pair that the truncation splits, and an unpaired surrogate.
         assertThat(BoundedText.of(limit.substring(1) + "\uD83D\uDD12")).isEqualTo(limit.substring(1) + "?");
         assertThat(BoundedText.of("a\uDD12")).isEqualTo("a?");
         assertThat(BoundedText.of("\uD83D\uDD12")).isEqualTo("\uD83D\uDD12");

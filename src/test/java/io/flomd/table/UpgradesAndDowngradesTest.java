@@ -14,13 +14,13 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Stronger locks beside held ones, and downgrades. */
-class ModeChangesTest {
+/** Tests upgrades and downgrades of lock modes. */
+class UpgradesAndDowngradesTest {
     private final Clients clients = new Clients();
 
     @Test
     @Rule("LK-375")
-    void ownLocksDoNotBlockARequestAndTheLaterOfTwoUpgradesIsADeadlock() {
+    void upgradeIgnoresOwnLocksAndSecondConcurrentUpgradeDeadlocks() {
         Client anna = clients.connect(Wish.of("a PR").task("anna"));
         Client ben = clients.connect(Wish.of("a PR").task("ben"));
         Client earlier = clients.connect(Wish.of("a").task("anna").beside(anna.token()));
@@ -55,7 +55,7 @@ class ModeChangesTest {
     }
 
     @Test
-    void aRequestNamesUpTo64Locks() {
+    void upgradeMayNameAtMost64HeldLocks() {
         for (int i = 0; i < Compound.MAX_BESIDE; i++) {
             clients.connect(Wish.of("/t/" + i).task("anna"));
         }
@@ -69,7 +69,7 @@ class ModeChangesTest {
     }
 
     @Test
-    void upTo200UpgradesWaitForAResource() {
+    void atMost200UpgradesMayWaitForOneResource() {
         // Without an overtaking limit, each task gets its first lock.
         clients.apply(new LockCommand.Configure(1, 0, TestLimits.of(1_000, 1_000, 10, -1), TableZone.UTC));
         clients.connect(Wish.of("a PR"));
@@ -86,7 +86,7 @@ class ModeChangesTest {
 
     @Test
     @Rule("LK-377")
-    void aDowngradeKeepsTheTokenAndLetsNoWriterComeBetween() {
+    void downgradeKeepsTokenAndAdmitsNoWriterInBetween() {
         for (boolean hasLease : new boolean[] {false, true}) {
             String name = "r" + hasLease;
             Client owner = hasLease ? clients.lease(Wish.of(name)) : clients.connect(Wish.of(name));

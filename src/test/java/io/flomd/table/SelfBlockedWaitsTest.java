@@ -19,10 +19,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * No request waits for a waiter that waits for the same session. After every short sequence of requests and releases of
- * three sessions, the invariants hold, and the effects are those of the reference table.
+ * Checks that no request stays queued after a waiter that needs a lock of the same session. The test runs every short
+ * sequence of requests and releases of three sessions, and compares the result with the reference table.
  */
-class HopelessWaitsTest {
+class SelfBlockedWaitsTest {
     private static final SessionId A = new SessionId(0, 1);
     private static final SessionId B = new SessionId(0, 2);
     private static final SessionId C = new SessionId(0, 3);
@@ -43,12 +43,12 @@ class HopelessWaitsTest {
         "0, 5, x/y PR/x EX/x -/x/y -",
         "0, 5, x PR/x/y EX/x/y -/x -"
     })
-    void noShortSequenceLeavesAWaiterBehindOneWhoWaitsForIt(int maxOvertakes, int length, String moves) {
+    void noShortCommandSequenceLeavesSelfBlockedWaiter(int maxOvertakes, int length, String moves) {
         extend(new int[0], moves(moves), length, maxOvertakes);
     }
 
     @Test
-    void aWaiterIsRefusedWhenItsSessionIsGrantedWhatTheOneBeforeItWaitsFor() {
+    void refusesWaiterWhenItsSessionIsGrantedLockThatEarlierWaiterNeeds() {
         acquire(C, "r", LockMode.EX);
         acquire(A, "r", LockMode.PR);
         acquire(B, "r", LockMode.EX);
@@ -59,7 +59,7 @@ class HopelessWaitsTest {
     }
 
     @Test
-    void aWaiterIsRefusedWhenTheOneBeforeItMustNotBeOvertakenAnyMore() {
+    void refusesSelfBlockedWaiterWhenEarlierWaiterReachesOvertakingLimit() {
         table = table(1);
         acquire(A, "/r/x", LockMode.PR);
         acquire(C, "/r/y", LockMode.EX);
@@ -70,7 +70,7 @@ class HopelessWaitsTest {
     }
 
     @Test
-    void aWaiterIsRefusedWhenALowerLimitPutsItBehindOneWhoWaitsForIt() {
+    void refusesSelfBlockedWaiterWhenOvertakingLimitIsLowered() {
         table = table(5);
         acquire(A, "n[4]", 1);
         acquire(C, "n[4]", 2);
@@ -104,7 +104,8 @@ class HopelessWaitsTest {
         }
         int acting =
                 Arrays.stream(steps).map(step -> step / moves.size() + 1).max().orElse(0);
-        // Sessions differ only by name, so a session acts for the first time after all those before it.
+        // Sessions are interchangeable, so skip sequences in which a session acts before all lower-numbered ones have
+        // acted.
         for (int step = 0; step < Math.min(acting + 1, SESSIONS.size()) * moves.size(); step++) {
             int[] longer = Arrays.copyOf(steps, steps.length + 1);
             longer[steps.length] = step;

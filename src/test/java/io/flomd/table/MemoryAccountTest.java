@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The estimated size of a table stays within its limit, is equal after a restore, and returns to zero. */
-class TableBytesTest {
+class MemoryAccountTest {
     private static final SessionId A = new SessionId(0, 1);
     private static final SessionId B = new SessionId(0, 2);
     private static final SessionId C = new SessionId(0, 3);
@@ -29,22 +29,25 @@ class TableBytesTest {
     private static final int TRACES_PER_TYPE = 200;
 
     @Test
-    void staysWithinItsLimitOnMixedTraces() {
-        Seeds.check(MIXED_TRACES, Traces::mixed, TableBytesTest::staysWithinItsLimit);
+    void staysWithinMemoryLimitOnMixedTraces() {
+        Seeds.check(MIXED_TRACES, Traces::mixed, MemoryAccountTest::staysWithinItsLimit);
     }
 
     @Test
-    void staysWithinItsLimitOnTracesWithLeases() {
-        Seeds.check(MIXED_TRACES, LeaseTraces::mixed, TableBytesTest::staysWithinItsLimit);
+    void staysWithinMemoryLimitOnTracesWithLeases() {
+        Seeds.check(MIXED_TRACES, LeaseTraces::mixed, MemoryAccountTest::staysWithinItsLimit);
     }
 
     @ParameterizedTest
     @EnumSource(ResourceType.class)
-    void staysWithinItsLimitOnTracesOfOneType(ResourceType type) {
-        Seeds.check(TRACES_PER_TYPE, random -> Traces.of(type, random), TableBytesTest::staysWithinItsLimit);
+    void staysWithinMemoryLimitForEachResourceType(ResourceType type) {
+        Seeds.check(TRACES_PER_TYPE, random -> Traces.of(type, random), MemoryAccountTest::staysWithinItsLimit);
     }
 
-    /** Uses a limit that many traces reach. The trace selects it, so that a shortened one fails as well. */
+    /**
+     * Uses a memory limit that many traces reach. The limit is derived from the trace, so that a shrunk trace still
+     * fails.
+     */
     private static void staysWithinItsLimit(Trace trace) {
         long limit = 4_000 + trace.firstToken() * 20;
         LockTable table = new LockTable(within(limit, trace.limits()), ZoneTables.of(trace.zone()), trace.firstToken());
@@ -74,10 +77,10 @@ class TableBytesTest {
         return limits.with(TableLimit.TABLE_BYTES, limit);
     }
 
-    /** Tests one byte less than the resource and the request need, and the exact number. */
+    /** Tests a limit that is exactly as large as the resource and the request need, and one that is a byte smaller. */
     @ParameterizedTest
     @ValueSource(strings = {"r", "n[3]", "a.b", "/a/b/c", "_s_x[2]", "_S_x[2]", "_t_%S[1]"})
-    void refusesAtTheLimitAndNotBefore(String text) {
+    void refusesRequestOnlyWhenItExceedsMemoryLimit(String text) {
         ResourceName name = ResourceName.of(text);
         long needed = MemoryEstimate.ofResource(name) + MemoryEstimate.ofRequest(name);
         assertThat(first(needed - 1, name, true))
@@ -88,7 +91,7 @@ class TableBytesTest {
     }
 
     @Test
-    void aWaitForCreationIsRefusedAtTheLimitAndNotBefore() {
+    void refusesWaitForCreationOnlyWhenItExceedsMemoryLimit() {
         ResourceName name = ResourceName.of("r");
         long needed = MemoryEstimate.ofRequest(name);
         assertThat(first(needed - 1, name, false)).isInstanceOf(LockEffect.Refused.class);
@@ -96,7 +99,7 @@ class TableBytesTest {
     }
 
     @Test
-    void aFullTableAnswersAsEverWhatNeedsNoRoom() {
+    void fullTableStillAnswersRequestsThatNeedNoMemory() {
         LockTable table = table(
                 MemoryEstimate.ofLockedResource(ResourceName.of("r")) + MemoryEstimate.ofRequest(ResourceName.of("r")));
         open(table);
@@ -122,7 +125,7 @@ class TableBytesTest {
     }
 
     @Test
-    void eachTextOfARequestTakesRoom() {
+    void countsMemoryForEveryTextOfRequest() {
         long none = bytes(null, null, null);
         assertThat(List.of(bytes("text", null, null), bytes(null, "text", null), bytes(null, null, "text")))
                 .allMatch(one -> one > none);

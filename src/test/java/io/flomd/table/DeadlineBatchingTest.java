@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A command handles a limited number of deadlines, and always that of its own resource. */
-class DeadlineSlicesTest {
+class DeadlineBatchingTest {
     private static final int SLICE = LockTable.MAX_DEADLINES_PER_COMMAND;
     private static final SessionId A = new SessionId(0, 1);
     private static final SessionId B = new SessionId(0, 2);
@@ -30,7 +30,7 @@ class DeadlineSlicesTest {
     }
 
     @Test
-    void aCommandLetsOneSliceTakeEffectTheEarliestFirst() {
+    void processesOneBatchOfDeadlinesPerCommandEarliestFirst() {
         unused(SLICE + 1);
         assertThat(tick(10 * SECOND)).hasSize(SLICE).startsWith("removed r0", "removed r1");
         assertThat(table.hasOverdueWork()).isTrue();
@@ -41,14 +41,14 @@ class DeadlineSlicesTest {
     }
 
     @Test
-    void aWholeSliceLeavesNothing() {
+    void leavesNoOverdueWorkAfterExactlyOneBatch() {
         unused(SLICE);
         assertThat(tick(10 * SECOND)).hasSize(SLICE);
         assertThat(table.hasOverdueWork()).isFalse();
     }
 
     @Test
-    void timestampsCountAsMoreByTheirWork() {
+    void timestampDeadlinesCountMoreTowardsBatchLimit() {
         for (int i = 0; i < 60; i++) {
             acquire(A, "_t_%s." + i + "[9]", 0);
             acquire(A, "_t_%s." + i + "[9]", 0);
@@ -65,7 +65,7 @@ class DeadlineSlicesTest {
     }
 
     @Test
-    void whatIsLeftIsInTheSnapshot() {
+    void snapshotIncludesUnprocessedDeadlines() {
         unused(SLICE + 3);
         tick(10 * SECOND);
         LockTable restored = WholeTable.restore(WholeTable.snapshot(table));
@@ -76,7 +76,7 @@ class DeadlineSlicesTest {
     }
 
     @Test
-    void noRequestFindsAResourceAfterItsLifespan() {
+    void removesExpiredResourceBeforeRequestForIt() {
         unused(2 * SLICE);
         String last = "r" + (2 * SLICE - 1);
         AcquireRequest request = new AcquireRequest(ResourceName.of(last), LockMode.EX, 0, true, false, 0);
@@ -87,7 +87,7 @@ class DeadlineSlicesTest {
     }
 
     @Test
-    void aTableThatIsFullOfWhatIsOverTakesMore() {
+    void acceptsNewResourceWhenTableIsFullOfExpiredOnes() {
         unused(2 * SLICE);
         assertThat(acquire(B, "new", 10 * SECOND))
                 .hasSize(SLICE + 2)
@@ -95,7 +95,7 @@ class DeadlineSlicesTest {
     }
 
     @Test
-    void noRequestOvertakesAWaiterWhoseTimeHasCome() {
+    void newRequestDoesNotOvertakeOverdueTimestampWaiter() {
         waitForTime();
         assertThat(acquire(B, "_t_%M[9]", 60 * SECOND))
                 .hasSize(SLICE + 2)
@@ -103,7 +103,7 @@ class DeadlineSlicesTest {
     }
 
     @Test
-    void whoGivesUpIsServedFirstIfItsMomentHasCome() {
+    void grantsOverdueTimestampWaiterBeforeItsCancellation() {
         waitForTime();
         ResourceName name = ResourceName.of("_t_%M[9]");
         assertThat(texts(table.apply(commands.release(A, 60 * SECOND, name, false))))
@@ -112,7 +112,7 @@ class DeadlineSlicesTest {
     }
 
     @Test
-    void whoIsRevokedIsServedFirstIfItsMomentHasCome() {
+    void grantsOverdueTimestampWaiterBeforeItsRevocation() {
         waitForTime();
         ResourceName name = ResourceName.of("_t_%M[9]");
         assertThat(texts(table.apply(new LockCommand.RevokeLock(A, name, 2, 60 * SECOND, "x"))))
@@ -120,7 +120,10 @@ class DeadlineSlicesTest {
                 .endsWith("granted 1.2 token 202 later 01", "revoked 1.2 x", "released 1.2");
     }
 
-    /** A has a timestamp and waits for another, after many unused resources. */
+    /**
+     * Makes session A hold a timestamp and wait for the next one, whose deadline comes after those of many unused
+     * resources.
+     */
     private void waitForTime() {
         unused(SLICE);
         acquire(A, "_t_%M[9]", 0);

@@ -13,14 +13,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Requests for several locks, with times, groups and priorities. */
-class SeveralLocksTest {
+class CompoundRequestsTest {
     private static final long SECOND = Clients.SECOND;
 
     private final Clients clients = new Clients();
 
     @Test
     @Rule("LK-368")
-    void oneAnswerHasAllLocksWithTheirOwnModesQuantitiesAndElements() {
+    void grantsAllLocksInOneAnswerWithTheirModesQuantitiesAndElements() {
         Client client = clients.connect(Wish.of("r.g.b g", "a PR", "n[3] 2"));
 
         assertThat(client.effects())
@@ -36,7 +36,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void aRequestHasUpToSixteenParts() {
+    void acceptsAtMostSixteenParts() {
         assertThat(clients.connect(Wish.of(names(Compound.MAX_PARTS))).locks()).hasSize(16);
         assertThatThrownBy(() -> Wish.of(names(Compound.MAX_PARTS + 1)).request())
                 .hasMessage("a request has 17 locks, allowed are 1 to 16");
@@ -47,7 +47,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void noPartMayIncludeAnother() {
+    void rejectsOverlappingParts() {
         assertThatThrownBy(() -> Wish.of("a", "a PR").request()).hasMessageContaining("named twice");
         assertThatThrownBy(() -> Wish.of("/a/b", "/a-b", "/a").request()).hasMessageContaining("'/a' contains '/a/b'");
     }
@@ -60,7 +60,7 @@ class SeveralLocksTest {
 
     @Test
     @Rule("LK-369")
-    void aRequestThatDoesNotGetAllLocksLeavesNoneHeldOrKept() {
+    void failedRequestLeavesNoLockHeldOrKept() {
         clients.connect(Wish.of("z"));
         LockTimes kept = new LockTimes(0, 0, 60 * SECOND);
         Client busy = clients.lease(Wish.of("a", "z").withoutWaiting(), kept);
@@ -90,7 +90,7 @@ class SeveralLocksTest {
 
     @Test
     @Rule("LK-370")
-    void holdAndKeepTimesBeginWithTheLastPartAndApplyToAll() {
+    void holdTimesStartAtLastGrantAndApplyToAllParts() {
         Client blocker = clients.connect(Wish.of("b", "d"));
         Client limited = clients.lease(Wish.of("a", "b"), new LockTimes(0, 10 * SECOND, 0));
         Client kept = clients.lease(Wish.of("c", "d"), new LockTimes(0, 0, 10 * SECOND));
@@ -152,7 +152,7 @@ class SeveralLocksTest {
 
     @Test
     @Rule("LK-372")
-    void anIncompleteRequestStepsBackForAHigherPrioritySixteenTimes() {
+    void incompleteRequestYieldsToHigherPriorityAtMostSixteenTimes() {
         Client blocker = clients.connect(Wish.of("b"));
         Client job = clients.lease(Wish.of("a", "b"));
         for (int i = 0; i < LockTable.MAX_STEPS_BACK; i++) {
@@ -170,7 +170,7 @@ class SeveralLocksTest {
 
     @ParameterizedTest
     @CsvSource({"0, holds", "1, waits"})
-    void upTo2000RequestsStepBackForOneWaiter(int beyondLimit, String state) {
+    void atMost2000RequestsYieldToOneWaiter(int beyondLimit, String state) {
         clients.connect(Wish.of("b"));
         for (int i = 0; i < CompoundRequests.MAX_YIELDING + beyondLimit; i++) {
             clients.connect(Wish.of("a PR", "b"));
@@ -180,7 +180,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void anIncompleteRequestDoesNotStepBackForItsOwnPriority() {
+    void incompleteRequestDoesNotYieldToEqualPriority() {
         clients.connect(Wish.of("b"));
         clients.connect(Wish.of("a", "b").priority(3));
 
@@ -188,7 +188,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void aDeadlockThroughAProvisionalPartEndsWithoutARefusal() {
+    void resolvesDeadlockWithoutRefusalByReleasingProvisionalLock() {
         Client thread = clients.connect(Wish.of("b").task("thread"));
         Client job = clients.lease(Wish.of("a", "b"));
         Client again = clients.connect(Wish.of("a").task("thread"));
@@ -201,9 +201,9 @@ class SeveralLocksTest {
         assertThat(job.state()).isEqualTo("holds");
     }
 
-    /** The outer task has continued, so it does not wait for the later parts of its background job either. */
+    /** The outer task has moved on, so it does not wait for the later parts of its background job's request either. */
     @Test
-    void aBackgroundJobIsInNoDeadlockWithTheTaskThatStartedIt() {
+    void backgroundJobDoesNotDeadlockWithTaskThatStartedIt() {
         Client blocker = clients.connect(Wish.of("a"));
         Client background = clients.connect(Wish.of("a", "b").task("1:2"));
         clients.connect(Wish.of("b").task("1"));
@@ -215,9 +215,9 @@ class SeveralLocksTest {
         assertThat(background.state()).isEqualTo("waits");
     }
 
-    /** LK-363: a lock on another path gives no right to pass. */
+    /** Rule LK-363: a lock on an unrelated path does not cause priority inheritance. */
     @Test
-    void aRequestPassesAPriorityOnlyIfItsTaskBlocksThatWaiter() {
+    void inheritsPriorityOnlyFromWaiterThatItsTaskBlocks() {
         clients.connect(Wish.of("/t/a/1").task("blocking"));
         clients.connect(Wish.of("/t/b").task("elsewhere"));
         clients.connect(Wish.of("/t/a").priority(5));
@@ -228,7 +228,7 @@ class SeveralLocksTest {
 
     /** LK-363: a chain of such locks could block the waiter forever. */
     @Test
-    void aLockThatWasGainedByPassingGivesNoRightToPass() {
+    void lockGrantedByInheritanceDoesNotCauseFurtherInheritance() {
         Client first = clients.connect(Wish.of("/t/1").task("job"));
         Client maintenance = clients.connect(Wish.of("/t").priority(5));
         Client second = clients.connect(Wish.of("/t/2").task("job"));
@@ -241,7 +241,7 @@ class SeveralLocksTest {
 
     @Test
     @Rule("LK-376")
-    void aTakeOverGetsAllPartsBeforeAllWaitersOrRevokesNothing() {
+    void takeoverGetsAllLocksOrRevokesNothing() {
         Client job = clients.connect(Wish.of("a", "_t_%H%M[1]"));
         Client other = clients.connect(Wish.of("b"));
         Client waiter = clients.connect(Wish.of("b").priority(9));
@@ -257,7 +257,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void aTakeOverOfAProvisionalPartLeavesItsRequestWaiting() {
+    void takeoverOfProvisionalLockLeavesItsRequestWaiting() {
         Client blocker = clients.connect(Wish.of("b"));
         Client job = clients.connect(Wish.of("a", "b"));
 
@@ -268,7 +268,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void theNextCommandsCompleteRequestsThatWereTooManyForOne() {
+    void laterCommandsCompleteRequestsBeyondWorkLimit() {
         Client writer = clients.lease(Wish.of("a"));
         int readers = 2 * LockTable.MAX_SERVED_PER_COMMAND;
         for (int i = 0; i < readers; i++) {
@@ -286,7 +286,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void theObstacleNamesTheHolderAndThePositionOfTheWaitingPart() {
+    void reportsHolderAndQueuePositionOfWaitingPart() {
         Client holder = clients.connect(Wish.of("b"));
         clients.connect(Wish.of("b"));
         Wish wish = Wish.of("a", "b");
@@ -304,7 +304,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void aLeaseRemembersTheReasonsOfItsLastFourEndedRequests() {
+    void leaseRemembersLastFourFailureReasons() {
         Client client = clients.lease(Wish.of("a").under(99));
         for (int number = 2; number <= Leases.MAX_END_REASONS; number++) {
             client.ask(number, Wish.of("a").under(99));
@@ -320,7 +320,7 @@ class SeveralLocksTest {
 
     @ParameterizedTest
     @CsvSource({"4, true, 0", "4, false, 1", "3, true, 1"})
-    void onlyAnOpeningThatSaysSoShortensALease(int level, boolean shortens, int locksLeft) {
+    void reopeningShortensLeaseOnlyWhenRequested(int level, boolean shortens, int locksLeft) {
         Clients own = new Clients(level);
         Client client = own.lease(Wish.of("a"));
 
