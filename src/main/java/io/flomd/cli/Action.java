@@ -1,6 +1,9 @@
 package io.flomd.cli;
 
-/** What one call of flom does. An option selects each action except {@link #RUN}, and a call has only one. */
+/**
+ * What one invocation of flom does. Each invocation has exactly one action, which is {@link #RUN} unless an option
+ * selects another.
+ */
 enum Action {
     /** Runs a command while a lock is held. */
     RUN,
@@ -12,7 +15,7 @@ enum Action {
     CONSOLE,
     QUIESCE_EXIT,
     IMMEDIATE_EXIT,
-    /** Prints the version or the list of signals. FLoM allows both in one call. */
+    /** Prints the version, the list of signals, or both. */
     DESCRIBE,
     UNIQUE_ID,
     DEBUG_FEATURE

@@ -2,13 +2,16 @@ package io.flomd.cli;
 
 import org.jspecify.annotations.Nullable;
 
-/** Parses integers in C notation, like the original. */
+/** Parses integers in C notation (decimal, octal or hexadecimal), like the original FLoM command. */
 final class CInteger {
     private static final int MAX_DIGITS = 18;
 
     private CInteger() {}
 
-    /** Returns the number, or one far outside 32 bits if it has too many digits; null if the text is not a number. */
+    /**
+     * Returns the number, or null if the text is not one. A number with too many digits is capped far outside the
+     * 32-bit range.
+     */
     static @Nullable Long parse(String word) {
         int at = 0;
         while (at < word.length() && isBlank(word.charAt(at))) {

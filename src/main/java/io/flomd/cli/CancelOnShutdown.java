@@ -5,11 +5,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cancels a pending lease request if flom is terminated before its command runs. Otherwise the lease would still get
- * the lock and block other clients.
+ * A shutdown hook that withdraws a pending lease request if flom is terminated before its command starts. Otherwise the
+ * lease would still be granted the lock, and would block other clients until it expires.
  */
 final class CancelOnShutdown extends Thread implements AutoCloseable {
-    /** Limited, because a server may not answer. */
+    /** How long the hook delays the shutdown, in case the server does not answer. */
     private static final int LIMIT_SECONDS = 3;
 
     private final Thread caller = Thread.currentThread();
@@ -21,9 +21,9 @@ final class CancelOnShutdown extends Thread implements AutoCloseable {
     }
 
     /**
-     * Registers a shutdown hook that interrupts the calling thread and waits until its client is closed.
+     * Registers a shutdown hook that interrupts the calling thread and waits until it has closed its client.
      *
-     * @return null if flom runs within another program
+     * @return the hook, or null if flom is embedded in another program
      */
     static @Nullable CancelOnShutdown begin(CommandContext context, @Nullable Launcher launcher) {
         if (!context.ownsProcess()) {
@@ -48,9 +48,9 @@ final class CancelOnShutdown extends Thread implements AutoCloseable {
     }
 
     /**
-     * Removes the hook, because from now on the caller releases the lock.
+     * Removes the hook, because the caller is responsible for the lock from now on.
      *
-     * @throws InterruptedException if this process is already shutting down
+     * @throws InterruptedException if the JVM is already shutting down
      */
     void end() throws InterruptedException {
         if (!ended && !remove()) {
@@ -68,7 +68,8 @@ final class CancelOnShutdown extends Thread implements AutoCloseable {
     }
 
     /**
-     * Lets a shutdown that has begun continue. Then does not return, because the shutdown determines the exit status.
+     * Removes the hook. If the JVM is already shutting down, lets the shutdown proceed and never returns, so that the
+     * shutdown determines the exit status.
      */
     @Override
     public void close() {
@@ -80,7 +81,7 @@ final class CancelOnShutdown extends Thread implements AutoCloseable {
             try {
                 Thread.sleep(Long.MAX_VALUE);
             } catch (InterruptedException again) {
-                // The shutdown ends this thread.
+                // Keep sleeping until the JVM exits.
             }
         }
     }

@@ -21,13 +21,13 @@ record ChildCommand(List<String> words, @Nullable String element, Map<String, St
     private static final String TOKEN = "FLOM_FENCING_TOKEN";
 
     /**
-     * Describes the locks by environment variables. Those of the second lock end in {@code _2}, and so on. The element
-     * of the first lock also becomes the last argument.
+     * Creates the command, with environment variables that describe its locks. The variables of the second lock have
+     * the suffix {@code _2}, and so on. The element of the first lock is also appended as the last argument.
      *
-     * @param wanted the locks of the command line
+     * @param wanted the locks that the command line requests
      * @param locks the granted locks, in the same order; empty if the command runs without a lock
-     * @param under key of the reservation under which the command runs; null if there is none
-     * @param mark identifies the command and all processes that it starts
+     * @param under the key of the reservation under which the command runs, or null
+     * @param mark a unique value that identifies the command and all processes that it starts
      */
     static ChildCommand of(
             List<String> words,
@@ -44,7 +44,7 @@ record ChildCommand(List<String> words, @Nullable String element, Map<String, St
         for (int i = 0; i < wanted.size(); i++) {
             HeldLock lock = locks.isEmpty() ? null : locks.get(i);
             String end = i == 0 ? "" : "_" + (i + 1);
-            // The name is set even without a lock, because a script that locks itself tests it.
+            // Set the name even without a lock. A script that re-executes itself under flom checks it to avoid a loop.
             variables.put(RESOURCE + end, wanted.get(i).name().text());
             String element = lock == null ? wanted.get(i).element() : lock.element();
             if (element != null) {
@@ -62,7 +62,7 @@ record ChildCommand(List<String> words, @Nullable String element, Map<String, St
         return new ChildCommand(all, element, variables);
     }
 
-    /** Whether an environment variable describes a lock, perhaps that of an outer command. */
+    /** Whether this is one of the environment variables that describe a lock, possibly that of an outer flom. */
     static boolean isOfLock(String variable) {
         if (!variable.startsWith("FLOM_")) {
             return false;
@@ -87,9 +87,9 @@ record ChildCommand(List<String> words, @Nullable String element, Map<String, St
     }
 
     /**
-     * Starts the command {@linkplain Launcher#start through the script}.
+     * Starts the command through the {@linkplain Launcher launcher script}.
      *
-     * @param wordsBefore number of words before the command in the command line
+     * @param wordsBefore the number of flom's own arguments that precede the command
      * @throws IOException if the command cannot be executed
      */
     StartedCommand start(Launcher launcher, int wordsBefore, ProcessTree tree, boolean terminatesOnLoss)
@@ -116,7 +116,9 @@ record ChildCommand(List<String> words, @Nullable String element, Map<String, St
         }
     }
 
-    /** Whether the JDK passes these texts on unchanged, because the locale has all their characters. */
+    /**
+     * Whether the locale's encoding can represent these strings, so that the JDK passes them to a process unchanged.
+     */
     private static boolean canPass(Collection<String> words) {
         for (String word : words) {
             if (!isAscii(word) && !nativeCharset().newEncoder().canEncode(word)) {
@@ -139,7 +141,10 @@ record ChildCommand(List<String> words, @Nullable String element, Map<String, St
         return true;
     }
 
-    /** Returns a shell command in ASCII that decodes arguments and variables and executes the command. */
+    /**
+     * Returns an ASCII-only shell command that decodes the arguments and variables from octal escapes and then executes
+     * the command.
+     */
     private List<String> throughShell() throws IOException {
         requireExecutable(words.get(0));
         StringBuilder script = new StringBuilder();
@@ -160,7 +165,7 @@ record ChildCommand(List<String> words, @Nullable String element, Map<String, St
             String octal = Integer.toOctalString(b & 0xFF);
             script.append('\\').append("000", 0, 3 - octal.length()).append(octal);
         }
-        // The full stop protects trailing newlines, which a shell would drop.
+        // The appended dot protects trailing newlines, which command substitution would strip.
         script.append(".'); ").append(variable).append("=${").append(variable).append("%.}\n");
     }
 

@@ -13,18 +13,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Configures the client library from the command's settings.
  *
- * @param pid the process that users see as flom
- * @param mark identifies this run as the task of its lock requests
+ * @param pid the id of the process that users see as flom
+ * @param mark a unique value that names this run for deadlock detection
  */
 record ClientFactory(CommandSettings settings, CommandContext context, long pid, String mark) {
     private static final Duration TRY_TIMEOUT = Duration.ofSeconds(30);
 
-    /** @param program the name that other clients see; null if the client takes no lock */
+    /**
+     * Creates a client.
+     *
+     * @param program the program name that other clients see, or null if the client acquires no lock
+     */
     FlomClient open(@Nullable String program, CommandTrace trace) {
         return new FlomClient(clientSettings(program), trace);
     }
 
-    /** Returns the prefix of this user's processes on this host in the server's listings. */
+    /** Returns the {@code user@host} prefix with which this user's processes appear in the server's listings. */
     String user() {
         String process = String.valueOf(clientSettings("flom").process());
         return process.substring(0, process.indexOf(' ') + 1);

@@ -6,12 +6,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Environment in which the command runs.
+ * The environment in which flom runs. Tests replace it.
  *
- * @param tempDirectory directory of a local server's default socket
- * @param runDirectory directory in which a service of systemd writes files
- * @param systemConfigs configuration files of the system; the first existing one is read
- * @param ownsProcess whether flom may receive the signals of this process; false within another program
+ * @param tempDirectory the directory of a local server's default socket
+ * @param runDirectory the runtime directory of the systemd service
+ * @param systemConfigs the system-wide configuration files, of which the first existing one is read
+ * @param ownsProcess whether flom may handle the signals of this process; false if it is embedded in another
+ *     program
  */
 record CommandContext(
         Map<String, String> environment,
@@ -22,15 +23,19 @@ record CommandContext(
         List<Path> systemConfigs,
         Output output,
         boolean ownsProcess) {
-    /** Replaces bytes that Java cannot decode. */
+    /** The Unicode replacement character, which Java substitutes for bytes that it cannot decode. */
     private static final char NO_TEXT = '\uFFFD';
 
-    /** @throws InvalidPathException if this locale cannot decode the name of the home directory */
+    /**
+     * Returns the context of the current process.
+     *
+     * @throws InvalidPathException if the locale cannot decode the name of the home directory
+     */
     static CommandContext ofProcess() {
         Map<String, String> environment = System.getenv();
         String home = environment.get("HOME");
         if (home != null && home.indexOf(NO_TEXT) >= 0) {
-            // The decoded name is another directory, so the user's configuration would be skipped silently.
+            // The garbled path names another directory, so the user's configuration would be skipped silently.
             throw new InvalidPathException(home, "bytes that are no text");
         }
         return new CommandContext(

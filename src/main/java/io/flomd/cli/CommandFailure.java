@@ -2,7 +2,7 @@ package io.flomd.cli;
 
 import org.jspecify.annotations.Nullable;
 
-/** Ends the command with an exit status and messages. */
+/** Makes flom print an error message and exit with a given status. */
 final class CommandFailure extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -26,12 +26,15 @@ final class CommandFailure extends Exception {
         this.isNoServer = isNoServer;
     }
 
-    /** Exit status 99 with this line on stderr. */
+    /** Creates a failure with exit status 99 and this line on stderr. */
     static CommandFailure error(String errLine) {
         return error(null, errLine);
     }
 
-    /** Exit status 99 with these lines on stdout and stderr, where scripts for FLoM expect them. */
+    /**
+     * Creates a failure with exit status 99 and a line each on stdout and stderr, where scripts written for FLoM expect
+     * them.
+     */
     static CommandFailure error(@Nullable String outLine, @Nullable String errLine) {
         return new CommandFailure(ExitStatus.GENERIC_ERROR, outLine, null, errLine, false);
     }
@@ -44,12 +47,12 @@ final class CommandFailure extends Exception {
         return new CommandFailure(exitStatus, null, null, errLine, false);
     }
 
-    /** Adds an explanation before the line on stderr: what happened, to what and where. */
+    /** Returns a copy that prints an explanation before the line on stderr. */
     CommandFailure because(String newReason) {
         return new CommandFailure(exitStatus, outLine, newReason, errLine, isNoServer);
     }
 
-    /** Returns a copy for the case that no server answers. */
+    /** Returns a copy with this exit status that is marked as caused by an unreachable server. */
     CommandFailure asNoServer(int status) {
         return new CommandFailure(status, outLine, reason, errLine, true);
     }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The command line, split into options and the command to run.
  *
- * <p>The command begins after {@code --} or at the first word that is not an option. An option's value is attached
- * ({@code -p3115}, {@code --unicast-port=3115}) or is the next word, even if that begins with a dash.
+ * <p>The command begins after {@code --} or at the first word that is not an option. An option's value is either
+ * attached ({@code -p3115}, {@code --unicast-port=3115}) or the next word, even if that word begins with a dash.
  */
 final class CommandLine {
     /** The longest time that any server accepts: one year. */
@@ -35,7 +35,11 @@ final class CommandLine {
         this.args = args;
     }
 
-    /** @throws CommandFailure if an option is unknown, or its value is missing or not the number that it must be */
+    /**
+     * Parses the arguments.
+     *
+     * @throws CommandFailure if an option is unknown, lacks its value, or has an invalid number
+     */
     static CommandLine parse(String... args) throws CommandFailure {
         CommandLine line = new CommandLine(args);
         line.parseOptions();
@@ -96,7 +100,7 @@ final class CommandLine {
                 add(option, spelling, null);
                 continue;
             }
-            // A file name may begin with an equals sign.
+            // Reject -x=VALUE, except for paths, which may really begin with an equals sign.
             if (word.startsWith("=", i + 1) && option.argument != Argument.FILE && option.argument != Argument.DIR) {
                 throw failure(spelling + " takes its value without an equals sign: " + spelling + " "
                         + word.substring(i + 2));
@@ -124,7 +128,10 @@ final class CommandLine {
         return word;
     }
 
-    /** Whether no later check would notice that the option has consumed the next option as its value. */
+    /**
+     * Whether the option accepts any text. If its value is missing, such an option would silently consume the next
+     * option.
+     */
     private static boolean takesAnyText(Option option) {
         return option == Options.SOCKET_NAME
                 || option == Options.REASON
@@ -165,7 +172,10 @@ final class CommandLine {
         return CommandFailure.error("option parsing failed: " + EscapedText.of(reason));
     }
 
-    /** Reads milliseconds in C notation, or a time with a {@linkplain TimeWithUnit unit}; null for other words. */
+    /**
+     * Parses a number of milliseconds in C notation, or a time with a {@linkplain TimeWithUnit unit}. Returns null if
+     * the word is neither.
+     */
     static @Nullable Long millis(String word) {
         Long bare = CInteger.parse(word);
         if (bare != null) {
@@ -197,14 +207,14 @@ final class CommandLine {
         return last(option) != null;
     }
 
-    /** Returns the last value as the user wrote it; null if there is none. */
+    /** Returns the option's last value as the user wrote it, or null if there is none. */
     @Nullable
     String text(Option option) {
         Given last = last(option);
         return last == null ? null : last.value;
     }
 
-    /** Returns all values as the user wrote them. */
+    /** Returns the values of all occurrences of the option, as the user wrote them. */
     List<String> texts(Option option) {
         List<String> values = new ArrayList<>();
         for (Given one : given) {

@@ -21,8 +21,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Effective configuration of one run. Values of files replace defaults, and values of the command line replace both.
- * Not thread-safe.
+ * The effective configuration of one run. Configuration files override the defaults, and the command line overrides
+ * both. Not thread-safe.
  */
 final class CommandSettings {
     /** What happens to the command when its lock is lost. */
@@ -31,7 +31,7 @@ final class CommandSettings {
         CONTINUE
     }
 
-    /** After which results of the command {@code --keep} applies. */
+    /** Whether {@code --keep} always applies, or only if the command succeeds. */
     enum KeepIf {
         ALWAYS,
         SUCCESS
@@ -43,7 +43,7 @@ final class CommandSettings {
         RUN
     }
 
-    /** The command line, for what files cannot set. */
+    /** The command line, from which options without a configuration key are read directly. */
     final CommandLine line;
 
     final Action action;
@@ -63,7 +63,7 @@ final class CommandSettings {
     /** {@link #resourceNames} as the user wrote them. */
     List<String> typedNames = List.of(DEFAULT_RESOURCE);
 
-    /** The locks of {@link #resourceNames}; set by {@link #complete}. */
+    /** One lock for each of {@link #resourceNames}, with its mode and quantity. Set by {@link #complete}. */
     List<NamedLocks.Lock> locks = List.of();
 
     int resourceTimeoutMillis = -1;
@@ -72,10 +72,13 @@ final class CommandSettings {
     boolean resourceCreate = true;
     int resourceIdleLifespanMillis;
     boolean nameHint = true;
-    /** Exit statuses that the command line chooses. */
+    /** The exit statuses that {@code --status} and {@code --busy-status} override. */
     final Map<ExitCase, Integer> statuses = new EnumMap<>(ExitCase.class);
 
-    /** Whether to print who has the lock during the wait; null to do so only where people read it. */
+    /**
+     * Whether to print the lock's holder while waiting. If null, this depends on whether a person is likely to read
+     * stderr.
+     */
     @Nullable
     Boolean progress;
 
@@ -109,7 +112,7 @@ final class CommandSettings {
     int keepaliveIntervalSeconds = 10;
     int keepaliveProbes = 6;
     int reconnectTimeoutMillis = 120_000;
-    /** Whether to search for a server during {@link #reconnectTimeoutMillis} if there is none. */
+    /** Whether to keep retrying for {@link #reconnectTimeoutMillis} if no server is reachable at first. */
     boolean looksForServer = true;
 
     int heartbeatMillis = 20_000;
@@ -125,7 +128,7 @@ final class CommandSettings {
 
     boolean tlsCheckPeerId;
 
-    /** Misspelled TLS key of a configuration file; null if there is none. */
+    /** A misspelled TLS key that was found in a configuration file, or null. */
     @Nullable
     String unknownTlsKey;
 
@@ -136,7 +139,7 @@ final class CommandSettings {
     KillMode killMode = KillMode.ALL;
     int killAfterMillis = 5000;
 
-    /** Time for which the lock outlives the last heartbeat; 0 frees it when the connection ends. */
+    /** The time to live of the lease. With 0 there is no lease, and the lock is released when the connection closes. */
     int leaseMillis;
     /** Maximum time for which {@code --take} holds the lock. */
     int takeMillis;
@@ -169,7 +172,10 @@ final class CommandSettings {
         return exitCase.status(statuses);
     }
 
-    /** Sets valid names and returns null; otherwise returns what is wrong with the first invalid one. */
+    /**
+     * Sets the resource names if all are valid, and returns null. Otherwise returns what is wrong with the first
+     * invalid one.
+     */
     @Nullable
     String setResourceNames(Collection<String> names) {
         List<ResourceName> valid = new ArrayList<>();
@@ -185,7 +191,7 @@ final class CommandSettings {
         return null;
     }
 
-    /** Returns the first name, which messages about all of them use. */
+    /** Returns the first resource name. Messages use it to refer to the whole request. */
     ResourceName resourceName() {
         return resourceNames.get(0);
     }
@@ -203,12 +209,12 @@ final class CommandSettings {
         return UserInputName.mistake(name);
     }
 
-    /** Returns the name that a lock request with this text uses. */
+    /** Returns the resource name that locking this typed name would use, or the text itself if it is invalid. */
     static String shownName(String typed) {
         return mistakeIn(typed) == null ? UserInputName.of(typed).text() : typed;
     }
 
-    /** Returns null unless all three files are set, like the original. */
+    /** Returns the TLS settings. As in FLoM, the result is null unless all three files are set. */
     @Nullable
     ClientTls tls() {
         if (tlsCertificate == null || tlsPrivateKey == null || tlsCaCertificate == null) {
@@ -276,9 +282,9 @@ final class CommandSettings {
         return resourceNames.stream().noneMatch(name -> NamedLocks.supports(name, option));
     }
 
-    /** Prints a warning of FLoM. */
+    /** Prints FLoM's warning about an option that the resource type does not support. */
     private void warn(Output output, String what) {
-        // FLoM counts the types from 1, in the same order.
+        // FLoM numbers the resource types from 1, in the order of this enum.
         int typeNumber = List.of(ResourceType.values()).indexOf(resourceName().type()) + 1;
         output.warning("This resource type (" + typeNumber + ") " + what + " will be ignored");
     }

@@ -18,9 +18,10 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prints network events for {@code --verbose} and {@code FLOM_TRACE_MASK}, in the original's format.
+ * Prints network events for {@code --verbose} and {@code FLOM_TRACE_MASK}, in the format of the original FLoM command.
  *
- * <p>Bit 0x8 of the mask traces discovery and connection, bit 0x80 every message. Other bits have no effect.
+ * <p>Bit 0x8 of the mask traces discovery and connections, and bit 0x80 traces every message. Other bits have no
+ * effect.
  */
 final class CommandTrace implements ClientObserver {
     private static final int CLIENT = 0x8;
@@ -44,7 +45,10 @@ final class CommandTrace implements ClientObserver {
         this.file = open(settings, output);
     }
 
-    /** Whether people seem to read stderr during the wait. Cron would send it by mail. */
+    /**
+     * Whether to print progress while waiting. By default this happens only on a terminal or in CI, because cron would
+     * mail the output.
+     */
     private static boolean showsProgress(CommandSettings settings, CommandContext context) {
         if (settings.progress != null) {
             return settings.progress;
@@ -87,7 +91,11 @@ final class CommandTrace implements ClientObserver {
         }
     }
 
-    /** @param name of a function of the original client */
+    /**
+     * Traces a step of the client.
+     *
+     * @param name the corresponding function of the original FLoM client, without its prefix
+     */
     void step(String name) {
         trace(CLIENT, "flom_client_" + name);
     }
@@ -106,7 +114,7 @@ final class CommandTrace implements ClientObserver {
         String line = "flom: resource '" + request.resource() + "': waiting"
                 + (holder == null ? "" : " for " + EscapedText.of(holder))
                 + (position == 0 ? "" : ", number " + position + " in the queue");
-        // The thread of the connection must not block if stderr is a full pipe.
+        // Print on another thread, because the connection's reader thread must not block if stderr is a full pipe.
         output.startErr(line);
     }
 
@@ -147,7 +155,7 @@ final class CommandTrace implements ClientObserver {
         }
     }
 
-    /** Formats a socket address like the original: family, port, IPv4 address, padding. */
+    /** Formats a socket address as the original FLoM client dumps it: family, port, IPv4 address and padding. */
     private static String bytes(int port, byte[] address) {
         ByteBuffer bytes = ByteBuffer.allocate(16).put((byte) AF_INET).put((byte) 0);
         return HexFormat.ofDelimiter(" ")

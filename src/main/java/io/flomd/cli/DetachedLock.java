@@ -8,14 +8,17 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
-/** A lock that {@code flom --take} acquires and {@code flom --release-key=KEY} releases. */
+/**
+ * A lock that outlives the flom process: {@code --take} acquires it, {@code --extend} changes its expiry, and
+ * {@code --release-key} releases it.
+ */
 record DetachedLock(FlomClient client, CommandSettings settings, CommandContext context) {
     private static final Pattern KEY = Pattern.compile("[A-Za-z0-9_-]{22,64}");
 
     /**
      * Closes the client but keeps its locks.
      *
-     * @return the lock's key, followed by a blank and each element
+     * @return the line that {@code --take} prints: the key, followed by any elements, separated by spaces
      */
     static String leave(FlomClient client, HeldLock lock, int millis) {
         StringBuilder line = new StringBuilder(client.leave(Duration.ofMillis(millis)));
@@ -25,7 +28,11 @@ record DetachedLock(FlomClient client, CommandSettings settings, CommandContext 
         return line.toString();
     }
 
-    /** @param value output of {@code --take}, an equals sign, and a time from now */
+    /**
+     * Runs {@code --extend} and returns the exit status.
+     *
+     * @param value {@code KEY=TIME}, where the key is the output of {@code --take}
+     */
     int extend(String value) throws CommandFailure, InterruptedException {
         int equals = value.lastIndexOf('=');
         String time = value.substring(equals + 1);
@@ -39,14 +46,18 @@ record DetachedLock(FlomClient client, CommandSettings settings, CommandContext 
         return retry(() -> client.extend(key, Duration.ofMillis(millis)));
     }
 
-    /** @param line output of {@code --take} */
+    /**
+     * Runs {@code --release-key} and returns the exit status.
+     *
+     * @param line the output of {@code --take}
+     */
     int release(String line) throws CommandFailure, InterruptedException {
         String key = key("--release-key", line);
         return retry(() -> client.release(key));
     }
 
     /**
-     * Repeats a change while no server is available, for as long as {@code --take} would.
+     * Applies a change to the lock, and retries during an outage for as long as {@code --take} would.
      *
      * @param change returns whether the lock was still held
      */
@@ -68,7 +79,11 @@ record DetachedLock(FlomClient client, CommandSettings settings, CommandContext 
         }
     }
 
-    /** @param source the option or variable that has the line */
+    /**
+     * Extracts and validates the key from the output of {@code --take}.
+     *
+     * @param source the option or variable that supplied the line, for error messages
+     */
     static String key(String source, String line) throws CommandFailure {
         String key = line.strip().split(" ", 2)[0];
         if (!KEY.matcher(key).matches()) {

@@ -21,7 +21,11 @@ final class ExecFailure {
 
     private ExecFailure() {}
 
-    /** @param path directories of programs, separated by colons */
+    /**
+     * Explains why a program cannot be executed.
+     *
+     * @param path the value of {@code PATH}
+     */
     static String reason(String word, String path) {
         if (word.indexOf('/') >= 0) {
             return reason(new File(word), word)
@@ -55,7 +59,7 @@ final class ExecFailure {
         return "the system cannot execute '" + name + "'" + mistakeInFirstLine(file);
     }
 
-    /** Returns the error in a script's first line; empty if there is none. */
+    /** Describes what is wrong with a script's {@code #!} line. The result is empty if nothing is. */
     private static String mistakeInFirstLine(File file) {
         String line;
         try (InputStream in = new FileInputStream(file)) {

@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A case for which {@code --status} chooses the exit status. */
+/** An outcome whose exit status the user can override with {@code --status}. */
 enum ExitCase {
     BUSY(ExitStatus.RESOURCE_BUSY),
     /** No server answered, and the command did not run. */
@@ -14,7 +14,7 @@ enum ExitCase {
     REPLACED(ExitStatus.REPLACED),
     /** {@code --show NAME}: a client has the lock. */
     HELD(ExitStatus.OK),
-    /** {@code --show NAME}: only {@code --keep} blocks the lock. */
+    /** {@code --show NAME}: the lock has no holder, but is still blocked by {@code --keep}. */
     KEPT(ExitStatus.OK),
     FREE(ExitStatus.OK);
 
@@ -29,9 +29,9 @@ enum ExitCase {
     }
 
     /**
-     * Reads a list such as {@code busy=0,no-server=75}.
+     * Parses a list such as {@code busy=0,no-server=75} into the map.
      *
-     * @return the first part that is invalid; null if there is none
+     * @return the first invalid entry, or null if all are valid
      */
     static @Nullable String read(String list, Map<ExitCase, Integer> chosen) {
         for (String part : list.split(",", -1)) {

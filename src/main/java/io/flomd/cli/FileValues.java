@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Values of a flom.conf. */
+/** Applies the values of a flom.conf file to the settings. */
 final class FileValues extends SettingValues {
     private final FlomConf conf;
 

@@ -19,14 +19,21 @@ public final class FlomCommand {
     private final CommandContext context;
     private final @Nullable Launcher launcher;
     private final Output output;
-    /** Identifies this run: in the environment of its processes, and as the task of its lock requests. */
+    /**
+     * A unique value for this run. It marks the environment of the command's processes, and names the task for deadlock
+     * detection.
+     */
     private final String mark;
 
     FlomCommand(CommandContext context) {
         this(context, null);
     }
 
-    /** @param launcher null if this process itself runs the command */
+    /**
+     * Creates the command.
+     *
+     * @param launcher the script that runs the locked command, or null if this JVM runs it
+     */
     FlomCommand(CommandContext context, @Nullable Launcher launcher) {
         this.context = context;
         this.launcher = launcher;
@@ -34,7 +41,10 @@ public final class FlomCommand {
         this.mark = ProcessTree.newMark(process());
     }
 
-    /** Returns the id of the process that users see as flom: the script, or else this JVM. */
+    /**
+     * Returns the id of the process that users see as flom: the launcher script if there is one, and otherwise this
+     * JVM.
+     */
     private long process() {
         return launcher == null ? ProcessHandle.current().pid() : launcher.script();
     }
@@ -46,7 +56,7 @@ public final class FlomCommand {
         if (launcher != null) {
             launcher.end(status);
         }
-        // Faster than an orderly exit, and nothing is left to do.
+        // halt() is faster than exit(), and no shutdown hook has anything left to do.
         Runtime.getRuntime().halt(status);
     }
 
@@ -60,7 +70,7 @@ public final class FlomCommand {
                                     + "' has bytes or characters that this locale does not know; LC_ALL=C.UTF-8 knows every character");
             return ExitStatus.GENERIC_ERROR;
         } catch (RuntimeException | Error e) {
-            // The JVM would exit with 1 after this exception, like many commands.
+            // An uncaught exception would exit with status 1, which could be mistaken for the command's own status.
             e.printStackTrace();
             return ExitStatus.GENERIC_ERROR;
         }
@@ -82,7 +92,7 @@ public final class FlomCommand {
         String[] given = context.ownsProcess() ? RawArguments.of(args) : args;
         CommandLine line = CommandLine.parse(given);
         int wordsBefore = given.length - line.words().size();
-        // The script passes the words of the command on as they are.
+        // The launcher script passes the command's arguments on unchanged, so only flom's own must be valid UTF-8.
         RawArguments.requireText(given, launcher == null ? given.length : wordsBefore);
         if (line.has(Options.HELP) || line.has(Options.HELP_ALL)) {
             output.out(line.has(Options.HELP_ALL) ? Help.all() : Help.common());
@@ -131,7 +141,7 @@ public final class FlomCommand {
 
     private int show(CommandSettings settings, ServiceHttp http) throws CommandFailure, InterruptedException {
         CommandLine line = settings.line;
-        // Another option may stand between --show and the name.
+        // The name is parsed as a plain word if another option separates it from --show.
         String typed =
                 line.words().isEmpty() ? line.text(Options.SHOW) : line.words().get(0);
         String name = typed == null ? null : CommandSettings.shownName(typed);
@@ -238,7 +248,10 @@ public final class FlomCommand {
         }
     }
 
-    /** Returns null if no server is reachable, and the command may run without a lock. */
+    /**
+     * Acquires the lock. Returns null if no server is reachable and {@code --without-server=run} lets the command run
+     * without it.
+     */
     private @Nullable HeldLock acquireIfPossible(LockRequester requester, CommandSettings settings, CommandTrace trace)
             throws CommandFailure, InterruptedException {
         try {
@@ -274,7 +287,7 @@ public final class FlomCommand {
         return new ClientFactory(settings, context, process(), mark);
     }
 
-    /** Returns the program name for other clients, without arguments, which may be secret. */
+    /** Returns the program name that other clients see. Arguments are omitted, because they may be secret. */
     private static String programOf(List<String> words) {
         String path = words.get(0);
         return path.substring(path.lastIndexOf('/') + 1);

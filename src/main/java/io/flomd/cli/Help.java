@@ -8,7 +8,7 @@ final class Help {
     /** The column at which descriptions begin. */
     private static final int INDENT = 31;
 
-    /** The options of {@code --help}. */
+    /** The options that {@code --help} lists. {@code --help-all} lists all of them. */
     static final List<Option> COMMON = List.of(
             Options.RESOURCE_NAME,
             Options.LOCK_MODE,
@@ -97,7 +97,7 @@ final class Help {
         };
     }
 
-    /** Appends an option and its description, which is wrapped at blanks other than no-break spaces. */
+    /** Appends an option and its description. The description is wrapped at spaces, but not at no-break spaces. */
     private static void append(StringBuilder text, String usage, String description) {
         StringBuilder line = new StringBuilder("  ").append(usage);
         if (line.length() + 2 > INDENT) {

@@ -9,17 +9,19 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * HTTPS to a service on this host. Its certificate names it as other hosts know it, and is often of an authority that
- * Java does not know. What is sent stays on this host, so any certificate will do, as none is needed for HTTP.
+ * TLS settings for HTTPS to a service on this host, which accept any certificate.
+ *
+ * <p>The service's certificate usually names its public host and comes from a private authority, so verification would
+ * fail. The traffic never leaves this host, so this is no less safe than plain HTTP.
  */
 final class HostTls {
     private HostTls() {}
 
-    /** Returns settings for connections that check neither the authority nor the name of a certificate. */
+    /** Returns an SSL context that verifies neither the issuer nor the host name of a certificate. */
     static SSLContext anyCertificate() {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            // Java leaves the check of the name to trust managers of this kind.
+            // Java delegates host name verification to an X509ExtendedTrustManager, so this disables it too.
             context.init(null, new TrustManager[] {new AnyCertificate()}, null);
             return context;
         } catch (GeneralSecurityException e) {

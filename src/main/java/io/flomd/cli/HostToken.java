@@ -18,8 +18,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the operator token that a service on this host writes to a file for its own user. The file must belong to the
- * user who listens on the service's address. Otherwise another user could plant a file or receive the token.
+ * Finds the operator token that a service on this host writes to a file that only its own user can read.
+ *
+ * <p>The file must belong to the user who listens on the service's address. Otherwise another local user could plant a
+ * token file, or could listen on the port and receive the real token.
  */
 final class HostToken {
     private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9_-]{43}");
@@ -29,7 +31,7 @@ final class HostToken {
 
     private HostToken() {}
 
-    /** Returns the token of the service with this HTTP address; null if this user has none. */
+    /** Returns the token of the service at this HTTP address, or null if the current user cannot read one. */
     static @Nullable String of(InetAddress address, int port, CommandContext context) {
         Integer listener = ListeningUser.at(address, port);
         for (Path folder : folders(context)) {
@@ -45,18 +47,25 @@ final class HostToken {
         return null;
     }
 
-    /** Returns the directories for tokens: the one that systemd creates, and those of users. */
+    /**
+     * Returns the directories that may contain a token: that of the systemd service, and those of servers that users
+     * have started.
+     */
     private static List<Path> folders(CommandContext context) {
         List<Path> folders = new ArrayList<>(List.of(context.runDirectory()));
         try (DirectoryStream<Path> ofUsers = Files.newDirectoryStream(context.tempDirectory(), "flomd-*")) {
             ofUsers.forEach(folders::add);
         } catch (IOException unreadable) {
-            // There are no such directories.
+            // Without a readable temporary directory, only the systemd directory is searched.
         }
         return folders;
     }
 
-    /** @param listener user id; null if unknown, and then the file must belong to the calling user */
+    /**
+     * Whether the file is a private, regular file of the expected user.
+     *
+     * @param listener the id of the user who listens on the port; if null, the file must belong to the current user
+     */
     private static boolean isOf(@Nullable Integer listener, String login, Path file) throws IOException {
         PosixFileAttributes attributes =
                 Files.readAttributes(file, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);

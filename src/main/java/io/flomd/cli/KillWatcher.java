@@ -9,19 +9,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Terminates the command if this process is killed, by a user or by the kernel when memory is short.
+ * Terminates the command if this JVM is killed, for example with SIGKILL or by the OOM killer.
  *
- * <p>The watcher is a shell in its own session that reads a pipe from this process. If the pipe ends without a line,
- * the shell executes {@link LostCommand}.
+ * <p>The watcher is a shell in its own session that reads from a pipe to this process. If the pipe closes before a line
+ * arrives, the shell executes {@link LostCommand}.
  */
 record KillWatcher(OutputStream pipe) {
     private static final String SETSID = "/usr/bin/setsid";
     private static final String SCRIPT = "trap '' HUP INT QUIT TERM USR1 USR2 ALRM PIPE; read -r line || exec \"$@\"";
 
     /**
-     * Returns null if the command has ended, or the system has no {@code /proc} or no shell.
+     * Starts a watcher. Returns null if the command has already exited, or the system has no {@code /proc} or no shell.
      *
-     * @param mark value in the environment of the command's processes
+     * @param mark the value that marks the environment of the command's processes
      */
     static @Nullable KillWatcher start(long command, String mark, Termination termination) {
         String startTime = ProcessTree.startTime(command);
@@ -55,7 +55,7 @@ record KillWatcher(OutputStream pipe) {
         try (pipe) {
             pipe.write('\n');
         } catch (IOException killed) {
-            // The watcher was killed.
+            // The watcher was killed, so there is nothing to stop.
         }
     }
 }

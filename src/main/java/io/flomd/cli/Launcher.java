@@ -19,27 +19,30 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connection to the {@code flom} script, which started this JVM and runs the command. Only a shell can pass arguments,
- * variables, descriptors and signals on unchanged.
+ * The connection to the launcher script: the {@code flom} shell script that started this JVM and that runs the locked
+ * command. Only a shell can pass arguments, variables, file descriptors and signals to the command unchanged.
  *
- * <p>Lines from the script arrive on standard input; lines to the script go to a descriptor that it names. If one side
- * is killed, the other reads the end of its pipe. Lines from the script:
+ * <p>The two sides exchange lines. Those from the script arrive on standard input, and those to the script go to a
+ * descriptor that it names. If one side is killed, the other reads end-of-file. The script sends:
  *
  * <ul>
- *   <li>{@code pid PID}: the command runs
+ *   <li>{@code pid PID}: the command has started
  *   <li>{@code signal NAME}: the script received a signal
- *   <li>{@value #SIGNAL_TO_ALL} {@code NAME}: the script's guard received it too, so it was sent to the whole process
- *       group or systemd unit
+ *   <li>{@value #SIGNAL_TO_ALL} {@code NAME}: the script's guard, a helper process, received the signal too, so it
+ *       was sent to the whole process group or systemd unit
  *   <li>{@code unable}: the command cannot be executed; sent before {@code pid} or {@code end}
- *   <li>{@code [1] …}: the shell's report on a job
- *   <li>{@code end STATUS [BEFORE]}: the command ended; {@code BEFORE} is the previous status if a signal interrupted
- *       the shell's wait
+ *   <li>{@code [1] …}: the shell's job status line
+ *   <li>{@code end STATUS [BEFORE]}: the command has exited; {@code BEFORE} is the previous status if a signal
+ *       interrupted the shell's {@code wait}
  * </ul>
  *
- * <p>Lines to the script: see {@link #start}, and {@code exit STATUS} or {@code die SIGNAL} at the end. Thread-safe.
+ * <p>This class sends the lines in {@link #start}, and finally {@code exit STATUS} or {@code die SIGNAL}. Thread-safe.
  */
 final class Launcher implements Runnable, StartedCommand {
-    /** System property with the descriptor for lines to the script, a comma, and the script's process id. */
+    /**
+     * The system property that the script sets to {@code FD,PID}: the descriptor that it reads from, and its process
+     * id.
+     */
     private static final String PROPERTY = "flom.launcher";
 
     private static final String SIGNAL_TO_ALL = "everybody";
@@ -58,8 +61,8 @@ final class Launcher implements Runnable, StartedCommand {
     private boolean unable;
     private long command;
     /**
-     * Start time of the command's process, to detect a reused process id; null if the process ended too early to read
-     * it.
+     * The start time of the command's process, used to detect a reused process id. Null if the process exited before it
+     * could be read.
      */
     private @Nullable String commandStartTime;
 
@@ -73,9 +76,10 @@ final class Launcher implements Runnable, StartedCommand {
     }
 
     /**
-     * Simulates a script whose command succeeds at once. This uses all classes that a real run needs.
+     * Simulates a launcher script whose command succeeds immediately, so that a training run loads the same classes as
+     * a real one.
      *
-     * @param copy receives the lines to the script
+     * @param copy receives the lines that are sent to the script
      */
     static Launcher simulated(OutputStream copy) {
         SimulatedScript script = new SimulatedScript(copy);
@@ -107,7 +111,7 @@ final class Launcher implements Runnable, StartedCommand {
         }
     }
 
-    /** Returns null if no script started this JVM. */
+    /** Connects to the script that started this JVM. Returns null if it was started directly. */
     static @Nullable Launcher ofProcess() {
         String property = System.getProperty(PROPERTY);
         if (property == null) {
@@ -127,8 +131,8 @@ final class Launcher implements Runnable, StartedCommand {
     }
 
     /**
-     * Returns the first words of a command that is to receive signals. It would inherit that the script makes this JVM
-     * ignore them.
+     * Returns a command prefix that restores the default signal handling. The script makes this JVM ignore signals, and
+     * a child process would inherit that.
      */
     static List<String> receivingSignals() {
         return List.of(
@@ -138,7 +142,9 @@ final class Launcher implements Runnable, StartedCommand {
                 "sh");
     }
 
-    /** Makes this process run its shutdown hooks if the script ends before it runs the command. */
+    /**
+     * Makes this JVM run its shutdown hooks, instead of halting, if the script dies before it has started the command.
+     */
     synchronized void endInOrder() {
         endsInOrder = true;
     }
@@ -149,8 +155,10 @@ final class Launcher implements Runnable, StartedCommand {
     }
 
     /**
-     * @param ignored numbers of signals that the script must ignore
-     * @param newReceiver receives the script's other signals while the command runs
+     * Sets up signal handling in the script.
+     *
+     * @param ignored the numbers of the signals that the script must ignore
+     * @param newReceiver receives the other signals that reach the script while the command runs
      */
     void receive(List<Integer> ignored, SignalForwarding newReceiver) {
         for (int number : ignored) {
@@ -162,12 +170,12 @@ final class Launcher implements Runnable, StartedCommand {
     }
 
     /**
-     * Makes the script run the command, and waits until the command has started.
+     * Tells the script to run the command, and waits until it has started.
      *
-     * @param wordsBefore number of words before the command in the command line
-     * @param element last argument; null if there is none
-     * @param newTree processes of the command, which are terminated if the script or this process is killed
-     * @param terminates false if the command continues instead
+     * @param wordsBefore the number of flom's own arguments that precede the command
+     * @param element an argument to append, or null
+     * @param newTree the command's processes
+     * @param terminates whether those processes are terminated if the script or this JVM is killed
      * @throws IOException if the command cannot be executed
      */
     void start(
@@ -206,7 +214,9 @@ final class Launcher implements Runnable, StartedCommand {
         }
     }
 
-    /** Writes a value with line breaks on several lines. */
+    /**
+     * Encodes a value for the line protocol: each line break starts a continuation line with the prefix {@code more}.
+     */
     static String onLines(String value) {
         return value.replace("\n", "\nmore ");
     }
@@ -236,7 +246,10 @@ final class Launcher implements Runnable, StartedCommand {
         return status >= 0;
     }
 
-    /** Tells the script how to exit: like its command if this is the command's status, otherwise with this status. */
+    /**
+     * Tells the script to exit with this status. If it is the status of a command that a signal killed, the script
+     * kills itself with the same signal.
+     */
     void end(int exitStatus) {
         boolean dies;
         synchronized (this) {
@@ -250,7 +263,7 @@ final class Launcher implements Runnable, StartedCommand {
         try {
             lines.write((line + "\n").getBytes(charset));
         } catch (IOException scriptIsGone) {
-            // The reading thread notices the script's end.
+            // The reader thread notices that the script has exited.
         }
     }
 
@@ -265,7 +278,7 @@ final class Launcher implements Runnable, StartedCommand {
                 accept(line);
             }
         } catch (IOException | RuntimeException | Error e) {
-            // Treat a failure like the end of the script. Otherwise flom would not notice the end of the command.
+            // Treat any failure as the death of the script. Otherwise flom would wait for the command forever.
         }
         onEnd();
     }
@@ -284,7 +297,7 @@ final class Launcher implements Runnable, StartedCommand {
 
     private synchronized void onStart(long pid) {
         command = pid;
-        // A later process with the same id has another parent.
+        // Check the parent, because the command may have exited and its process id may have been reused.
         commandStartTime = ProcessTree.startTimeOfChild(pid, script);
         started = true;
         notifyAll();
@@ -324,9 +337,12 @@ final class Launcher implements Runnable, StartedCommand {
         notifyAll();
     }
 
-    /** Whether the command exited with this status. Only then does the shell's report contain the number. */
+    /**
+     * Whether the shell's job status line shows a normal exit with this status. After a signal, the line contains no
+     * status number.
+     */
     static boolean isExit(String state, int status) {
-        // After the job number and process id: a word, then the status in parentheses or after a blank.
+        // Skip the job number and the process id. The status follows a word, as in "Done(3)" or "Exit 3".
         StringTokenizer words = new StringTokenizer(state, " ()");
         for (int i = 0; words.hasMoreTokens(); i++) {
             if (words.nextToken().equals(Integer.toString(status)) && i >= 2) {
@@ -336,7 +352,7 @@ final class Launcher implements Runnable, StartedCommand {
         return false;
     }
 
-    /** Called when the script has ended. */
+    /** Called when the pipe from the script closes. If the command has not exited yet, the script was killed. */
     private void onEnd() {
         ProcessTree lostTree;
         boolean inOrder;
@@ -350,7 +366,7 @@ final class Launcher implements Runnable, StartedCommand {
             notifyAll();
         }
         if (lostTree == null) {
-            // No command runs yet. The end of this process also cancels a pending lock request.
+            // The command has not started yet. Exiting also withdraws any pending lock request.
             if (inOrder) {
                 Runtime.getRuntime().exit(ExitStatus.GENERIC_ERROR);
             }

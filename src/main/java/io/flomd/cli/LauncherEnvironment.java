@@ -11,16 +11,19 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Restores the environment that the script received. A shell drops variables with names that it cannot use, and adds
- * its own.
+ * Restores the environment with which the launcher script was started, so that the command inherits it unchanged. A
+ * shell drops variables whose names it cannot use, and adds its own.
  */
 final class LauncherEnvironment {
-    /** Variables that the script changes for this JVM only. Java's settings are meant for the command. */
+    /** Variables that the script changes only for this JVM. The user's Java options are meant for the command. */
     private static final List<String> OWN = List.of("LC_ALL", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
     private LauncherEnvironment() {}
 
-    /** Returns lines for the script that restore its original environment. Each character stands for one byte. */
+    /**
+     * Returns the lines that tell the script how to restore its original environment. Each character represents one
+     * byte.
+     */
     static List<String> differences(long script) {
         try {
             return differences(
@@ -31,7 +34,10 @@ final class LauncherEnvironment {
         }
     }
 
-    /** Skips variables that flom sets for the command. */
+    /**
+     * Compares two environments in the format of {@code /proc/PID/environ}, skipping the variables that flom sets
+     * itself.
+     */
     static List<String> differences(byte[] given, byte[] passedOn) {
         Map<String, String> wanted = variables(given);
         Map<String, String> actual = variables(passedOn);
@@ -39,7 +45,8 @@ final class LauncherEnvironment {
         for (Map.Entry<String, String> variable : wanted.entrySet()) {
             String name = variable.getKey();
             boolean differs = !variable.getValue().equals(actual.get(name));
-            // The script may use a shell variable of such a name, whose value would then reach the command.
+            // The script's own variables are lower case. It may have overwritten one of this name, so always restore
+            // it.
             boolean mayBeOfTheScript = name.equals(name.toLowerCase(Locale.ROOT));
             if (!isOurs(name) && (differs || mayBeOfTheScript)) {
                 lines.add("keep " + Launcher.onLines(name + "=" + variable.getValue()));

@@ -8,8 +8,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the options that need a lease into the settings, and refuses what a lease does not support. Commands without a
- * lease never load this class.
+ * Applies the options that need a lease to the settings, and rejects combinations that a lease does not support. A run
+ * without a lease never loads this class, which keeps its startup fast.
  */
 record LeaseOptions(CommandSettings settings, CommandLine line) {
     private static final int DEFAULT_LEASE_MILLIS = 30_000;
@@ -30,7 +30,7 @@ record LeaseOptions(CommandSettings settings, CommandLine line) {
         checkTimes(keep, hold);
         settings.keepMillis = keep;
         settings.holdMillis = hold;
-        // After --take no process renews the lease, so it must not outlast the lock.
+        // The lease must not be longer than the time of --take, because detaching from a lease can only extend it.
         settings.leaseMillis = settings.action == Action.TAKE ? Math.min(lease, take) : lease;
         settings.takeMillis = take;
     }
@@ -101,8 +101,8 @@ record LeaseOptions(CommandSettings settings, CommandLine line) {
     }
 
     /**
-     * Returns how long the lock outlives the command's time limit, so that no other client gets it before the command
-     * is gone.
+     * Returns the time needed to terminate the command. It is added to the hold time, so that the lock is held until
+     * the command's processes are gone.
      */
     private static long killingMillis(CommandSettings settings) {
         return settings.terminatesOnLoss() ? (long) settings.killAfterMillis + ProcessTree.KILL_LIMIT_MILLIS : 0;

@@ -9,10 +9,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the user who listens on a TCP address of this host, in the kernel's public tables. */
+/** Finds the user who listens on a local TCP address, by reading {@code /proc/net/tcp} and {@code /proc/net/tcp6}. */
 final class ListeningUser {
     private static final List<String> TABLES = List.of("/proc/net/tcp", "/proc/net/tcp6");
-    /** Columns of both tables, and the state of a listening socket. */
+    /** The column indexes in both tables, followed by the state code of a listening socket. */
     private static final int ADDRESS = 1;
 
     private static final int STATE = 3;
@@ -56,7 +56,10 @@ final class ListeningUser {
         }
     }
 
-    /** Parses four-byte words in native byte order. {@link InetAddress} turns mapped IPv6 addresses into IPv4. */
+    /**
+     * Parses an address that is written as 32-bit words in native byte order. {@link InetAddress} converts IPv4-mapped
+     * addresses to IPv4.
+     */
     private static @Nullable InetAddress address(String hex) {
         byte[] bytes = new byte[hex.length() / 2];
         for (int i = 0; i < bytes.length; i++) {

@@ -13,9 +13,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The service's answer to {@code GET /locks}. It may be very long, so only its beginning is kept. */
+/** The service's answer to {@code GET /locks}. It may be very long, so only its first entries are retained. */
 final class LockListing {
-    /** Maximum number of holders that are kept, and also of other entries. */
+    /** The maximum number of holders that are retained. The same limit applies separately to all other entries. */
     static final int MAX_ENTRIES = 1000;
 
     enum State {
@@ -28,10 +28,11 @@ final class LockListing {
     }
 
     /**
-     * A holder, a waiter or an unused resource. Absent texts are empty.
+     * A holder, a waiter or an unused resource. Missing values are empty strings.
      *
-     * @param client the client's process, or else its address
-     * @param time how long the lock has been held or awaited; for a kept lock, how long it remains so
+     * @param client the client's process description, or else its address
+     * @param time how long the lock has been held or awaited; for a lock in the state {@link State#KEPT}, how much
+     *     longer it stays blocked
      */
     record Entry(
             String resource,
@@ -63,7 +64,8 @@ final class LockListing {
         json.beginObject();
         while (json.hasNext()) {
             switch (json.readName()) {
-                // The service writes its time before the resources, so that they can be shown as they arrive.
+                // The service sends its current time before the resources, so durations can be computed while
+                // streaming.
                 case "at" -> listing.at = json.readString();
                 case "cutOffMillis" ->
                     listing.staleness =
@@ -140,7 +142,7 @@ final class LockListing {
         return entries;
     }
 
-    /** Returns the number of entries that were not kept. */
+    /** Returns the number of entries that were dropped because of {@link #MAX_ENTRIES}. */
     long omitted() {
         return omitted;
     }

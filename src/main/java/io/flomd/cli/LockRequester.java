@@ -50,7 +50,7 @@ final class LockRequester {
         }
     }
 
-    /** Takes the lock over. Other commands that the command starts run under it, instead of waiting for its end. */
+    /** Takes the lock over, and saves its key so that nested flom commands run under it instead of waiting for it. */
     private HeldLock takeOver() throws CommandFailure, InterruptedException {
         ServiceHttp.Answer operator = http.operator();
         HeldLock lock =
@@ -79,7 +79,11 @@ final class LockRequester {
         }
     }
 
-    /** @throws IllegalArgumentException if the options do not fit together */
+    /**
+     * Builds the lock request from the settings.
+     *
+     * @throws IllegalArgumentException if the options contradict each other
+     */
     private LockRequest request() throws CommandFailure {
         LockRequest request = request(settings.locks.get(0));
         for (NamedLocks.Lock lock : settings.locks.subList(1, settings.locks.size())) {
@@ -117,7 +121,7 @@ final class LockRequester {
                 : request.underKeyIfHeld(DetachedLock.key(SettingsReader.UNDER_VARIABLE, under));
     }
 
-    /** Returns the request for one lock, without the options, times and limits of the whole. */
+    /** Returns the request for one lock, without the timeout and the other options that apply to all locks. */
     private LockRequest request(NamedLocks.Lock lock) {
         LockRequest request = LockRequest.of(lock.name())
                 .withMode(lock.mode())

@@ -15,11 +15,30 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the command while the lock is held, then releases the lock. */
+/**
+ * Runs the user's command while the lock is held, and then releases the lock.
+ *
+ * <p>The guarantee is that no process of the command outlives the lock, unless {@code --on-lost=continue} allows it.
+ * Four things can threaten that:
+ *
+ * <ul>
+ *   <li>The lock is lost. The client calls {@link #accept}, which starts a {@link Terminator}.
+ *   <li>The time of {@code --hold} expires. {@link TimeLimit} starts the same terminator.
+ *   <li>flom receives a signal. {@link SignalForwarding} passes it on, and the lock is released only after all
+ *       processes of the command have exited.
+ *   <li>This JVM is killed. The launcher script, or else a {@link KillWatcher}, terminates the command.
+ * </ul>
+ *
+ * <p>The command's exit races with the first two. The monitor decides the race: once {@link #ended} is set, nothing is
+ * terminated, and once a terminator has started, flom reports its own status instead of the command's.
+ *
+ * <p>Messages about termination are printed on other threads, because stderr may be a full pipe. This class is on the
+ * startup path of every run, so it implements {@link Consumer} and extends {@link Thread} instead of using lambdas.
+ */
 final class LockedCommandRunner implements Consumer<LockLoss> {
-    /** Commands that end within this time are not worth a watcher. */
+    /** A {@link KillWatcher} is started only for commands that run longer than this. */
     private static final int UNWATCHED_MILLIS = 20;
-    /** Maximum wait for a reader of stderr. */
+    /** How long to wait for a message to be written, in case nothing reads from stderr. */
     private static final int READER_LIMIT_MILLIS = 1000;
 
     private final @Nullable HeldLock lock;
@@ -38,8 +57,10 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
     private volatile boolean timeOver;
 
     /**
+     * Creates a runner.
+     *
      * @param lock null if the command runs without a lock
-     * @param launcher null if this process itself runs the command
+     * @param launcher null if this JVM starts the command itself
      */
     LockedCommandRunner(
             @Nullable HeldLock lock,
@@ -78,21 +99,21 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
         try {
             status = supervise(process, started, signals);
         } catch (InterruptedException | RuntimeException | Error e) {
-            // The lock ends with this process, so the command must not outlive it.
+            // The lock is released when this process exits, so the command must not keep running.
             if (settings.terminatesOnLoss()) {
                 started.terminate();
             }
             throw e;
         }
         release(status);
-        // Printed without the lock, because stderr may be a full pipe.
+        // Print after the release, so that a full stderr pipe cannot keep the lock held.
         if (launcher != null && launcher.isUnable()) {
             printUnable(words);
         }
         return status;
     }
 
-    /** Waits until the command has ended or is terminated, and returns the exit status of flom. */
+    /** Waits until the command has exited or was terminated, and returns the exit status of flom. */
     private int supervise(StartedCommand process, ProcessTree started, SignalForwarding signals)
             throws InterruptedException {
         synchronized (this) {
@@ -146,8 +167,8 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
     }
 
     /**
-     * Waits for the command. If this process is killed, the script or a watcher terminates the command, unless it may
-     * continue without the lock.
+     * Waits for the command to exit. Without a launcher script, a {@link KillWatcher} guards it meanwhile, unless it
+     * may continue without the lock.
      */
     private int await(StartedCommand process) throws InterruptedException {
         if (launcher != null || !settings.terminatesOnLoss() || process.await(UNWATCHED_MILLIS)) {
@@ -177,7 +198,10 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
                 + "': the time of --hold is over; terminating the command");
     }
 
-    /** Terminates the command, unless it may go on; returns false if it has ended, or is terminated already. */
+    /**
+     * Prints the reason and starts to terminate the command, unless {@code --on-lost=continue} is set. Returns false if
+     * the command has already exited or is being terminated.
+     */
     private synchronized boolean terminate(String why) {
         ProcessTree known = tree;
         if (ended || known == null || terminator != null) {
@@ -193,7 +217,7 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
 
     private static final class Terminator extends UrgentThread {
         private final ProcessTree processes;
-        /** Whether some processes could not be killed; valid after this thread has ended. */
+        /** Whether some processes could not be killed. Valid after this thread has finished. */
         private volatile boolean failed;
 
         Terminator(ProcessTree processes) {
@@ -207,7 +231,7 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
         }
     }
 
-    /** Terminates the command when its maximum run time is over, unless it is interrupted before. */
+    /** A timer that terminates the command when the time of {@code --hold} expires. Interrupting it cancels it. */
     private final class TimeLimit extends Thread {
         TimeLimit() {
             super("flom-time-limit");
@@ -227,9 +251,9 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
     }
 
     /**
-     * Waits for the command's termination and message, if there are any.
+     * Records that the command has exited, and waits for any termination in progress and for its message.
      *
-     * @return whether the command was terminated by flom
+     * @return whether flom terminated the command
      */
     private boolean awaitTerminator() throws InterruptedException {
         Terminator started;

@@ -3,23 +3,23 @@ package io.flomd.cli;
 import java.util.Optional;
 
 /**
- * Terminates a command whose lock is free because the process that held it was killed. A shell that outlived that
- * process starts this program.
+ * A small program that terminates a command after the flom process that held its lock was killed. A shell that outlived
+ * that process starts it.
  */
 public final class LostCommand {
     private LostCommand() {}
 
     /**
-     * Returns when all processes of the command have ended or cannot be killed.
+     * Terminates the command, and returns when all its processes have exited or cannot be killed.
      *
-     * @param args process id of the command, its start time, the mark in the environment of its processes, and the
-     *     {@linkplain Termination#encode way to terminate them}
+     * @param args the command's process id, its start time, the mark in the environment of its processes, and the
+     *     {@linkplain Termination#encode encoded termination settings}
      */
     public static void main(String[] args) {
         ProcessTree tree = new ProcessTree(args[2], Termination.decode(args[3]));
         long number = Long.parseLong(args[0]);
         Optional<ProcessHandle> command = ProcessHandle.of(number);
-        // A later process with the same id has a later start time.
+        // Compare start times, because the process id may have been reused.
         if (command.isPresent() && args[1].equals(ProcessTree.startTime(number))) {
             tree.add(command.get());
         }

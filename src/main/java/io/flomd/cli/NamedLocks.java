@@ -11,12 +11,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns the values of {@code -l}, {@code -q} and {@code --element} to the names of a request.
+ * Assigns the values of {@code -l}, {@code -q} and {@code --element} to the resource names of a request.
  *
  * <p>An option that is given once applies to every name that supports it. An option that is given several times must
- * follow each of these names exactly once, and then applies to that name. Any other order is refused, because it can be
- * read in two ways: in {@code -l PR -r /a -l EX -r /b}, the first mode could be that of {@code /a}, or a default that
- * {@code /a} overrides. With a single name the last value counts, as in FLoM.
+ * follow each of these names exactly once, and then applies to that name. Any other order is refused as ambiguous: in
+ * {@code -l PR -r /a -l EX -r /b}, the mode of {@code /a} could be either. With a single name the last value counts, as
+ * in FLoM.
  */
 record NamedLocks(CommandSettings settings, Output output) {
     /** One lock of the request. */
@@ -65,7 +65,7 @@ record NamedLocks(CommandSettings settings, Output output) {
         if (isPerName(Options.ELEMENT)) {
             return own;
         }
-        // If no name is a set, the library refuses the element.
+        // If none of the names is a set, pass the element on anyway, so that the client library reports the error.
         boolean applies = supports(name, Options.ELEMENT) || supporters(Options.ELEMENT) == 0;
         return applies ? settings.line.text(Options.ELEMENT) : null;
     }
@@ -77,7 +77,9 @@ record NamedLocks(CommandSettings settings, Output output) {
         return settings.resourceNames.size() > 1 && values.size() > 1 && !isSameForAll;
     }
 
-    /** Returns the value that follows each name; all are null if the option has one value for the whole request. */
+    /**
+     * Returns the option's value for each name. All entries are null if the option has one value for the whole request.
+     */
     private List<@Nullable String> valuesByName(Option option) throws CommandFailure {
         List<@Nullable String> values = new ArrayList<>();
         if (!isPerName(option)) {

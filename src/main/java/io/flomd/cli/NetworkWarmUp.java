@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 
-/** Loads the JDK's network classes while options and settings are parsed, which takes about as long. */
+/**
+ * Loads the JDK's network classes in the background while the main thread parses the options. Both take about the same
+ * time.
+ */
 final class NetworkWarmUp extends Thread {
     private NetworkWarmUp() {
         super("flom-network-start");

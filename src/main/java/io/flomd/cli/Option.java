@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * {@link Options} declares all of them.
  */
 abstract sealed class Option {
-    /** What the value of an option is, for the help and for the completion of the shell. */
+    /** The kind of value that an option takes, used by the help and by shell completion. */
     enum Argument {
         NONE,
         NAME,
@@ -47,11 +47,11 @@ abstract sealed class Option {
 
     /** How the value of an option is given. */
     enum Syntax {
-        /** Attached, or as the next word. */
+        /** The value is attached, or is the next word. */
         REQUIRED,
-        /** Attached, or as the next word unless that begins with a dash. */
+        /** The value is optional. It is attached, or is the next word unless that begins with a dash. */
         OPTIONAL,
-        /** Attached or not at all, because the next word may be the command. */
+        /** The value is optional and must be attached, because the next word may be the command. */
         OPTIONAL_ATTACHED
     }
 
@@ -60,13 +60,13 @@ abstract sealed class Option {
     final String name;
     final char letter;
     final OptionGroup group;
-    /** Whether FLoM's command has this option. Such options keep FLoM's leniency and messages. */
+    /** Whether the original FLoM command has this option. Such options keep FLoM's lenient parsing and its messages. */
     final boolean isOfFlom;
 
     final Argument argument;
     final Syntax syntax;
     final String summary;
-    /** The value without the option, as users write it; empty if there is none. */
+    /** The default value as shown in the help; empty if there is none. */
     final String defaultValue;
 
     final @Nullable FlomConfKey key;
@@ -97,12 +97,12 @@ abstract sealed class Option {
         return List.of();
     }
 
-    /** Returns what stands for the value in the help, such as {@code TIME} or {@code yes|no}. */
+    /** Returns the placeholder for the value in the help, such as {@code TIME} or {@code yes|no}. */
     String placeholder() {
         return argument == Argument.WORD ? String.join("|", words()) : argument.placeholder;
     }
 
-    /** Returns the key in configuration files, for an option that has one. */
+    /** Returns the option's key in configuration files. Call this only for options that have one. */
     FlomConfKey requireKey() {
         return Objects.requireNonNull(key, name);
     }
@@ -124,14 +124,14 @@ abstract sealed class Option {
         }
     }
 
-    /** A 32-bit number, or a time whose milliseconds fit in one. */
+    /** An option whose value is a 32-bit number, or a time that fits in 32 bits of milliseconds. */
     static final class Int extends Option {
         private Int(Builder builder, Argument argument, String summary) {
             super(builder, argument, summary);
         }
     }
 
-    /** A time that only the server limits. */
+    /** An option whose value is a time that may exceed 32 bits of milliseconds. */
     static final class LongTime extends Option {
         private LongTime(Builder builder, String summary) {
             super(builder, Argument.TIME, summary);
@@ -149,7 +149,7 @@ abstract sealed class Option {
         }
     }
 
-    /** A constant of an enum, written in lower case. */
+    /** An option whose value is an enum constant, written in lower case. */
     static final class Choice<E extends Enum<E>> extends Option {
         private final E[] constants;
 
@@ -167,7 +167,7 @@ abstract sealed class Option {
             return words;
         }
 
-        /** Returns null if the word is not allowed. */
+        /** Returns the constant for this word, or null if there is none. */
         @Nullable
         E parse(String word) {
             int index = words().indexOf(word);
@@ -175,7 +175,9 @@ abstract sealed class Option {
         }
     }
 
-    /** Collects the properties of an option. The last call chooses its type. */
+    /**
+     * Collects the properties of an option. The final call, such as {@link #flag}, creates it and determines its type.
+     */
     static final class Builder {
         private final OptionGroup group;
         private final String name;
@@ -220,7 +222,7 @@ abstract sealed class Option {
             return usedBy(action);
         }
 
-        /** Replaces the actions of the option's group. */
+        /** Sets the actions that use the option, overriding the default of its group. */
         Builder usedBy(Action... values) {
             actions = List.of(values);
             return this;

@@ -20,8 +20,8 @@ enum OptionGroup {
     }
 
     /**
-     * Returns the actions that use the options of this group, unless an option names its own. The list is empty if all
-     * actions accept them: an alias or a wrapper script gives the server's address and TLS files to every call.
+     * Returns the actions that use the options of this group by default. An empty list means that all actions accept
+     * them, because aliases and wrapper scripts often pass the server's address and the TLS files to every invocation.
      */
     List<Action> actions() {
         if (this == LOCK || this == WAIT || this == LEASE) {

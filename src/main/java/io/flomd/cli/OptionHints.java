@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Suggests what to write after a mistake in the command line. It knows the habits of people who use {@code flock}. */
+/** Suggests corrections for mistakes in the command line, including those that users of {@code flock} tend to make. */
 final class OptionHints {
     private static final String SEE_HELP = "flom --help lists the options";
     private static final String TIMEOUT = "to limit the wait, write -o with a unit, as in -o 30s";
@@ -21,7 +21,11 @@ final class OptionHints {
 
     private OptionHints() {}
 
-    /** @param spelling an unknown option with its dashes */
+    /**
+     * Returns a hint for an unknown option.
+     *
+     * @param spelling the option as it was typed, with its dashes
+     */
     static String forUnknown(String spelling) {
         String equivalent = equivalent(spelling);
         if (equivalent != null) {
@@ -31,7 +35,7 @@ final class OptionHints {
         return similar.isEmpty() ? SEE_HELP : "did you mean " + String.join(" or ", similar) + "?";
     }
 
-    /** Translates an option of flock or another tool; null if it is not known. */
+    /** Returns the flom equivalent of an option of flock or a similar tool, or null if there is none. */
     private static @Nullable String equivalent(String spelling) {
         return switch (spelling) {
             case "-w", "--wait", "--timeout" -> TIMEOUT;
@@ -50,7 +54,7 @@ final class OptionHints {
         };
     }
 
-    /** Returns the options with the fewest typos, or else those whose names contain this one. */
+    /** Returns the options whose names are closest to the typed one, or else those whose names contain it. */
     private static List<String> similarTo(String typed) {
         String name = typed.toLowerCase(Locale.ROOT);
         List<String> closest = new ArrayList<>();
@@ -117,12 +121,16 @@ final class OptionHints {
                 : "the largest number for " + spelling + " is " + max;
     }
 
-    /** @param allowed describes the valid values */
+    /**
+     * Returns a hint for an invalid value.
+     *
+     * @param allowed describes the valid values
+     */
     static String forInvalidValue(CommandLine.Given given, String allowed) {
         return withFlockHabit(given.spelling() + " must be " + allowed, given.spelling());
     }
 
-    /** Adds what to write if the letter was meant as in flock, where it has another meaning. */
+    /** Appends a hint if the user may have meant the flock option with the same letter. */
     private static String withFlockHabit(String message, String spelling) {
         return switch (spelling) {
             case "-n" -> message + "; " + NO_WAIT;
@@ -132,7 +140,7 @@ final class OptionHints {
         };
     }
 
-    /** Explains a time without a unit, which people often mean in seconds. */
+    /** Returns the warning for a time without a unit. It is read as milliseconds, but people often mean seconds. */
     static String forBareTime(String spelling, long millis) {
         return "flom: warning: a number without a unit is milliseconds, so " + spelling + " is " + millis + "ms. Write "
                 + millis + "s for seconds, or " + millis + "ms to silence this warning";

@@ -26,7 +26,11 @@ final class OptionRules {
 
     private OptionRules() {}
 
-    /** @throws CommandFailure if the command line has two actions, or something that its action does not use */
+    /**
+     * Checks the command line and returns its action.
+     *
+     * @throws CommandFailure if it selects two actions, or has an option or a command that its action does not use
+     */
     static Action check(CommandLine line) throws CommandFailure {
         Given selector = selector(line);
         Action action = selector == null ? Action.RUN : action(selector);
@@ -34,7 +38,7 @@ final class OptionRules {
             checkNoCommand(line, selector);
         }
         if (action == Action.DESCRIBE || action == Action.UNIQUE_ID || action == Action.DEBUG_FEATURE) {
-            // Like --help, these options of FLoM may be appended to any other options.
+            // As in FLoM, these actions ignore all other options, just as --help does.
             return action;
         }
         for (Given given : line.given()) {
@@ -72,7 +76,7 @@ final class OptionRules {
     }
 
     private static void checkNoCommand(CommandLine line, Given selector) throws CommandFailure {
-        // The name for --show may stand where a command does.
+        // --show takes one plain word, the resource name, which is not a command.
         int names = action(selector) == Action.SHOW && selector.value() == null ? 1 : 0;
         if (line.words().size() > names) {
             throw refusal(describe(selector) + " runs no command, but '"
@@ -128,7 +132,7 @@ final class OptionRules {
         }
     }
 
-    /** Names an option as the user wrote it, and explains a letter by the long name. */
+    /** Returns the option as the user wrote it. A short option is followed by its long name. */
     private static String describe(Given given) {
         return given.spelling().startsWith("--") ? given.spelling() : given.spelling() + " (" + given.option() + ")";
     }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Values of the command line. */
+/** Applies the values of the command line to the settings. */
 final class OptionValues extends SettingValues {
     private static final List<Option> SERVERS =
             List.of(Options.SOCKET_NAME, Options.UNICAST_ADDRESS, Options.MULTICAST_ADDRESS);
@@ -27,7 +27,7 @@ final class OptionValues extends SettingValues {
     @Override
     void apply() throws CommandFailure {
         if (hasAny(SERVERS)) {
-            // An option that names a server replaces all servers that files name.
+            // A server on the command line replaces all servers from configuration files.
             settings.socketName = null;
             settings.unicastAddress = null;
             settings.multicastAddress = null;
@@ -128,7 +128,7 @@ final class OptionValues extends SettingValues {
     String text(Option option) throws CommandFailure {
         String text = line.text(option);
         if (text != null && text.isBlank() && SERVERS.contains(option)) {
-            // Java would resolve the value of an unset variable to this host.
+            // An empty host usually comes from an unset shell variable, and Java would resolve it to localhost.
             throw invalid(option, "the address of a server, not empty");
         }
         return text;
@@ -164,7 +164,7 @@ final class OptionValues extends SettingValues {
         return line.texts(option);
     }
 
-    /** Creates the error that FLoM has for this option, and adds what is allowed. */
+    /** Creates the same error as FLoM for an invalid value of this option, and adds the allowed values. */
     @Override
     CommandFailure invalid(Option option, String allowed) {
         if (option == Options.RESOURCE_NAME) {

@@ -297,7 +297,7 @@ final class Options {
 
     private Options() {}
 
-    /** Begins an option that FLoM's command has, too. */
+    /** Starts to declare an option that the original FLoM command has too. */
     private static Option.Builder ofFlom(OptionGroup group, String name) {
         return new Option.Builder(group, name, true);
     }

@@ -7,18 +7,23 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Command of another {@code flom} that started this one, directly or through other processes. */
+/**
+ * Inspects the command of an outer {@code flom} that started this one, directly or through other processes. Deadlock
+ * detection needs to know whether that command is blocked while this flom waits.
+ */
 final class OuterCommand {
     private static final String INIT = "1";
 
     private OuterCommand() {}
 
     /**
-     * Returns the mark if the outer command waits for this {@code flom}; null if it continues. It continues if a
-     * process between the two has ended or has started another process since. A pipeline counts as one process. Only
-     * Linux shows this; elsewhere the outer command is assumed to wait.
+     * Returns the outer command's mark if that command is waiting for this {@code flom}, and null if it runs
+     * concurrently.
      *
-     * @param flom process id that users see as this {@code flom}
+     * <p>It runs concurrently if a process between the two has exited, or has started another child since. A pipeline
+     * counts as one child. Only Linux exposes this; on other systems the outer command is assumed to wait.
+     *
+     * @param flom the id of the process that users see as this {@code flom}
      */
     static @Nullable String waiting(long flom, @Nullable String mark) {
         if (mark == null) {
@@ -42,7 +47,7 @@ final class OuterCommand {
 
     private static boolean hasGoneOn(String parent, String process) throws IOException {
         Path list = Path.of("/proc", parent, "task", parent, "children");
-        // In the order in which they were started.
+        // The kernel lists the children in the order in which they were started.
         List<String> children =
                 List.of(Files.readString(list, StandardCharsets.US_ASCII).split(" ", -1));
         int own = children.indexOf(process);
@@ -54,7 +59,7 @@ final class OuterCommand {
         return false;
     }
 
-    /** Whether the process is a later part of its parent's pipeline. */
+    /** Whether the process reads from a pipe that it did not inherit, which makes it a later stage of a pipeline. */
     private static boolean readsPipe(String process, String parent) {
         String input = input(process);
         return input.startsWith("pipe:") && !input.equals(input(parent));

@@ -9,7 +9,7 @@ import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 
-/** Stdout and stderr of the command, in UTF-8 and one whole line at a time. */
+/** Writes whole lines to flom's stdout and stderr, in UTF-8. */
 final class Output {
     private final PrintStream out;
     private final PrintStream err;
@@ -22,7 +22,11 @@ final class Output {
         this(out, err, 0);
     }
 
-    /** @param terminalWidth columns of the terminal that {@code out} stands for; 0 if it is not a terminal */
+    /**
+     * Creates an output that can simulate a terminal.
+     *
+     * @param terminalWidth the number of columns of {@code out}, or 0 if it is not a terminal
+     */
     Output(OutputStream out, OutputStream err, int terminalWidth) {
         this(out, err, false, terminalWidth);
     }
@@ -34,7 +38,7 @@ final class Output {
         this.fixedWidth = fixedWidth;
     }
 
-    /** Uses the streams of this process, but not the encoding of the locale. */
+    /** Returns an output on the standard streams of this process. It writes UTF-8 whatever the locale. */
     static Output ofProcess() {
         return new Output(new FileOutputStream(FileDescriptor.out), new FileOutputStream(FileDescriptor.err), true, 0);
     }
@@ -57,7 +61,7 @@ final class Output {
         print(err, line);
     }
 
-    /** Prints a line on its own thread, because stderr may be a full pipe. Returns the thread. */
+    /** Prints a line to stderr on a new thread, because a full pipe would block the caller. Returns that thread. */
     Thread startErr(String line) {
         UrgentThread printer = new UrgentThread("flom-complaint") {
             @Override
@@ -70,7 +74,7 @@ final class Output {
         return printer;
     }
 
-    /** Prints a warning in the format of GLib, like the original. */
+    /** Prints a warning in GLib's format, like the original FLoM command. */
     void warning(String text) {
         String time = DateTimeFormatter.ofPattern("HH:mm:ss.SSS").format(LocalTime.now(ZoneId.systemDefault()));
         print(err, "\n** (flom:" + ProcessHandle.current().pid() + "): WARNING **: " + time + ": " + text + "\n");

@@ -16,14 +16,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process and all processes that it started.
+ * The command's process and all processes that it has started, which are the <em>members</em> of the tree.
  *
- * <p>The command stays in the process group and terminal of {@code flom}, as scripts and shells expect, so flom cannot
- * signal a separate group. Members are found as descendants of known members, and by a mark in their environment, which
- * also finds processes whose parent has ended. A handle never refers to a later process with the same id. Thread-safe.
+ * <p>The command stays in the process group and terminal of {@code flom}, as scripts and shells expect, so there is no
+ * separate group to signal. Members are instead found as descendants of known members, and by a mark in their
+ * environment, which also finds orphans. A {@link ProcessHandle} never refers to a later process that reuses the id.
+ * Thread-safe.
  */
 final class ProcessTree {
-    /** Environment variable with the command's mark, after the marks of outer {@code flom} commands. */
+    /**
+     * The environment variable that contains the marks of any outer {@code flom} commands, followed by this command's
+     * mark.
+     */
     static final String MARK_VARIABLE = TaskName.VARIABLE;
 
     static final int KILL_LIMIT_MILLIS = 5000;
@@ -46,7 +50,7 @@ final class ProcessTree {
         return flom + "." + Long.toHexString(System.nanoTime());
     }
 
-    /** Whether the process {@code flom} made the mark, or its last part if commands are nested. */
+    /** Whether the innermost mark in the given value was created by the flom process with this id. */
     static boolean isOf(String mark, String flom) {
         return mark.startsWith(flom + ".", mark.lastIndexOf(TaskName.SEPARATOR) + 1);
     }
@@ -70,16 +74,19 @@ final class ProcessTree {
         members.add(process);
     }
 
-    /** Adds the command without querying its process yet, because a JVM's first query takes longer than a lock. */
+    /**
+     * Adds the command, but defers looking up its process, because the first such lookup in a JVM takes longer than
+     * acquiring a lock.
+     */
     synchronized void add(StartedCommand started) {
         command = started;
     }
 
     /**
-     * Sends a signal to its {@linkplain #recipients recipients}.
+     * Sends a signal to the current {@linkplain #recipients recipients}.
      *
-     * @param name without {@code SIG}
-     * @param informed process group that has already received the signal; null if there is none
+     * @param name the signal's name without {@code SIG}
+     * @param informed a process group to skip because it has already received the signal, or null
      */
     void signal(String name, @Nullable String informed) {
         List<ProcessHandle> targets = new ArrayList<>();
@@ -91,7 +98,10 @@ final class ProcessTree {
         send(name, targets);
     }
 
-    /** Returns the members that receive a signal now. In the mixed mode, that is only the command while it runs. */
+    /**
+     * Returns the members that should receive a signal now. With {@code --kill-mode=mixed}, that is only the command
+     * itself for as long as it runs.
+     */
     private synchronized List<ProcessHandle> recipients(List<ProcessHandle> alive) {
         boolean isOnlyRoot = termination.mode() == KillMode.MIXED && root != null && alive.contains(root);
         return isOnlyRoot ? List.of(root) : alive;
@@ -109,20 +119,20 @@ final class ProcessTree {
     }
 
     /**
-     * Sends TERM to each member as soon as it is a {@linkplain #recipients recipient}, and KILL to all when the time is
-     * over.
+     * Sends TERM to each member as soon as it is a {@linkplain #recipients recipient}, and KILL to all after the grace
+     * period.
      *
-     * @return whether all members have ended
+     * @return whether all members have exited
      */
     boolean terminate() {
         return signalUntilEnd("TERM", termination.killAfterMillis()) || kill();
     }
 
     /**
-     * Waits for the other members after the command has exited because of a signal, and kills them when the time is
-     * over. In the mixed mode they have not received that signal, so they get TERM first.
+     * Waits for the remaining members after a signal has made the command exit, and kills them after the grace period.
+     * With {@code --kill-mode=mixed} they have not received that signal, so they get TERM first.
      *
-     * @return whether all members have ended
+     * @return whether all members have exited
      */
     boolean awaitEnd() {
         return termination.mode() == KillMode.MIXED
@@ -134,11 +144,14 @@ final class ProcessTree {
         return signalUntilEnd("KILL", KILL_LIMIT_MILLIS);
     }
 
-    /** Sends a signal once to each member, until all have ended. Returns false if the time is over. */
+    /**
+     * Sends the signal, unless it is null, once to each member, and waits until all have exited. Returns false after
+     * the timeout.
+     */
     private boolean signalUntilEnd(@Nullable String name, long limitMillis) {
         Set<ProcessHandle> signalled = new HashSet<>();
         List<ProcessHandle> alive = signalOthers(name, signalled);
-        // Measured after the search, which may take longer than the given time.
+        // Start the timer after the first search, which may itself take longer than the timeout.
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMillis);
         while (!alive.isEmpty() && System.nanoTime() < deadlineNanos) {
             pause();
@@ -158,13 +171,13 @@ final class ProcessTree {
         return alive;
     }
 
-    /** Returns the living members, the command before the processes that it started. */
+    /** Searches for new members and returns all running ones, starting with the command itself. */
     private synchronized List<ProcessHandle> search() {
         if (command != null) {
             command.handle().ifPresent(this::add);
             command = null;
         }
-        // Java finds descendants by the process id alone, which another program may have got since.
+        // Drop exited members first. Java finds descendants by process id alone, and the id may have been reused.
         members.removeIf(member -> !member.isAlive());
         List<ProcessHandle> found = new ArrayList<>();
         for (ProcessHandle member : members) {
@@ -197,7 +210,10 @@ final class ProcessTree {
         }
     }
 
-    /** Only Linux shows the environment of a process, and only to its own user. */
+    /**
+     * Whether the process has the mark in its environment. This works only on Linux, and only for processes of the same
+     * user.
+     */
     private boolean isMarked(long pid) {
         try {
             return Files.readString(Path.of("/proc/" + pid + "/environ"), StandardCharsets.ISO_8859_1)
@@ -207,7 +223,7 @@ final class ProcessTree {
         }
     }
 
-    /** Returns false for a process that has ended but still exists until its parent reads its exit status. */
+    /** Whether the process is running. Unlike {@link ProcessHandle#isAlive}, this returns false for a zombie. */
     static boolean isRunning(ProcessHandle process) {
         if (!process.isAlive()) {
             return false;
@@ -217,7 +233,8 @@ final class ProcessTree {
     }
 
     /**
-     * Returns the start time in ticks of the kernel; null if the process is gone or the system has no {@code /proc}.
+     * Returns the start time of a process in clock ticks, or null if the process is gone or the system has no
+     * {@code /proc}.
      */
     static @Nullable String startTime(long pid) {
         String[] stat = stat(pid);
@@ -230,10 +247,7 @@ final class ProcessTree {
         return stat == null || !stat[PARENT].equals(Long.toString(parent)) ? null : stat[START_TIME];
     }
 
-    /**
-     * Returns the kernel's status of a process, from its state on; null if the process is gone or the system has no
-     * {@code /proc}.
-     */
+    /** Returns the fields of {@code /proc/PID/stat}, starting with the state, or null if the file cannot be read. */
     private static String @Nullable [] stat(long pid) {
         try {
             String text = Files.readString(Path.of("/proc/" + pid + "/stat"), StandardCharsets.ISO_8859_1);
@@ -253,7 +267,7 @@ final class ProcessTree {
             return;
         }
         for (ProcessHandle target : targets) {
-            // Handles can send only TERM and KILL. TERM replaces a signal that could not be sent.
+            // ProcessHandle can send only TERM and KILL, so TERM is the fallback for any other signal.
             if (kill) {
                 target.destroyForcibly();
             } else {
@@ -273,7 +287,7 @@ final class ProcessTree {
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
-            // If a member has ended meanwhile, kill fails for it but signals the others.
+            // Ignore the exit status: if one member has exited meanwhile, kill fails but still signals the others.
             return sender.waitFor(SENDER_LIMIT_SECONDS, TimeUnit.SECONDS);
         } catch (IOException noSuchProgram) {
             return false;

@@ -15,9 +15,9 @@ import java.util.List;
 /**
  * Restores the command line as the user typed it.
  *
- * <p>The JVM replaces characters that the locale lacks: all but ASCII in the locale of cron, and invalid UTF-8 in
- * others. Linux still has the bytes, which this class reads as UTF-8. Each invalid byte becomes a lone low surrogate,
- * {@code U+DC00} plus its value, which no valid text contains.
+ * <p>The JVM replaces characters that the locale cannot decode: everything but ASCII in the C locale of cron, and
+ * invalid UTF-8 in other locales. Linux still has the original bytes, which this class decodes as UTF-8. Each invalid
+ * byte becomes a lone low surrogate, {@code U+DC00} plus its value, which valid text never contains.
  */
 final class RawArguments {
     private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
@@ -51,7 +51,11 @@ final class RawArguments {
         return false;
     }
 
-    /** @param commandLine all words, each followed by a zero byte; the last ones are the arguments */
+    /**
+     * Decodes the program's arguments from the raw command line.
+     *
+     * @param commandLine the JVM's whole command line, with a zero byte after each word
+     */
     static String[] lastWords(byte[] commandLine, String[] args) {
         List<byte[]> words = new ArrayList<>();
         int from = 0;

@@ -11,10 +11,13 @@ import java.util.stream.Collectors;
 
 /** {@code flom --release NAME|TOKEN --reason TEXT}: revokes a lock and closes the holder's connection. */
 record ReleaseCommand(ServiceHttp http, CommandLine line, Output output) {
-    /** Problem type of a service that allows no changes, whatever the token. */
+    /** The problem type with which a read-only service rejects changes, whatever the token. */
     private static final String NO_CHANGES = ":no-changes";
 
-    /** Prints what was released and which clients got it: in words on a terminal, and otherwise as JSON. */
+    /**
+     * Revokes the lock, and prints what was released and who holds it now: as sentences on a terminal, and otherwise as
+     * JSON.
+     */
     int run() throws CommandFailure {
         String reason = line.text(Options.REASON);
         if (reason == null || reason.isBlank()) {
@@ -43,7 +46,11 @@ record ReleaseCommand(ServiceHttp http, CommandLine line, Output output) {
         return ExitStatus.OK;
     }
 
-    /** @param lock a fencing token, or the name of a resource with one holder */
+    /**
+     * Returns the fencing token of the lock to revoke.
+     *
+     * @param lock a fencing token, or the name of a resource with exactly one holder
+     */
     private String token(String lock) throws CommandFailure {
         if (lock.matches("[0-9]*")) {
             return lock;

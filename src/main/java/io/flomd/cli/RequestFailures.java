@@ -10,11 +10,11 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Messages and exit statuses if there is no lock. The last line is FLoM's, which scripts expect; the one before names
- * the resource, the server and the cause.
+ * Maps failures to acquire a lock to messages and exit statuses. The last line of each message is the one that FLoM
+ * prints, because scripts depend on it. The line before it names the resource, the server and the cause.
  */
 record RequestFailures(CommandSettings settings) {
-    /** Codes of requests that no server has answered, or whose server ended while they waited. */
+    /** Return codes that mean that no server answered, or that the server failed while the request waited. */
     private static final Set<ReturnCode> NO_SERVER = EnumSet.of(
             ReturnCode.NETWORK_TIMEOUT,
             ReturnCode.CONNECTION_CLOSED,
@@ -35,7 +35,10 @@ record RequestFailures(CommandSettings settings) {
                 : failure.asNoServer(settings.statuses.getOrDefault(ExitCase.NO_SERVER, failure.exitStatus()));
     }
 
-    /** Whether another client holds the lock. A server that refuses a request that may wait has another reason. */
+    /**
+     * Whether the request failed because another client holds the lock. A request that may wait is only refused for
+     * other reasons, such as a limit.
+     */
     private boolean isBusy(LockNotAcquiredException e) {
         return e.reason() == Reason.TIMEOUT || (e.reason() == Reason.BUSY && settings.resourceTimeoutMillis == 0);
     }
@@ -62,7 +65,7 @@ record RequestFailures(CommandSettings settings) {
                         "The resource could be available in the future, but the requester can't wait");
             case IMPOSSIBLE ->
                 CommandFailure.error("Resource will never satisfy the request, the lock cannot be obtained");
-            // The original has no message for a name that only the server rejects.
+            // The original FLoM command has no specific message for a name that only the server rejects.
             case INVALID_NAME, OTHER -> lockFailure(ReturnCode.PROTOCOL_ERROR);
         };
     }
@@ -77,7 +80,7 @@ record RequestFailures(CommandSettings settings) {
 
     CommandFailure noServer(FlomException e) {
         CommandFailure failure = e.code() == ReturnCode.SSL_READ_ERROR
-                // The original notices a server's rejection only after it has requested the lock.
+                // The original FLoM command notices a TLS rejection only when it requests the lock, and reports it so.
                 ? lockFailure(e.code())
                 : CommandFailure.error("flom_client_connect: " + text(e.code()));
         return withCase(failure.because(cause(e)), e);

@@ -8,8 +8,8 @@ import io.flomd.resource.TimeWithUnit;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds another server if none answers or one ends before it grants the lock: starts a server, or waits until a service
- * is back.
+ * Recovers when no server is reachable, or when the server fails before it grants the lock. It either starts a local
+ * server or waits until the service is back.
  */
 final class ServerSearch {
     private static final int PAUSE_MILLIS = 500;
@@ -46,7 +46,7 @@ final class ServerSearch {
                 return;
             } catch (FlomException e) {
                 if (settings.socketName != null) {
-                    // No other process starts a server for this socket.
+                    // Nothing else will start a server on this socket, so waiting is pointless.
                     throw e;
                 }
                 why = e;
@@ -76,13 +76,16 @@ final class ServerSearch {
         return settings.action == Action.RUN || settings.action == Action.TAKE;
     }
 
-    /** A new server would not know the lock that {@code --extend} or {@code --release-key} refers to. */
+    /**
+     * Whether flom may start a server. That is useless for {@code --extend} and {@code --release-key}, because a new
+     * server would not know the lock.
+     */
     private boolean mayStartServer() {
         return settings.daemonLifespanMillis != 0 && acquires();
     }
 
     private int limitMillis() {
-        // No service restarts a server that flom starts for a socket.
+        // A server that flom started on a socket is not restarted by anything, so do not wait for it.
         boolean isOwnServer = settings.socketName != null && settings.daemonLifespanMillis != 0 && !acquires();
         if (!settings.looksForServer || isOwnServer) {
             return 0;

@@ -29,12 +29,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts a server on this host: {@code flomd.jar} as a detached process, with HTTP on a free port of loopback.
+ * Starts a server on this host, by running {@code flomd.jar} as a detached process with HTTP on a free loopback port.
  *
- * <p>If several commands need the same server, one starts it and the others wait for a lock on a file.
+ * <p>If several commands need the same server, a file lock ensures that only one of them starts it.
  */
 record ServerStarter(CommandSettings settings, CommandContext context) {
-    /** Environment variable and system property with the path of flomd.jar, if it is not beside flom.jar. */
+    /**
+     * The environment variable and the system property that give the path of flomd.jar, if it is not next to flom.jar.
+     */
     static final String JAR_VARIABLE = "FLOMD_JAR";
 
     static final String JAR_PROPERTY = "flomd.jar";
@@ -45,8 +47,8 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
     private static final FileAttribute<Set<PosixFilePermission>> OWN_FILE =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
     /**
-     * Variables of other services, often a Spring application on this host. The arguments are the complete
-     * configuration, and systemd expects no notifications from this server.
+     * Matches environment variables that the new server must not inherit. They are meant for other services, such as a
+     * Spring application, and would override its configuration or make it notify systemd.
      */
     private static final Pattern OF_OTHERS = Pattern.compile("(FLOM|SPRING|SERVER|MANAGEMENT|LOGGING)_|NOTIFY_SOCKET$");
 
@@ -117,7 +119,7 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
                 return;
             }
             if (!alive && server.exitValue() == 0) {
-                // With a short lifespan the server may end before this client finds it.
+                // With a short lifespan, the server may exit before this client has connected. Start it again.
                 server = launch(jar);
             } else if (!alive) {
                 throw failure(
@@ -164,24 +166,24 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
         }
     }
 
-    /** Returns a file that all commands with the same server share. */
+    /** Returns the path of a temporary file that is shared by all flom commands that use the same server. */
     private Path file(String purpose) {
         return context.tempDirectory().resolve("flom-" + context.login() + "-" + targetId() + "." + purpose);
     }
 
     private Process launch(Path jar) throws IOException {
         Path port = file(HTTP);
-        // The server writes its port to this file. Created here, so that no other user can create or replace it.
+        // The server writes its HTTP port to this file. Create it now, so that no other user can create or replace it.
         Files.deleteIfExists(port);
         Files.createFile(port, OWN_FILE);
         List<String> words = new ArrayList<>();
         if (new File("/usr/bin/setsid").canExecute()) {
-            // A session of its own protects the server from hang-ups and Ctrl-C of this terminal.
+            // A separate session protects the server from this terminal's hang-up and Ctrl-C.
             words.add("/usr/bin/setsid");
         }
         words.addAll(Launcher.receivingSignals());
         words.add(System.getProperty("java.home") + "/bin/java");
-        // The C2 compiler would use most of the processor and finish too late for a server that lives for seconds.
+        // The C2 compiler would use much CPU time, and a server that lives for seconds would not benefit from it.
         words.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         words.add("-Djava.io.tmpdir=" + context.tempDirectory());
         words.add("-Dportfile=" + port);

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 /** Sends requests to the service's HTTP API. Error messages never contain a token or password. */
 record ServiceHttp(CommandSettings settings, CommandContext context) {
     static final String URL_VARIABLE = "FLOM_SHOW_URL";
-    /** Environment variable with the token. Other users could read a token among the arguments. */
+    /**
+     * The environment variable with the operator token. There is no option for it, because other users can read command
+     * lines.
+     */
     static final String TOKEN_VARIABLE = "FLOM_TOKEN";
 
     static final String JSON = "application/json";
@@ -27,9 +30,11 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
     private static final int MAX_TEXT_BYTES = 1 << 20;
 
     /**
-     * @param url requested URL without its query, for error messages
-     * @param token token that was sent; null if there was none
-     * @param tls how the certificate was checked; null for the settings of Java
+     * An HTTP response, with the details of the request that produced it.
+     *
+     * @param url the requested URL without its query, for error messages
+     * @param token the token that was sent, or null
+     * @param tls the SSL context that was used, or null for the JVM's default
      */
     record Answer(
             ServiceUrl service,
@@ -45,7 +50,7 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
             return response.body();
         }
 
-        /** Returns this answer, unless the service refuses the request or fails. */
+        /** Returns this answer if its status is 200, and otherwise throws the matching failure. */
         Answer requireOk() throws CommandFailure {
             if (response.isOk()) {
                 return this;
@@ -62,7 +67,7 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
             return status() == HttpURLConnection.HTTP_UNAUTHORIZED || status() == HttpURLConnection.HTTP_FORBIDDEN;
         }
 
-        /** Reads a short body. */
+        /** Reads the body as text, up to {@link #MAX_TEXT_BYTES}. */
         String text() throws CommandFailure {
             try {
                 return new String(body().readNBytes(MAX_TEXT_BYTES), StandardCharsets.UTF_8).strip();
@@ -94,9 +99,9 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
     /**
      * Requests the holders and waiters of a lock, and of the paths above and below it.
      *
-     * @param name null for all locks
-     * @param process prefix of the processes that count; empty for all
-     * @param type media type of the answer
+     * @param name the lock, or null for all locks
+     * @param process limits the listing to clients whose description has this prefix; empty for all
+     * @param type the media type to accept
      */
     Answer locks(@Nullable String name, String process, String type) throws CommandFailure {
         String path = "/locks" + (name == null ? "" : "/" + HttpCall.encode(name));
@@ -109,7 +114,10 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
         return answer.status() == HttpURLConnection.HTTP_NOT_FOUND ? new LockListing() : answer.listing();
     }
 
-    /** Returns a message about a name without holders. People often forget the leading slash, or add one. */
+    /**
+     * Returns the message for a name that has no holders. It suggests the same name with or without a leading slash if
+     * that one is in use.
+     */
     String explainUnused(String name) throws CommandFailure {
         String other = name.startsWith("/") ? name.substring(1) : "/" + name;
         boolean isOtherUsed = CommandSettings.shownName(other).equals(other)
@@ -125,7 +133,10 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
         return ask(method, path, JSON, true);
     }
 
-    /** Returns the answer of a service that accepts this user as an operator. */
+    /**
+     * Checks that the service accepts this user as an operator. The returned answer has the address and the token that
+     * worked.
+     */
     Answer operator() throws CommandFailure {
         Answer answer = asOperator("GET", "/api/v1/info");
         if (answer.token() == null) {
@@ -134,9 +145,7 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
         return answer.requireOk();
     }
 
-    /**
-     * Returns a link to the console with the token after the #, because browsers do not send that part to the server.
-     */
+    /** Returns a link to the console. The token is in the URL fragment, which browsers do not send to the server. */
     String consoleLink() throws CommandFailure {
         Answer operator = operator();
         return operator.service() + "/#token=" + HttpCall.encode(String.valueOf(operator.token()));
@@ -155,7 +164,7 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
                 InetAddress here = given == null && asOperator ? service.ofThisHost() : null;
                 token = here == null ? given : HostToken.of(here, service.port(), context);
                 tls = tls(service);
-                // A token of this host must not pass through a proxy.
+                // Bypass any proxy when using the local token file, so that the token never leaves this host.
                 call = new HttpCall(method, service.resolve(path), here != null)
                         .timeout(TIMEOUT_MILLIS)
                         .tls(tls)
@@ -178,7 +187,8 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
     }
 
     private @Nullable SSLContext tls(ServiceUrl service) throws CommandFailure, IOException {
-        // A token of the user may be for another host, to which an address of this one can lead.
+        // Verify the certificate if the user supplied the token. It may be meant for a remote service, to which a local
+        // address is forwarded.
         boolean isHere = service.text().startsWith("https:") && givenToken() == null && service.ofThisHost() != null;
         return isHere ? HostTls.anyCertificate() : null;
     }

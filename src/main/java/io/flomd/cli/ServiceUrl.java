@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 record ServiceUrl(String text) {
     private static final int MAX_PORT = 65_535;
 
-    /** Omits user, password, query, fragment (a console link has the token there) and trailing slash. */
+    /**
+     * Returns the URL without user, password, query, fragment and trailing slash. Console links have their token in the
+     * fragment.
+     */
     @Override
     public String toString() {
         String shown = text.replaceFirst("[?#].*", "");
@@ -24,8 +27,10 @@ record ServiceUrl(String text) {
     }
 
     /**
-     * @param path begins with a slash
-     * @throws MalformedURLException if this is not a valid HTTP address; the message contains no part of it
+     * Returns the URL of a path at this service.
+     *
+     * @param path must begin with a slash
+     * @throws MalformedURLException if this is not a valid HTTP address; the message does not quote it
      */
     URL resolve(String path) throws MalformedURLException {
         URL url = parsed();
@@ -60,7 +65,10 @@ record ServiceUrl(String text) {
         return ServerStarter.isOfThisHost(host) ? InetAddress.getByName(host) : null;
     }
 
-    /** Returns the header with the address's user and password, for a proxy; null if there are none. */
+    /**
+     * Returns a Basic authorization header with the URL's user and password, which a reverse proxy may need; null if
+     * the URL has none.
+     */
     @Nullable
     String basicAuthorization() throws MalformedURLException {
         String user = parsed().getUserInfo();

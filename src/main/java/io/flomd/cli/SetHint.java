@@ -5,16 +5,26 @@ import io.flomd.resource.EscapedText;
 import io.flomd.resource.UserInputName;
 import org.jspecify.annotations.Nullable;
 
-/** Warns if a name looks like another kind of resource than the one that it is. */
+/**
+ * Warns if a name selects a different type of resource than the user probably intends, such as a set instead of a
+ * mutex.
+ */
 final class SetHint {
-    /** Words such as {@code emulator-5554.emulator-5556}: alike, and with a character that elements cannot have. */
+    /**
+     * Matches names such as {@code emulator-5554.emulator-5556}. They look like a set, but contain a character that set
+     * elements cannot have.
+     */
     private static final String LIKE_A_SET = "([A-Za-z][A-Za-z0-9]*[-_])[\\w-]+(\\.\\1[\\w-]+)+";
 
     private static final String HIDE = " (--name-hint=no hides this line)";
 
     private SetHint() {}
 
-    /** @param name as the user wrote it */
+    /**
+     * Returns a warning about the name, or null if there is none.
+     *
+     * @param name the name as the user wrote it
+     */
     static @Nullable String of(String name) {
         String semaphore = UserInputName.semaphoreInsteadOf(name);
         if (semaphore != null) {

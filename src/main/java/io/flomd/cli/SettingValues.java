@@ -29,13 +29,15 @@ abstract class SettingValues {
 
     abstract boolean has(Option option);
 
-    /** Returns the value as it is written; null if it is missing, or empty and thus without effect. */
+    /**
+     * Returns the option's value as written. The result is null if the value is missing, or if it is empty in a file.
+     */
     abstract @Nullable String text(Option option) throws CommandFailure;
 
-    /** Returns null if the value is missing. */
+    /** Returns the option's numeric value, or null if it is missing. */
     abstract @Nullable Integer integer(Option.Int option) throws CommandFailure;
 
-    /** Returns the value of a flag or of an option with yes and no; null if it is missing. */
+    /** Returns the value of a flag or a yes/no option, or null if it is missing. */
     abstract @Nullable Boolean yesNo(Option option) throws CommandFailure;
 
     abstract Collection<String> list(Option.Text option);
@@ -43,7 +45,11 @@ abstract class SettingValues {
     /** Creates the error for an invalid value. */
     abstract CommandFailure invalid(Option option, String allowed);
 
-    /** @throws CommandFailure for the first invalid value */
+    /**
+     * Copies all values of this source into the settings.
+     *
+     * @throws CommandFailure for the first invalid value
+     */
     void apply() throws CommandFailure {
         trace();
         resource();
@@ -200,7 +206,7 @@ abstract class SettingValues {
         return value;
     }
 
-    /** Returns the absolute path without symbolic links. */
+    /** Returns the real path of the file that the option names, or the previous value if the option is absent. */
     private @Nullable String file(Option.Text option, @Nullable String before) throws CommandFailure {
         String path = text(option, before);
         try {

@@ -9,9 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the settings: defaults, system file, user file, file named on the command line, command line. */
+/**
+ * Reads the settings from these sources, each overriding the previous one: the defaults, the system file, the user's
+ * file, the file of {@code -c}, and the command line.
+ */
 record SettingsReader(CommandSettings settings, CommandContext context) {
-    /** Environment variable with the key of a reservation, for commands on its locks. */
+    /** The environment variable with the key of a reservation. It acts as a default for {@code --under}. */
     static final String UNDER_VARIABLE = "FLOM_UNDER";
 
     CommandSettings read() throws CommandFailure {
@@ -41,9 +44,10 @@ record SettingsReader(CommandSettings settings, CommandContext context) {
     }
 
     /**
-     * Reads a default file; returns false if it does not exist. An unreadable file is an error, because the command
-     * might otherwise use the lock of another server. So is a directory, which container engines create in place of a
-     * missing file.
+     * Reads a default configuration file, and returns false if it does not exist.
+     *
+     * <p>An unreadable file is an error, because flom might otherwise lock on the wrong server. So is a directory,
+     * which container engines create when a mounted file is missing.
      */
     private boolean applyIfPresent(Path file) throws CommandFailure {
         boolean isPresent = Files.exists(file);
@@ -70,7 +74,10 @@ record SettingsReader(CommandSettings settings, CommandContext context) {
         }
     }
 
-    /** Unknown TLS keys have their own error message. */
+    /**
+     * Whether unknown keys in this section cause a warning. The TLS section is excluded, because its unknown keys are
+     * reported as errors.
+     */
     private static boolean warnsOfUnknownKeys(String section) {
         return FlomConfKey.isSection(section) && !section.strip().equalsIgnoreCase("TLS");
     }

@@ -28,7 +28,7 @@ record ShowCommand(
     /** Moves the cursor to the top left and clears the terminal. */
     private static final String CLEAR = "\u001b[H\u001b[J";
 
-    /** With {@code --watch}, repeats the listing until it fails or its reader is gone. */
+    /** Prints the listing. With {@code --watch}, repeats it until a request fails or stdout is closed. */
     int run() throws CommandFailure, InterruptedException {
         Output output = context.output();
         boolean watches = settings.line.has(Options.WATCH);
@@ -46,7 +46,11 @@ record ShowCommand(
         }
     }
 
-    /** @param width of the terminal; 0 if the output goes to a pipe or a file */
+    /**
+     * Prints the listing once and returns the exit status.
+     *
+     * @param width the width of the terminal, or 0 if the output goes to a pipe or a file
+     */
     private int show(int width) throws CommandFailure {
         boolean isJson = settings.line.has(Options.JSON);
         boolean isTable = width > 0 && !isJson;

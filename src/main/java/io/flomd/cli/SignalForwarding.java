@@ -12,11 +12,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards signals from flom to its command, except ignored ones. Signals that arrive before the command has started
- * are forwarded when it starts.
+ * Forwards signals from flom to its command, except those that the user wants ignored. Signals that arrive before the
+ * command has started are forwarded when it starts.
  *
- * <p>The script that started this JVM receives the signals. Without a script the JVM does, but Java can receive fewer
- * kinds.
+ * <p>Normally the launcher script receives the signals. Without a script the JVM does, but it can handle fewer kinds.
+ *
+ * <p>A signal that was sent to the whole process group has already reached the command, and must not be delivered
+ * twice. The script detects this case with its <em>guard</em>, a helper process that only such signals reach.
  */
 final class SignalForwarding implements ProcessSignals.Receiver {
     private static final List<String> BY_THE_SCRIPT = List.of("HUP", "INT", "QUIT", "USR1", "USR2", "ALRM", "TERM");
@@ -24,16 +26,16 @@ final class SignalForwarding implements ProcessSignals.Receiver {
     private static final List<String> OF_THE_TERMINAL = List.of("INT", "QUIT");
     private static final List<String> ENDING = List.of("HUP", "INT", "QUIT", "TERM");
     private static final List<String> NEVER_IGNORED = List.of("KILL", "STOP");
-    /** Time that the script's guard has to report that it received a signal as well. */
+    /** How long to wait for the script's guard process to report that it received the same signal. */
     private static final int GUARD_MILLIS = 200;
 
     private final Collection<Integer> ignored;
     private final List<String> names;
     private final long flom;
     private final boolean isGuarded;
-    /** Signals that wait for the guard's report. */
+    /** Signals that are held back until it is known whether the guard process received them too. */
     private final Set<String> undecided = new HashSet<>();
-    /** When the guard received each signal, in {@link System#nanoTime}. */
+    /** When the guard process last received each signal, in {@link System#nanoTime}. */
     private final Map<String, Long> sentToAll = new HashMap<>();
 
     private final List<String> early = new ArrayList<>(1);
@@ -47,7 +49,7 @@ final class SignalForwarding implements ProcessSignals.Receiver {
         this.isGuarded = isGuarded;
     }
 
-    /** Receives no signals, for a flom within another program. */
+    /** Returns an instance that handles no signals, for a flom that is embedded in another program. */
     static SignalForwarding none() {
         return new SignalForwarding(List.of(), List.of(), 0, false);
     }
@@ -79,7 +81,7 @@ final class SignalForwarding implements ProcessSignals.Receiver {
         return forwarding;
     }
 
-    /** Called when the command has started. */
+    /** Sets the started command as the target, and forwards the signals that arrived before it started. */
     void forwardTo(ProcessTree tree) {
         List<String> waiting;
         synchronized (this) {
@@ -91,7 +93,7 @@ final class SignalForwarding implements ProcessSignals.Receiver {
         }
     }
 
-    /** Whether a signal that usually ends a process was forwarded. */
+    /** Whether a terminating signal (HUP, INT, QUIT or TERM) was forwarded. */
     synchronized boolean hasForwarded() {
         return forwarded;
     }
@@ -120,8 +122,8 @@ final class SignalForwarding implements ProcessSignals.Receiver {
     }
 
     /**
-     * Notes that a signal was sent to all processes, as systemd and {@code timeout} do. {@code timeout} also signals
-     * flom alone, so the command would receive three signals.
+     * Records that a signal was sent to the whole process group, as systemd and {@code timeout} do. The command has
+     * already received it, so it is not forwarded to that group again.
      */
     synchronized void onSignalToAll(String name) {
         sentToAll.put(name, System.nanoTime());
@@ -133,7 +135,9 @@ final class SignalForwarding implements ProcessSignals.Receiver {
         return when != null && when - sinceNanos > 0;
     }
 
-    /** Waits until it is known which processes received a signal, then forwards it to the others. */
+    /**
+     * Waits briefly for the guard's report, and then forwards a signal to the processes that have not received it yet.
+     */
     private final class Decision extends UrgentThread {
         private final String name;
         private final ProcessTree tree;
@@ -158,8 +162,8 @@ final class SignalForwarding implements ProcessSignals.Receiver {
     }
 
     /**
-     * Forwards a signal. The terminal sends Ctrl-C to its whole foreground group, which is therefore skipped: after a
-     * second interrupt many programs abort without cleaning up.
+     * Forwards a signal. For Ctrl-C it skips the terminal's foreground group, which has already received it, because
+     * many programs abort without cleaning up after a second interrupt.
      */
     private void send(String name, ProcessTree tree) {
         tree.signal(name, OF_THE_TERMINAL.contains(name) ? ProcessTree.foregroundGroup(flom) : null);

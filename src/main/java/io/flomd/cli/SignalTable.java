@@ -13,7 +13,7 @@ final class SignalTable {
 
     private SignalTable() {}
 
-    /** Returns 0 if the name or number is unknown. */
+    /** Returns the number of a signal that is given as {@code SIGTERM} or {@code 15}, or 0 if it is unknown. */
     static int number(String word) {
         for (int i = 0; i < NAMES.length; i++) {
             if (word.equals("SIG" + NAMES[i]) || word.equals(Integer.toString(i + 1))) {

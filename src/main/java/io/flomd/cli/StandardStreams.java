@@ -13,8 +13,8 @@ final class StandardStreams {
     private StandardStreams() {}
 
     /**
-     * Replaces streams that were closed when this process started by {@code /dev/null}, because the JVM has opened its
-     * own files under their numbers.
+     * Makes the command inherit the standard streams. A stream that was closed when this process started is replaced
+     * with {@code /dev/null}, because the JVM has reused its descriptor for one of its own files.
      */
     static void passOn(ProcessBuilder builder) {
         builder.inheritIO();
@@ -41,7 +41,11 @@ final class StandardStreams {
         }
     }
 
-    /** @param descriptor 1 for stdout, 2 for stderr */
+    /**
+     * Whether the stream is a pseudo-terminal.
+     *
+     * @param descriptor 1 for stdout, or 2 for stderr
+     */
     static boolean isTerminal(int descriptor) {
         return target(descriptor).startsWith("/dev/pts/");
     }
@@ -53,7 +57,8 @@ final class StandardStreams {
             return 0;
         }
         try {
-            // Java cannot query a terminal. The size is written to stderr, because stdout must be the terminal.
+            // Java cannot query the terminal size, so run stty. It writes to stderr, because its stdout must stay the
+            // terminal.
             Process shell = new ProcessBuilder("/bin/sh", "-c", "[ -t 1 ] || exit; stty size <&1 >&2; exit 0")
                     .redirectOutput(ProcessBuilder.Redirect.INHERIT)
                     .start();
@@ -71,7 +76,10 @@ final class StandardStreams {
         }
     }
 
-    /** Returns the path of the file or terminal, or a text such as {@code pipe:[4711]}; empty if it is unknown. */
+    /**
+     * Returns what a descriptor refers to: the path of a file or terminal, or a text such as {@code pipe:[4711]}. The
+     * result is empty if that is unknown.
+     */
     static String target(int descriptor) {
         try {
             return Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor))

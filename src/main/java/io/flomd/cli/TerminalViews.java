@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The human-readable output of {@code --show} and {@code --release}. Programs get the service's own text. */
+/**
+ * Formats the output of {@code --show} and {@code --release} for a terminal. If stdout is not a terminal, flom prints
+ * the service's response unchanged instead.
+ */
 final class TerminalViews {
     private static final List<Column> COLUMNS = List.of(
             new Column("RESOURCE", Fit.CUT_MIDDLE),
@@ -63,7 +66,7 @@ final class TerminalViews {
         };
     }
 
-    /** Returns what the client has of the resource: an element, units or a mode. */
+    /** Returns the text of the MODE column: the element, the number of units, or the lock mode. */
     private static String mode(Entry entry) {
         if (!entry.element().isEmpty()) {
             return entry.element();
@@ -90,7 +93,7 @@ final class TerminalViews {
     private static String client(JsonObject claim) {
         JsonObject client = claim.object("client");
         String name = client.text("process").isEmpty() ? client.text("address") : client.text("process");
-        // The client may have left already, and earlier releases do not name new holders.
+        // The name is missing if the client has already disconnected, or if the server is too old to name new holders.
         return cell(name.isEmpty() ? "session " + claim.text("session") : name);
     }
 

@@ -10,11 +10,14 @@ record Termination(KillMode mode, int killAfterMillis) {
     enum KillMode {
         /** The command and all processes that it started. */
         ALL,
-        /** Only the command, which passes the signal on. The other processes receive TERM when it has exited. */
+        /**
+         * Only the command itself, which is expected to pass the signal on. The other processes receive TERM after it
+         * has exited.
+         */
         MIXED
     }
 
-    /** Returns one word, which a shell passes on to {@link LostCommand}. */
+    /** Encodes these settings as one word, which a shell passes to {@link LostCommand}. */
     String encode() {
         return mode.name() + ":" + killAfterMillis;
     }

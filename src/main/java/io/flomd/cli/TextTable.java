@@ -12,9 +12,9 @@ final class TextTable {
     /** What happens to a column if the terminal is too narrow. */
     enum Fit {
         FIXED,
-        /** Cells lose their end. */
+        /** Cells are truncated at the end. */
         CUT_END,
-        /** Cells lose their middle, because their ends tell them apart, as with paths. */
+        /** Cells are shortened in the middle, which suits paths, because they often differ only at the end. */
         CUT_MIDDLE,
         OPTIONAL
     }
@@ -23,7 +23,7 @@ final class TextTable {
 
     private static final int GAP = 2;
     private static final int MIN_WIDTH = 6;
-    /** Optional columns are shown if no flexible column has to be narrower than this. */
+    /** Optional columns are dropped rather than shrinking a flexible column below this width. */
     private static final int COMFORTABLE_WIDTH = 32;
 
     private static final String ELLIPSIS = "…";
@@ -39,7 +39,11 @@ final class TextTable {
         add(columns.stream().map(Column::title).toList());
     }
 
-    /** @param cells texts without control characters */
+    /**
+     * Adds a row.
+     *
+     * @param cells one text for each column, without control characters
+     */
     void add(List<String> cells) {
         rows.add(cells);
         for (int i = 0; i < naturalWidths.length; i++) {
@@ -74,7 +78,11 @@ final class TextTable {
         return widths(count, limit);
     }
 
-    /** @param limit maximum width of a flexible column */
+    /**
+     * Returns the widths of the first {@code count} columns.
+     *
+     * @param limit the maximum width of a flexible column
+     */
     private int[] widths(int count, int limit) {
         return IntStream.range(0, count)
                 .map(i -> isFlexible(columns.get(i)) ? Math.min(limit, naturalWidths[i]) : naturalWidths[i])
@@ -98,7 +106,7 @@ final class TextTable {
         return head(text, maxWidth - 1 - width(tail)) + ELLIPSIS + tail;
     }
 
-    /** Returns the longest beginning of the text that is no wider than this. */
+    /** Returns the longest prefix of the text that fits in this width. */
     private static String head(String text, int maxWidth) {
         int end = 0;
         int used = 0;

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs the command once against a simulated server. This loads the classes that {@code src/main/scripts/flom-archive}
- * writes to a class archive.
+ * Runs flom once against a simulated server, so that the JVM loads every class of a typical run.
+ * {@code src/main/scripts/flom-archive} uses this to build the class data sharing archive.
  */
 public final class TrainingRun {
     private static final int MAX_MESSAGE_BYTES = 4096;
@@ -23,7 +23,7 @@ public final class TrainingRun {
 
     private TrainingRun() {}
 
-    /** Ends with an orderly exit, so that the JVM writes its archive. */
+    /** Finishes with {@link System#exit} rather than a halt, so that the JVM writes its archive. */
     public static void main(String[] args) throws IOException {
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Thread server = new Thread(
@@ -36,7 +36,8 @@ public final class TrainingRun {
                     "training-server");
             server.setDaemon(true);
             server.start();
-            // The files of this host may demand TLS or a lease, which the simulated server does not have.
+            // Use a private configuration. That of this host may require TLS or a lease, which the simulated server
+            // lacks.
             Path conf = Files.createTempFile("flom", ".conf");
             Files.writeString(
                     conf,

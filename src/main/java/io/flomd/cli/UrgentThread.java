@@ -1,16 +1,16 @@
 package io.flomd.cli;
 
 /**
- * A thread whose work must be done even if this user can have no more threads, for example because the command has
- * started too many processes.
+ * A thread whose work must be done even if no thread can be created, for example because the command has used up the
+ * user's process limit.
  */
 class UrgentThread extends Thread {
     UrgentThread(String name) {
         super(name);
     }
 
-    /** Starts this thread, or else does its work in the calling one. */
-    @SuppressWarnings("DoNotCall") // without another thread
+    /** Starts this thread. If that fails, does its work on the calling thread. */
+    @SuppressWarnings("DoNotCall") // run() is the deliberate fallback
     final void begin() {
         try {
             start();

@@ -7,12 +7,12 @@ import io.flomd.wire.MessageReader;
 import io.flomd.wire.ReturnCode;
 import java.io.IOException;
 
-/** Reads the messages of a server until its connection ends. */
+/** The read loop of a {@link Connection}: decodes the server's messages until the connection closes. */
 final class AnswerReader {
-    /** Longest answer that is read, as in the original client. */
+    /** Size limit of an answer. The original FLoM client has the same limit. */
     private static final int MAX_ANSWER_BYTES = 1023;
 
-    /** Longest answer that is read after a compound request, whose answer has the elements of all its locks. */
+    /** Size limit of an answer once a compound request was sent, because its grant describes every lock. */
     private static final int MAX_COMPOUND_ANSWER_BYTES = 16_384;
 
     private static final int READ_BUFFER_BYTES = 1024;
@@ -21,7 +21,7 @@ final class AnswerReader {
 
     private AnswerReader() {}
 
-    /** Passes all messages to the connection, and returns why it has ended. */
+    /** Delivers each message to the connection until the stream ends or fails, and returns the reason. */
     static ConnectionEnd readAll(Transport transport, Connection connection) {
         MessageReader reader = new MessageReader(MAX_ANSWER_BYTES);
         byte[] buffer = new byte[READ_BUFFER_BYTES];
@@ -39,7 +39,7 @@ final class AnswerReader {
                 length = transport.read(buffer);
             }
             return isTls
-                    // The original uses the same code as for a closed connection.
+                    // The original FLoM client reports this case with the code of a closed connection.
                     ? new ConnectionEnd(
                             Kind.PROTOCOL_ERROR,
                             ReturnCode.RECV_ERROR,
@@ -56,7 +56,7 @@ final class AnswerReader {
             return new ConnectionEnd(
                     Kind.CONNECTION_BROKEN, readFailure, "connection to " + server + " broke: " + e.getMessage());
         } catch (RuntimeException | Error e) {
-            // After any failure, the holders of locks on this connection must be notified.
+            // Even an unexpected failure must be reported, so that the holders learn that their locks are lost.
             return new ConnectionEnd(
                     Kind.CONNECTION_BROKEN, ReturnCode.INTERNAL_ERROR, "reading from " + server + " failed: " + e);
         }

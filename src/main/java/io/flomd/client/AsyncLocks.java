@@ -10,10 +10,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Acquires locks without blocking the caller, and runs work under them. */
-@SuppressWarnings("FutureReturnValueIgnored") // the dependent stages do all the work
+/** Implements the asynchronous methods of {@link FlomClient}: acquiring a lock, and running work under it. */
+@SuppressWarnings("FutureReturnValueIgnored") // results are reported through the returned futures
 final class AsyncLocks {
-    /** Acquires the locks of a request that the server does not know. May block. */
+    /** Acquires the locks one at a time if the server does not support compound requests. May block. */
     interface Fallback {
         HeldLock acquire(LockNotAcquiredException refusal) throws InterruptedException;
     }
@@ -52,7 +52,7 @@ final class AsyncLocks {
         return lock;
     }
 
-    /** Uses a new thread, so that a late withdrawal cannot interrupt other work. */
+    /** Acquires the lock on a dedicated thread, because cancellation interrupts it and must not hit other work. */
     private static void completeOnThread(LockFuture lock, Callable<HeldLock> acquire) {
         Thread thread = DaemonThread.create("flom-async", () -> complete(lock, acquire));
         thread.start();
@@ -70,7 +70,9 @@ final class AsyncLocks {
         lock.grant(held);
     }
 
-    /** Starts the work when the lock is granted, and releases the lock when the work's stage has ended. */
+    /**
+     * Starts the work when the lock is granted, and releases the lock when the stage that the work returns completes.
+     */
     static <T> CompletableFuture<T> run(
             CompletableFuture<HeldLock> lock, LockedWork<? extends CompletionStage<T>> work, Executor executor) {
         CompletableFuture<T> result = new CompletableFuture<>();
@@ -80,7 +82,7 @@ final class AsyncLocks {
                 result.completeExceptionally(unwrapped(failure));
             }
         });
-        // Without its only stage, the future of the lock withdraws the request.
+        // Cancelling the only dependent stage of a LockFuture withdraws its lock request.
         result.whenComplete((value, failure) -> started.cancel(false));
         return result;
     }
@@ -109,7 +111,10 @@ final class AsyncLocks {
         });
     }
 
-    /** Returns the failure of the work, or else that of the release; null if both have succeeded. */
+    /**
+     * Releases the lock, or rolls it back if the work failed. Returns the failure of the work, or else that of the
+     * release, or null if both succeeded.
+     */
     private static @Nullable Throwable release(HeldLock lock, @Nullable Throwable failure) {
         try {
             if (failure == null) {

@@ -8,10 +8,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Threads for time limits and for the completion of futures, which end when they are idle. Thread-safe.
+ * Shared daemon threads that run timeouts and complete futures. Idle threads exit. Thread-safe.
  *
- * <p>The common pool and the timer of {@link java.util.concurrent.CompletableFuture} would not do, because callbacks of
- * the application can block them.
+ * <p>The common pool and the timer of {@link java.util.concurrent.CompletableFuture} are not used, because application
+ * callbacks can block them.
  */
 final class AsyncThreads {
     private static final long IDLE_MILLIS = 500;
@@ -35,17 +35,17 @@ final class AsyncThreads {
 
     private AsyncThreads() {}
 
-    /** Runs work that may block, without waiting for other work. */
+    /** Runs a task that may block. The pool is unbounded, so the task never waits for another one. */
     static void run(Runnable work) {
         try {
             WORKERS.execute(work);
         } catch (OutOfMemoryError noThread) {
-            // A late result is better than none.
+            // No thread can be created. Running the task late in the common pool is better than dropping it.
             ForkJoinPool.commonPool().execute(work);
         }
     }
 
-    /** Runs work that may block after this time, unless the result is cancelled before. */
+    /** Schedules a task that may block. Cancelling the returned future before the delay expires cancels the task. */
     static Future<?> runAfter(long nanos, Runnable work) {
         return TIMER.schedule(() -> run(work), nanos, TimeUnit.NANOSECONDS);
     }

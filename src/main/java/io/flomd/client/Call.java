@@ -4,13 +4,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Call of the application that acquires locks.
+ * The context of one application call that acquires locks.
  *
- * @param startNanos start of its time limit, as {@link System#nanoTime()}
- * @param interruptible whether an interrupt ends it
- * @param trace trace of the calling thread; null for none
- * @param task task that waits for nothing after the call has all its locks; null unless the client acquires them one by
- *     one
+ * @param startNanos the {@link System#nanoTime()} from which the request's timeout is measured
+ * @param interruptible whether an interrupt aborts the call
+ * @param trace the W3C {@code traceparent} of the calling thread, or null
+ * @param task the task name for deadlock detection if the call acquires several locks one at a time; otherwise null
  */
 record Call(
         long startNanos,
@@ -33,12 +32,12 @@ record Call(
         return new Call(startNanos, interruptible, trace, ThreadTask.ofCall());
     }
 
-    /** Whether {@link SeveralLocks} makes the request. */
+    /** Whether the call acquires several locks one at a time, through {@link SeveralLocks}. */
     boolean isForSeveralLocks() {
         return task != null;
     }
 
-    /** Returns the task that waits with the request; null if it is unknown, or the server must not learn it. */
+    /** Returns the task name that the server uses to detect deadlocks, or null if none is to be sent. */
     @Nullable
     String taskOf(LockRequest request, ClientSettings settings) {
         if (settings.task() != null || !settings.tokenWanted()) {

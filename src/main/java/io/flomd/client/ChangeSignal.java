@@ -6,14 +6,16 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets threads wait for a condition. They must not wait or announce a change inside a monitor: until JDK 24, a virtual
- * thread that waits there keeps its carrier, and without free carriers no virtual thread runs. Thread-safe.
+ * Lets threads wait until a condition on shared state becomes true. Thread-safe.
+ *
+ * <p>Do not call these methods while holding a monitor. Before JDK 24, a virtual thread that blocks inside a monitor
+ * pins its carrier thread, and no virtual thread can run once all carriers are pinned.
  */
 final class ChangeSignal {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition announced = lock.newCondition();
 
-    /** Makes all waiting threads check their conditions. */
+    /** Wakes all waiting threads, so that they check their conditions again. */
     void announce() {
         lock.lock();
         try {
@@ -23,7 +25,7 @@ final class ChangeSignal {
         }
     }
 
-    /** Like {@link #await}, but an interrupt does not end the wait. */
+    /** Like {@link #await}, but keeps waiting if the thread is interrupted. */
     boolean awaitUninterruptibly(BooleanSupplier condition, @Nullable Long deadlineNanos) {
         try {
             return await(condition, deadlineNanos, false);
@@ -33,12 +35,12 @@ final class ChangeSignal {
     }
 
     /**
-     * Waits until the condition is met.
+     * Waits until the condition is true.
      *
-     * @param condition checked after each change
-     * @param deadlineNanos deadline by {@link System#nanoTime()}; null for none
-     * @param interruptible whether an interrupt ends the wait; if not, the thread is still interrupted afterwards
-     * @return false if the deadline passed
+     * @param condition evaluated at the start and after each call of {@link #announce}
+     * @param deadlineNanos the deadline in {@link System#nanoTime()}, or null to wait indefinitely
+     * @param interruptible whether an interrupt aborts the wait; if not, the interrupt status is restored on return
+     * @return false if the deadline passed first
      */
     boolean await(BooleanSupplier condition, @Nullable Long deadlineNanos, boolean interruptible)
             throws InterruptedException {

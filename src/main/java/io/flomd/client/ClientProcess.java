@@ -9,8 +9,8 @@ import java.util.StringTokenizer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes this process to other users, as {@code anna@web1 backup.sh[4711]}: user, host, program and process id, but
- * never an argument.
+ * Builds the description of this process that other clients see, such as {@code anna@web1 backup.sh[4711]}. It consists
+ * of user, host, program and process id. Arguments are never included, because they may be secret.
  */
 final class ClientProcess {
     private static final File SELF = new File("/proc/self");
@@ -25,7 +25,10 @@ final class ClientProcess {
         return user() + " " + oneWord(program) + "[" + number() + "]";
     }
 
-    /** Reads a link on Linux, because the first {@link ProcessHandle} of a JVM takes longer than a lock. */
+    /**
+     * Returns the process id. On Linux it comes from {@code /proc/self}, because the first use of {@link ProcessHandle}
+     * takes longer than acquiring a lock.
+     */
     private static String number() {
         try {
             String name = SELF.getCanonicalFile().getName();
@@ -33,19 +36,19 @@ final class ClientProcess {
                 return name;
             }
         } catch (IOException notLinux) {
-            // Java finds the id on other systems.
+            // There is no /proc on this system; fall back to ProcessHandle.
         }
         return Long.toString(ProcessHandle.current().pid());
     }
 
-    /** Returns user and host, the beginning of the description. */
+    /** Returns the {@code user@host} part of the description. */
     static String user() {
         String user = oneWord(System.getProperty("user.name", "?"));
         String host = host();
         return host == null ? user : user + "@" + host;
     }
 
-    /** Returns the name of the main class or jar in a command line of Java. */
+    /** Extracts the name of the main class or jar from a Java command line. */
     static String programOf(@Nullable String javaCommand) {
         StringTokenizer words = new StringTokenizer(javaCommand == null ? "" : javaCommand.strip(), BLANKS);
         String program = words.hasMoreTokens() ? words.nextToken() : "";
@@ -53,7 +56,7 @@ final class ClientProcess {
         return name.isEmpty() ? "java" : name;
     }
 
-    /** Uses no name server, which might take long. */
+    /** Returns the host name, or null if it is unknown. Avoids DNS, because a lookup can be slow. */
     private static @Nullable String host() {
         try {
             String name = Files.readString(HOST_FILE, StandardCharsets.ISO_8859_1);
@@ -72,7 +75,7 @@ final class ClientProcess {
         return null;
     }
 
-    /** Replaces blanks, because they separate the parts. */
+    /** Replaces white space with underscores, because spaces separate the parts of the description. */
     private static String oneWord(String text) {
         StringBuilder word = new StringBuilder(text);
         for (int i = 0; i < word.length(); i++) {

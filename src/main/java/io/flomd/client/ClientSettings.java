@@ -5,12 +5,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings of a client. The {@link Builder} describes them and has the defaults.
+ * The immutable settings of a {@link FlomClient}. Create them with {@link #of} or {@link #builder}:
  *
- * @param server address of the server, or where to look for it
- * @param tokenWanted whether to request fencing tokens, which only flomd gives
- * @param process description of the program, as {@code anna@web1 backup.sh[4711]}, which flomd shows to others; null
- *     for none
+ * <pre>{@code
+ * ClientSettings settings = ClientSettings.builder(ServerAddress.tcp("locks1,locks2,locks3", 28015))
+ *         .lease(Duration.ofSeconds(30))
+ *         .build();
+ * }</pre>
+ *
+ * <p>The methods of {@link Builder} describe each setting and its default.
+ *
+ * @param server the address of the server, or where to discover it
+ * @param tokenWanted whether to request fencing tokens, which only flomd provides
+ * @param process the description that flomd shows to other clients, such as {@code anna@web1 backup.sh[4711]}, or
+ *     null to send none
  */
 public record ClientSettings(
         ServerAddress server,
@@ -41,7 +49,9 @@ public record ClientSettings(
     private static final int MAX_LOCKS_PER_CONNECTION = 1000;
 
     /**
-     * @throws IllegalArgumentException if a time is not positive, or a number of connections or locks is out of range
+     * Validates the settings.
+     *
+     * @throws IllegalArgumentException if a duration or a limit is out of range
      */
     public ClientSettings {
         positive("connect timeout", connectTimeout);
@@ -66,7 +76,7 @@ public record ClientSettings(
         }
     }
 
-    /** Uses the default limit for requests that do not wait. */
+    /** Creates settings with the default {@linkplain Builder#tryTimeout try timeout}. Prefer {@link #builder}. */
     public ClientSettings(
             ServerAddress server,
             @Nullable String networkInterface,
@@ -110,7 +120,10 @@ public record ClientSettings(
                 TRY_TIMEOUT);
     }
 
-    /** Uses default limits for servers that have ended or do not answer. */
+    /**
+     * Creates settings with the default failover timeouts and heartbeat, and without a lease, a process description or
+     * a task. Prefer {@link #builder}.
+     */
     public ClientSettings(
             ServerAddress server,
             @Nullable String networkInterface,
@@ -148,9 +161,9 @@ public record ClientSettings(
     }
 
     /**
-     * Uses the default number of locks per connection, without TLS and traces.
+     * Creates settings with the default number of locks per connection, and without TLS or tracing.
      *
-     * @deprecated {@link #builder} has a default for every other setting, too
+     * @deprecated use {@link #builder}, which has a default for every setting
      */
     @Deprecated
     public ClientSettings(
@@ -180,7 +193,7 @@ public record ClientSettings(
                 null);
     }
 
-    /** Returns how long all servers together may take for their first answer to the request. */
+    /** Returns how long the request may wait for a first answer, summed over all servers that it tries. */
     Duration answerLimit(LockRequest request) {
         return request.mayWait() || answerTimeout.compareTo(tryTimeout) < 0 ? answerTimeout : tryTimeout;
     }
@@ -191,17 +204,17 @@ public record ClientSettings(
         }
     }
 
-    /** Returns FLoM's defaults for a server at this address, with the machine id of this host. */
+    /** Returns the default settings for a server at this address. */
     public static ClientSettings of(ServerAddress server) {
         return builder(server).build();
     }
 
-    /** Creates a builder with the defaults of {@link #of}. */
+    /** Returns a builder that starts with the default settings for a server at this address. */
     public static Builder builder(ServerAddress server) {
         return new Builder(server);
     }
 
-    /** Builder of settings; each setting has a default. Not thread-safe. */
+    /** A builder of {@link ClientSettings}. Every setting has a default. Not thread-safe. */
     public static final class Builder {
         private final ServerAddress server;
         private @Nullable String networkInterface;
@@ -228,45 +241,61 @@ public record ClientSettings(
             this.server = server;
         }
 
-        /** Sets the interface for discovery and for link-local IPv6 addresses; null leaves it to the system. */
+        /**
+         * Sets the network interface for discovery and for link-local IPv6 addresses. By default, or with null, the
+         * operating system chooses it.
+         */
         public Builder networkInterface(@Nullable String name) {
             networkInterface = name;
             return this;
         }
 
-        /** Sets how to find a server by multicast. */
+        /** Sets how a server is discovered by multicast. The default is {@link DiscoverySettings#DEFAULT}. */
         public Builder discovery(DiscoverySettings settings) {
             discovery = settings;
             return this;
         }
 
-        /** Sets how to detect a vanished server while a lock is held or awaited. */
+        /**
+         * Sets the TCP keepalive parameters, which detect a server that has become unreachable. The default is
+         * {@link Keepalive#DEFAULT}.
+         */
         public Builder keepalive(Keepalive settings) {
             keepalive = settings;
             return this;
         }
 
-        /** Limits the time for connecting to one address, and again for the TLS handshake. */
+        /**
+         * Sets the timeout for connecting to one address. The TLS handshake gets the same time again. The default is 10
+         * seconds.
+         */
         public Builder connectTimeout(Duration limit) {
             connectTimeout = limit;
             return this;
         }
 
-        /** Limits the wait for the server's first answer to a request. */
+        /**
+         * Sets how long to wait for the first answer to a request, which grants, queues or refuses it. This does not
+         * limit the time in the queue. The default is 30 seconds.
+         */
         public Builder answerTimeout(Duration limit) {
             answerTimeout = limit;
             return this;
         }
 
-        /** Limits how long a release waits for the server to close the connection, if it does close it. */
+        /**
+         * Sets how long the client waits for the server to close its side when it closes a connection. The default is 1
+         * second.
+         */
         public Builder closeTimeout(Duration limit) {
             closeTimeout = limit;
             return this;
         }
 
         /**
-         * Limits connecting to one of several servers, its TLS handshake, and the wait for its first answer. Then the
-         * client tries another server, and in future asks the silent one last.
+         * Sets the timeout for each of several servers. It applies separately to connecting, to the TLS handshake and
+         * to the first answer. After a timeout the client fails over to another server, and from then on tries the
+         * unresponsive one last. The default is 3 seconds.
          */
         public Builder nodeTimeout(Duration limit) {
             nodeTimeout = limit;
@@ -274,9 +303,9 @@ public record ClientSettings(
         }
 
         /**
-         * Limits a request that does not wait, from the call to the answer, including connecting. After that the call
-         * throws a {@link FlomException}, and it is not known whether the lock is busy. {@link #answerTimeout} applies
-         * as well.
+         * Sets the overall timeout of a request that does not wait for a busy lock, including the time to connect.
+         * After it, the call throws a {@link FlomException}, because it is unknown whether the lock is busy.
+         * {@link #answerTimeout} applies instead if it is shorter. The default is 5 seconds.
          */
         public Builder tryTimeout(Duration limit) {
             tryTimeout = limit;
@@ -284,8 +313,9 @@ public record ClientSettings(
         }
 
         /**
-         * Limits how long a queued request looks for a server after its own has ended: another one, or the same when it
-         * is back. The time limit of the request still applies. 0 ends the request with its server.
+         * Sets how long a queued request keeps trying to reconnect after its server has failed, either to another
+         * server or to the same one. The request's own timeout still applies. With zero, the request fails with its
+         * server. The default is 2 minutes.
          */
         public Builder reconnectTimeout(Duration limit) {
             reconnectTimeout = limit;
@@ -293,8 +323,9 @@ public record ClientSettings(
         }
 
         /**
-         * Sets the interval between heartbeats to flomd while a lock is held or awaited; 0 sends none. Heartbeats keep
-         * proxies from closing the connection, and show within about ten seconds that a server hangs.
+         * Sets the interval between heartbeats to flomd while a lock is held or awaited. Heartbeats keep proxies from
+         * closing an idle connection, and a server that does not answer one within about ten seconds counts as failed.
+         * Zero disables them. The default is 20 seconds.
          */
         public Builder heartbeat(Duration time) {
             heartbeat = time;
@@ -302,14 +333,16 @@ public record ClientSettings(
         }
 
         /**
-         * Ties locks to a lease instead of a connection. Locks, tokens and queue positions then survive the end of a
-         * server if other servers have its table, or if it belongs to a cluster.
+         * Ties locks to a lease with this time to live, instead of to a connection. The client renews the lease in the
+         * background. With a cluster, locks, fencing tokens and queue positions then survive the failure or restart of
+         * a node.
          *
-         * <p>If no server hears from this client for the given time, its locks are freed. The client reports their loss
-         * a fifth of the time earlier. The locks of a killed client are also free only after this time.
+         * <p>If no server hears from this client for the given time, the servers release its locks. The client reports
+         * them as lost earlier, after four fifths of that time. The locks of a killed process also remain held until
+         * its lease expires.
          *
-         * <p>The server must be flomd and have leases; otherwise {@link FlomClient#acquire} fails. {@code null}, the
-         * default, uses no lease.
+         * <p>Leases need flomd 0.3 or later; with other servers, {@link FlomClient#acquire} fails. The default is null,
+         * which means no lease.
          */
         public Builder lease(@Nullable Duration time) {
             lease = time;
@@ -317,8 +350,8 @@ public record ClientSettings(
         }
 
         /**
-         * Limits the number of connections that are kept for the next lock; 0 keeps none. A server that may not be
-         * flomd gets a new connection for each lock.
+         * Sets how many idle connections are kept for reuse. Zero disables reuse. Connections are reused only if the
+         * server is known to be flomd. The default is 16.
          */
         public Builder maxIdleConnections(int number) {
             maxIdleConnections = number;
@@ -326,24 +359,26 @@ public record ClientSettings(
         }
 
         /**
-         * Limits the number of locks on one connection; 1 gives each lock its own. Must not exceed
-         * {@code flom.locking.max-locks-per-session} of the server.
+         * Sets how many locks may share one connection. With 1, each lock has its own. The value must not exceed the
+         * server's {@code flom.locking.max-locks-per-session}. The default is 1000.
          */
         public Builder maxLocksPerConnection(int number) {
             maxLocksPerConnection = number;
             return this;
         }
 
-        /** Sets the machine id to send; null sends none. */
+        /**
+         * Sets the machine id that is sent with each request, or null to send none. The default is the id of this host.
+         */
         public Builder peerId(@Nullable String id) {
             peerId = id;
             return this;
         }
 
         /**
-         * Names the program that requests locks. flomd shows it with user, host and process id to clients that find a
-         * lock busy. The default is the main class or jar of this process. null sends none of these, and a waiting
-         * request then has no {@link #heartbeat}.
+         * Sets the program name that flomd shows, together with user, host and process id, to clients that find a lock
+         * busy. The default is the main class or jar of this process. With null, none of these details are sent, and no
+         * {@link #heartbeat} is sent while a request waits.
          */
         public Builder program(@Nullable String name) {
             program = name;
@@ -351,10 +386,11 @@ public record ClientSettings(
         }
 
         /**
-         * Declares that all requests of this client belong to one task, which stands still while one of them waits.
-         * This lets a server detect deadlocks. Use {@link LockRequest#ownedByThread} if each thread is a task.
+         * Declares that all requests of this client come from one task, which is blocked whenever one of them waits.
+         * This lets the server detect deadlocks. If each thread is a task of its own, use
+         * {@link LockRequest#ownedByThread} instead.
          *
-         * @param name unique name of the task; null for none
+         * @param name a name that is unique among all clients, or null (the default) for no task
          */
         public Builder task(@Nullable String name) {
             task = name;
@@ -362,8 +398,8 @@ public record ClientSettings(
         }
 
         /**
-         * Requests no fencing tokens: requests have the same bytes as those of the original client, and no connection
-         * is used again.
+         * Disables fencing tokens, the program name and the task. Requests are then byte for byte those of the original
+         * FLoM client, and connections are not reused.
          */
         public Builder withoutTokens() {
             tokenWanted = false;
@@ -372,19 +408,19 @@ public record ClientSettings(
             return this;
         }
 
-        /** Uses TLS on TCP connections; null for none. */
+        /** Enables TLS on TCP connections. The default is null, which means no TLS. */
         public Builder tls(@Nullable ClientTls settings) {
             tls = settings;
             return this;
         }
 
         /**
-         * Tells flomd which trace each request belongs to, so that waiting for the lock and holding it become part of
-         * the trace.
+         * Sends the current trace context with each request, so that flomd adds the wait and the hold time to the
+         * trace.
          *
-         * @param current supplies the header {@code traceparent} of W3C Trace Context, version 00, or null for none.
-         *     The client calls it on the thread that requests the lock. It ignores exceptions and invalid values, so
-         *     that a tracer cannot prevent a lock
+         * @param current supplies the W3C {@code traceparent} header (version 00), or null outside a trace. It is
+         *     called on the thread that requests the lock. Exceptions and invalid values are ignored, so that a tracer
+         *     cannot prevent locking
          */
         public Builder traceparent(Supplier<@Nullable String> current) {
             traceparent = current;
@@ -394,7 +430,7 @@ public record ClientSettings(
         /**
          * Creates the settings.
          *
-         * @throws IllegalArgumentException if a value is out of its range
+         * @throws IllegalArgumentException if a value is out of range
          */
         public ClientSettings build() {
             return new ClientSettings(

@@ -6,19 +6,20 @@ import io.flomd.wire.ReturnCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS 1.2 or 1.3 on every TCP connection of a client. Unix domain sockets stay plain, as they are with flomd.
+ * The TLS settings of a client. They enable TLS 1.2 or 1.3 on every TCP connection; Unix domain sockets are never
+ * encrypted.
  *
- * <p>The server's certificate must be from one of the authorities in the files. Each of the two checks can be added to
- * that.
+ * <p>The server's certificate must be issued by one of the trusted certificate authorities. The two checks of the
+ * server's identity are optional.
  *
- * @param files certificate and key of this client, and trusted authorities; read again for each connection, so that
- *     they can be replaced
- * @param checkPeerId whether the server's machine id must be the common name of its certificate, as FLoM checks it
- * @param checkHostName whether the certificate must be valid for the server's host name, or for its address if
- *     discovery found it
+ * @param files the client's certificate and key, and the trusted authorities. They are read again for each
+ *     connection, so they can be rotated without a restart
+ * @param checkPeerId whether the machine id that the server sends must equal the common name of its certificate
+ * @param checkHostName whether the certificate must be valid for the server's host name, or for its address if it
+ *     was found by discovery
  */
 public record ClientTls(TlsFiles files, boolean checkPeerId, boolean checkHostName) {
-    /** Uses these files, without the additional checks. */
+    /** Returns settings that use these files and check neither the machine id nor the host name. */
     public static ClientTls of(TlsFiles files) {
         return new ClientTls(files, false, false);
     }
@@ -28,7 +29,7 @@ public record ClientTls(TlsFiles files, boolean checkPeerId, boolean checkHostNa
         return new ClientTls(files, true, checkHostName);
     }
 
-    /** Returns a copy that also requires a certificate for the server's host. */
+    /** Returns a copy that also verifies the server's host name against its certificate. */
     public ClientTls checkingHostName() {
         return new ClientTls(files, checkPeerId, true);
     }

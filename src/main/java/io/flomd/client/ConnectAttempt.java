@@ -7,18 +7,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects to a server on its own thread, including name resolution and discovery. So the waiting caller can be
- * interrupted, has a time limit, and stops when the client closes.
+ * Opens a connection on a separate thread. Name resolution, discovery and connecting cannot be interrupted, so this
+ * lets the caller stop waiting after an interrupt, after a timeout, or when the client is closed.
  */
 final class ConnectAttempt {
     private final Set<String> avoided;
     private final long remainingNanos;
     private final Set<String> last;
-    /** Whether the servers in {@link #last} are tried now. Only the connecting thread uses this. */
+    /** Whether the attempt has moved on to the servers in {@link #last}. Used only by the connecting thread. */
     private boolean usesLast;
 
     private final ChangeSignal changes = new ChangeSignal();
-    /** Resource of the unfinished connection, closed if the attempt is abandoned. */
+    /** The socket that is being connected. It is closed if the attempt is abandoned. */
     @GuardedBy("this")
     private @Nullable Closeable part;
 
@@ -42,9 +42,11 @@ final class ConnectAttempt {
     }
 
     /**
-     * @param avoided servers that must not be asked, named as by {@link Transport#server}
-     * @param last servers that are asked only if there is no other
-     * @param remainingNanos remaining time of the request, shared among several servers
+     * Starts an attempt.
+     *
+     * @param avoided servers that must not be used, named as by {@link Transport#server}
+     * @param last servers that are tried only if no other one is reachable
+     * @param remainingNanos the remaining time of the request, which is divided among the servers
      */
     static ConnectAttempt start(Connector connector, Set<String> avoided, Set<String> last, long remainingNanos) {
         ConnectAttempt connectAttempt = new ConnectAttempt(avoided, last, remainingNanos);
@@ -74,9 +76,11 @@ final class ConnectAttempt {
     }
 
     /**
-     * @param deadlineNanos deadline by {@link System#nanoTime()}; null to use only the limits of the settings
-     * @return null if the deadline passed, or {@link #abandon} was called
-     * @throws FlomException see {@link Connector#connect}
+     * Waits for the connection, and abandons the attempt if it has not finished.
+     *
+     * @param deadlineNanos the deadline in {@link System#nanoTime()}, or null to rely on the configured timeouts
+     * @return the connection, or null if the deadline passed or {@link #abandon} was called
+     * @throws FlomException as for {@link Connector#connect}
      */
     @Nullable
     Connection await(@Nullable Long deadlineNanos, boolean interruptible) throws InterruptedException {
@@ -89,7 +93,7 @@ final class ConnectAttempt {
 
     private synchronized @Nullable Connection take() {
         if (abandoned) {
-            // A failure after that does not matter.
+            // Abandoning closes the socket, so a failure after it is expected and not reported.
             return null;
         }
         if (failure instanceof Error error) {
@@ -111,21 +115,21 @@ final class ConnectAttempt {
         return avoided.contains(server) || last.contains(server) != usesLast;
     }
 
-    /** Returns the remaining time; {@link Times#MAX_NANOS} without a limit. */
+    /** Returns the time that the request had left when the attempt started, at most {@link Times#MAX_NANOS}. */
     long remainingNanos() {
         return remainingNanos;
     }
 
-    /** Switches to the servers that are tried last; returns false if there are none. */
+    /** Moves on to the servers that are tried only as a last resort. Returns false if there are none. */
     boolean switchToLast() {
         usesLast = !last.isEmpty();
         return usesLast;
     }
 
     /**
-     * Registers a resource to close if the attempt is abandoned.
+     * Registers a socket that must be closed if the attempt is abandoned.
      *
-     * @throws IOException if it is abandoned already
+     * @throws IOException if the attempt is already abandoned
      */
     void closeOnAbandon(Closeable newPart) throws IOException {
         synchronized (this) {
@@ -138,7 +142,7 @@ final class ConnectAttempt {
         throw new IOException("the connection attempt was abandoned");
     }
 
-    /** Ends the wait without a connection, and closes what was opened. */
+    /** Aborts the attempt: wakes the waiting caller and closes any socket that was opened. */
     void abandon() {
         Connection unwanted;
         Closeable unfinished;

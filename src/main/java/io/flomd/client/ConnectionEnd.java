@@ -3,9 +3,9 @@ package io.flomd.client;
 import io.flomd.wire.ReturnCode;
 
 /**
- * How a connection ended.
+ * Describes how a connection ended.
  *
- * @param code return code for requests that were waiting for an answer
+ * @param code the return code for requests that were waiting for an answer
  * @param isSentAway whether the server is shutting down and accepts no more requests
  */
 record ConnectionEnd(LockLoss.Kind kind, ReturnCode code, String detail, boolean isSentAway) {
@@ -13,7 +13,7 @@ record ConnectionEnd(LockLoss.Kind kind, ReturnCode code, String detail, boolean
         this(kind, code, detail, false);
     }
 
-    /** Whether the peer does not speak this protocol, so that another attempt is useless. */
+    /** Whether the peer does not speak the FLoM protocol, so that retrying is pointless. */
     boolean isForeign() {
         return kind == LockLoss.Kind.PROTOCOL_ERROR;
     }

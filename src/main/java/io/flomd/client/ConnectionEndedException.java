@@ -1,6 +1,6 @@
 package io.flomd.client;
 
-/** Thrown if a connection has ended or must end. */
+/** Thrown if a connection has closed, or must be closed, before a request is decided. */
 final class ConnectionEndedException extends Exception {
     private static final long serialVersionUID = 1L;
 

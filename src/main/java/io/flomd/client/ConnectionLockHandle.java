@@ -16,14 +16,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
+/** The handle of a lock without a lease. Such a lock is held for as long as its connection stays open. */
 final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> {
     private final Connection connection;
     private final ConnectionPool pool;
     private final ResourceName resource;
     private final ClientSettings settings;
-    /** Whether no other lock may use the connection, because closing it must free nothing else. */
+    /** Whether the connection is reserved for this lock, so that closing it releases no other lock. */
     private final boolean isAlone;
-    /** Notice that a compound request has lost a lock; null for a plain request. */
+    /** Completes when a compound request loses one of its locks. Null for a plain request. */
     private final @Nullable CompletableFuture<FlomMessage.Ping> partLost;
 
     private final LockRequest request;
@@ -63,7 +64,7 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // the dependent stage does all the work
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback reports the loss; its future is not needed
     public void watch(HeldLock lock) {
         holder = lock;
         if (partLost != null) {
@@ -82,7 +83,7 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
 
     @Override
     public void drop() {
-        // The server frees the lock when it notices that.
+        // The server releases the lock when it notices the disconnect.
         connection.close();
     }
 
@@ -95,7 +96,8 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
             connection.close();
             throw e;
         }
-        // A request that has lost its last lock has ended, and the server may take its release for a mistake.
+        // Reuse a dedicated connection only if no lock was lost. After a loss, the server may treat this release as an
+        // error and close the connection.
         if (isAlone && (partLost == null || !partLost.isDone())) {
             pool.granted(connection);
         }

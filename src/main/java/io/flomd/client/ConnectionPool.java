@@ -16,23 +16,43 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connections that can be asked for a lock. Each carries several locks but only one request at a time, because later
- * answers do not name their request. Thread-safe.
+ * The connections of a client without a lease, and the resources that each of them holds or requests.
+ *
+ * <p>Sharing connections lets a client hold thousands of locks with a few sockets. A connection can hold many locks,
+ * but can have only one pending request, because a grant does not name its request. Each connection therefore moves
+ * through this cycle:
+ *
+ * <ol>
+ *   <li>{@link #take} (or {@link #begin}, for a new connection) reserves it for one request.
+ *   <li>{@link #granted} or {@link #refused} makes it available for the next request.
+ *   <li>{@link #released} removes a lock. A connection without locks is kept idle, up to {@code maxIdle}.
+ * </ol>
+ *
+ * <p>The server sees one connection as one session, so not every request may share one. {@link #canShare} has the
+ * rules. Only connections to flomd are shared or reused, because the original FLoM server supports one lock per
+ * connection.
+ *
+ * <p>The pool does no I/O and never blocks. If a method returns true for "must close", the caller closes the connection
+ * outside the pool's monitor. A connection that fails removes itself through a listener at any time, so every method
+ * must tolerate unknown connections. Thread-safe.
  */
 final class ConnectionPool {
-    /** A longer name could exceed {@code flom.server.max-message-bytes}, and the server would close the connection. */
+    /**
+     * Longer names get their own connection. Their request might exceed {@code flom.server.max-message-bytes}, and the
+     * server would then close the connection with all its locks.
+     */
     private static final int MAX_SHARED_NAME_BYTES = 500;
 
     private final int maxIdle;
     private final int maxLocks;
     private final UnresponsiveServers silent;
-    /** Connections without a current request, least recently used first. */
+    /** Connections without a pending request, least recently used first. They may hold locks. */
     @GuardedBy("this")
     private final ArrayDeque<Connection> ready = new ArrayDeque<>();
     /** Resources that each connection holds or requests. */
     @GuardedBy("this")
     private final Map<Connection, NavigableSet<ResourceName>> carried = new HashMap<>();
-    /** Connections on which the server refuses every request until a lock is released there. */
+    /** Connections on which the server refuses further requests until one of their locks is released. */
     @GuardedBy("this")
     private final Set<Connection> full = new HashSet<>();
 
@@ -40,8 +60,10 @@ final class ConnectionPool {
     private boolean closed;
 
     /**
-     * @param maxIdle maximum number of connections without locks; 0 keeps none and shares none
-     * @param silent servers that are avoided while there may be others
+     * Creates an empty pool.
+     *
+     * @param maxIdle the maximum number of connections without locks; 0 disables reuse and sharing
+     * @param silent servers whose connections are not reused
      */
     ConnectionPool(int maxIdle, int maxLocks, UnresponsiveServers silent) {
         this.silent = silent;
@@ -50,9 +72,9 @@ final class ConnectionPool {
     }
 
     /**
-     * Takes an open connection that can carry this request; null if there is none.
+     * Reserves an open connection for this request. Returns null if none is suitable.
      *
-     * @param isAlone whether the connection must carry no other lock
+     * @param isAlone whether the request needs a connection without other locks
      */
     synchronized @Nullable Connection take(LockRequest request, boolean isAlone) {
         for (Iterator<Connection> all = ready.descendingIterator(); all.hasNext(); ) {
@@ -75,6 +97,7 @@ final class ConnectionPool {
         return names == null ? new TreeSet<>() : names;
     }
 
+    /** Whether the request may use a connection that already holds these resources. */
     private boolean fits(LockRequest request, NavigableSet<ResourceName> names) {
         if (names.isEmpty()) {
             return true;
@@ -84,8 +107,9 @@ final class ConnectionPool {
     }
 
     /**
-     * Whether closing the connection is the only way to withdraw the request. The server closes a connection that
-     * releases a lock which was refused meanwhile.
+     * Whether the request can be withdrawn only by closing its connection. Other requests are withdrawn with an unlock
+     * message. These ones can be refused after a wait, and if that refusal crosses the unlock message, the server
+     * closes the connection with all its locks.
      */
     private static boolean needsOwnConnection(LockRequest request) {
         ResourceType type = request.resource().type();
@@ -93,7 +117,10 @@ final class ConnectionPool {
                 && (!request.mayCreate() || type == ResourceType.SEQUENCE || type == ResourceType.TIMESTAMP);
     }
 
-    /** Whether the names contain this name, or one above or below it, so that the connection would wait for itself. */
+    /**
+     * Whether the set contains this name, an ancestor of it, or a descendant of it. A connection that requested such a
+     * name could block itself.
+     */
     private static boolean meets(NavigableSet<ResourceName> names, ResourceName name) {
         if (names.contains(name)) {
             return true;
@@ -111,19 +138,25 @@ final class ConnectionPool {
         return below != null && below.isSameOrBelow(name);
     }
 
-    /** Keeps a new connection without a request, even if {@code maxIdle} is 0; returns false if it is not needed. */
+    /**
+     * Adds a new connection as idle. One is kept even if {@code maxIdle} is 0. Returns false if the pool has enough
+     * idle connections or is closed.
+     */
     synchronized boolean putFresh(Connection connection) {
         if (idle() >= Math.max(1, maxIdle) || !begin(connection, null)) {
             return false;
         }
-        // The connection may have ended already.
+        // If the connection has already failed, its listener has just removed it again.
         if (carried.containsKey(connection)) {
             ready.addLast(connection);
         }
         return true;
     }
 
-    /** Adds a new connection, with a request or without one; returns false if the client is closed. */
+    /**
+     * Registers a new connection, reserved for a request for this name (which may be null). Returns false if the pool
+     * is closed.
+     */
     synchronized boolean begin(Connection connection, @Nullable ResourceName name) {
         if (closed) {
             return false;
@@ -140,14 +173,14 @@ final class ConnectionPool {
         full.remove(connection);
     }
 
-    /** Records that the server refuses every request on this connection. */
+    /** Records that the server accepts no further requests on this connection until a lock is released. */
     synchronized void filled(Connection connection) {
         if (carried.containsKey(connection)) {
             full.add(connection);
         }
     }
 
-    /** Allows the next request on this connection, because the last one was granted. */
+    /** Makes the connection available for the next request, after the pending one was granted. */
     synchronized void granted(Connection connection) {
         if (maxIdle > 0 && connection.isFlomd() && carried.containsKey(connection)) {
             ready.addLast(connection);
@@ -162,18 +195,22 @@ final class ConnectionPool {
     /** Removes a released lock. Returns whether the caller must close the connection. */
     synchronized boolean released(Connection connection, ResourceName name) {
         full.remove(connection);
-        // If a request is running, its thread puts the connection back. Connections to other servers than flomd are not
-        // used again.
+        // If a request is pending, its thread returns the connection to the pool later. Connections to the original
+        // FLoM server are never in the ready list, so they are closed.
         boolean isReady = ready.remove(connection);
         return forget(connection, name, isReady);
     }
 
-    /** @param isReady whether the next request can use the connection */
+    /**
+     * Removes a resource from a connection. Returns whether the caller must close the connection.
+     *
+     * @param isReady whether the connection can be used for the next request
+     */
     @GuardedBy("this")
     private boolean forget(Connection connection, ResourceName name, boolean isReady) {
         NavigableSet<ResourceName> names = carried.get(connection);
         if (names == null) {
-            // The connection has ended, or another thread closes it.
+            // The connection has already failed, or another thread is closing it.
             return false;
         }
         names.remove(name);
@@ -187,9 +224,9 @@ final class ConnectionPool {
         return false;
     }
 
-    /** Whether the client holds or requests this resource, or one above or below it. */
+    /** Whether any connection holds or requests this resource, an ancestor of it, or a descendant of it. */
     synchronized boolean carries(ResourceName name) {
-        // A connection that has just ended is removed a moment later.
+        // Skip closed connections, which stay in the map until their listener has run.
         return carried.entrySet().stream().anyMatch(one -> !one.getKey().isOver() && meets(one.getValue(), name));
     }
 
@@ -198,12 +235,12 @@ final class ConnectionPool {
         return names(connection).size() > 1;
     }
 
-    /** Accepts no more connections. Existing ones stay until they are released. */
+    /** Stops accepting new connections. Existing ones stay open until their locks are released. */
     synchronized void close() {
         closed = true;
     }
 
-    /** Removes the unused connections to a server; the caller closes them. */
+    /** Removes and returns the idle connections to this server. The caller must close them. */
     synchronized List<Connection> takeIdle(String server) {
         List<Connection> idle = new ArrayList<>();
         for (Connection connection : ready) {

@@ -11,20 +11,23 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Connects a client to its server. Thread-safe. */
+/**
+ * Opens connections for every kind of {@link ServerAddress}, and tries the addresses of a host or cluster in turn.
+ * Thread-safe.
+ */
 final class Connector {
     /** Longest path of a Unix domain socket that the system accepts, in bytes. */
     static final int MAX_SOCKET_PATH_BYTES = 107;
 
-    /** Stream to a server, and the number of addresses where one could be found. */
+    /** An open transport, and the number of server addresses that were candidates for it. */
     record Reached(Transport transport, int places) {}
 
     private final ClientSettings settings;
     private final ClientObserver observer;
     private final @Nullable TlsHandshake tls;
-    /** Server that discovery found. The client searches again only if this one does not answer. */
+    /** The server that discovery found last. Discovery is repeated only if this server is unreachable. */
     private volatile Discovery.@Nullable Found found;
-    /** Cluster node and host address of the last connection, which are tried first. */
+    /** The cluster node and the address of the last successful connection. Both are tried first next time. */
     private volatile int lastNode;
 
     private volatile String lastPlace = "";
@@ -37,9 +40,11 @@ final class Connector {
     }
 
     /**
-     * @param connectAttempt says which servers to avoid, and stops this call if it is abandoned
-     * @throws ServerUnavailableException if no server answers
-     * @throws FlomException if the address cannot be used, or TLS fails
+     * Connects to the first reachable server.
+     *
+     * @param connectAttempt names the servers to avoid, and aborts this call if it is abandoned
+     * @throws ServerUnavailableException if no server is reachable
+     * @throws FlomException if the address is invalid, or TLS fails
      */
     Connection connect(ConnectAttempt connectAttempt) {
         try {
@@ -60,7 +65,7 @@ final class Connector {
         return Connection.start(reached.transport(), reached.places(), observer);
     }
 
-    /** Sets the server that is tried before discovery. */
+    /** Remembers a discovered server, so that the next connection tries it before running discovery. */
     void remember(Discovery.Found place) {
         found = place;
     }
@@ -119,7 +124,11 @@ final class Connector {
         throw new ServerUnavailableException(String.join("; ", failures), last);
     }
 
-    /** @param others number of other addresses that can still be tried */
+    /**
+     * Connects to the first reachable address of a host.
+     *
+     * @param others the number of addresses of other hosts that can be tried afterwards
+     */
     private Reached openTcp(
             String host, int port, @Nullable NetworkInterface scope, ConnectAttempt connectAttempt, int others) {
         return openFirst(host, port, lastFirst(HostResolver.resolve(host, port, scope)), connectAttempt, others);
@@ -158,7 +167,10 @@ final class Connector {
         return transport;
     }
 
-    /** Returns the time limit for connecting to one of the addresses that are left, and again for the TLS handshake. */
+    /**
+     * Returns the connect timeout for one address, so that the remaining addresses also get a share of the time. The
+     * TLS handshake gets the same timeout again.
+     */
     private Duration connectLimit(ConnectAttempt connectAttempt, int left) {
         Duration limit = settings.connectTimeout();
         if (left <= 1) {
@@ -169,9 +181,7 @@ final class Connector {
         return nanos < Times.nanos(limit) ? Duration.ofNanos(nanos) : limit;
     }
 
-    /**
-     * Begins with the address of the last connection, because the addresses of a host may belong to several servers.
-     */
+    /** Moves the address of the last connection to the front, because a host name may resolve to several servers. */
     private List<InetSocketAddress> lastFirst(InetSocketAddress[] places) {
         List<InetSocketAddress> ordered = new ArrayList<>(places.length);
         for (InetSocketAddress place : places) {
@@ -180,7 +190,7 @@ final class Connector {
         return ordered;
     }
 
-    /** Notifies the observer; closes the connection if that fails. */
+    /** Reports the new connection to the observer, and closes it if the observer throws. */
     private Transport announced(Transport transport) {
         try {
             observer.onConnected(transport.server());
@@ -208,7 +218,7 @@ final class Connector {
         }
         Reached reached = openTcp(answer.host(), answer.port(), answer.scope(), connectAttempt, 0);
         remember(answer);
-        // Other servers may have been slower to answer.
+        // Count one more address, because other servers may exist that answered the query later.
         return new Reached(reached.transport(), reached.places() + 1);
     }
 }

@@ -1,6 +1,6 @@
 package io.flomd.client;
 
-/** Starts threads that do not keep the application alive. */
+/** Creates daemon threads, which do not prevent the JVM from exiting. */
 final class DaemonThread {
     private DaemonThread() {}
 
@@ -9,9 +9,9 @@ final class DaemonThread {
     }
 
     /**
-     * Creates a thread that inherits no values of the caller's {@link InheritableThreadLocal}s, such as a user or a
-     * trace, because it works for others, too. It has the caller's class loader, which the JDK would replace since
-     * release 21.
+     * Creates an unstarted thread. It serves many callers, so it does not inherit {@link InheritableThreadLocal} values
+     * such as the current user or trace. The context class loader is copied explicitly, because since JDK 21 such a
+     * thread no longer inherits it.
      */
     static Thread create(String name, Runnable work) {
         Thread thread = new Thread(null, work, name, 0, false);

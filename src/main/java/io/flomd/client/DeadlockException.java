@@ -5,14 +5,15 @@ import io.flomd.wire.ReturnCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown if a request would wait for ever: its thread holds the lock itself, or it was the latest request in a deadlock
- * cycle. The others in the cycle continue when this client releases its locks; then it may try again. The message names
- * them.
+ * Thrown if a request would wait forever, because its own thread holds the lock or because it completes a deadlock
+ * cycle. The message names the other clients in the cycle.
+ *
+ * <p>Release the locks that you hold, so that the other clients can proceed, and then retry.
  */
 public final class DeadlockException extends LockNotAcquiredException {
     private static final long serialVersionUID = 1L;
 
-    /** Creates the exception, for example in a test of an application. */
+    /** Creates the exception, for example to simulate a deadlock in an application's test. */
     public DeadlockException(String resource, String message) {
         super(Reason.BUSY, resource, message);
     }
@@ -21,7 +22,11 @@ public final class DeadlockException extends LockNotAcquiredException {
         super(code, resource, "a deadlock was ended at server " + server + (reason == null ? "" : ": " + reason));
     }
 
-    /** @param blocker lock held by the requesting thread */
+    /**
+     * Creates the exception for a thread that would wait for its own lock.
+     *
+     * @param blocker the conflicting lock that the thread holds
+     */
     DeadlockException(ResourceName resource, HeldLock blocker) {
         super(
                 ReturnCode.LOCK_BUSY,

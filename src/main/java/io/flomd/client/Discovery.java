@@ -34,7 +34,11 @@ public final class Discovery {
     private final DiscoverySettings settings;
     private final ClientObserver observer;
 
-    /** @param networkInterface interface for queries; null lets the system choose */
+    /**
+     * Creates a search.
+     *
+     * @param networkInterface the interface on which queries are sent, or null to let the operating system choose
+     */
     public Discovery(
             ServerAddress.Multicast target,
             @Nullable NetworkInterface networkInterface,
@@ -47,10 +51,10 @@ public final class Discovery {
     }
 
     /**
-     * Location of a server.
+     * The address of a discovered server.
      *
-     * @param host the server's own statement, or the address that its answer came from
-     * @param scope interface of a link-local IPv6 address; null for others
+     * @param host the address that the server advertises, or else the source address of its answer
+     * @param scope the interface of a link-local IPv6 address; otherwise null
      */
     public record Found(String host, int port, @Nullable NetworkInterface scope) {}
 
@@ -64,7 +68,7 @@ public final class Discovery {
         return find(new ConnectAttempt());
     }
 
-    /** @param connectAttempt stops this call if it is abandoned; servers that it avoids are ignored */
+    /** Like {@link #find()}, but ignores servers that the attempt avoids, and stops if the attempt is abandoned. */
     @Nullable
     Found find(ConnectAttempt connectAttempt) {
         InetSocketAddress group = HostResolver.resolve(target.host(), target.port(), networkInterface)[0];
@@ -89,7 +93,7 @@ public final class Discovery {
         }
     }
 
-    /** Opens a socket on its own port, because on a shared one answers may reach another process. */
+    /** Opens a socket on an unshared port. On a shared port, answers could be delivered to another process. */
     static MulticastSocket unsharedSocket() throws IOException {
         MulticastSocket socket = new MulticastSocket(null);
         socket.setReuseAddress(false);
@@ -154,7 +158,10 @@ public final class Discovery {
         }
     }
 
-    /** Whether every address of a host must be avoided. Resolves names, because servers may write them differently. */
+    /**
+     * Whether the attempt avoids every address of the server. Names are resolved first, because one server can be
+     * written in several ways.
+     */
     private static boolean isAvoided(Found place, ConnectAttempt connectAttempt) {
         try {
             for (InetSocketAddress address : HostResolver.resolve(place.host(), place.port(), place.scope())) {
@@ -164,7 +171,7 @@ public final class Discovery {
             }
             return true;
         } catch (FlomException withoutAddress) {
-            // Connecting will report the reason.
+            // The connection attempt that follows will report that the name cannot be resolved.
             return false;
         }
     }
@@ -181,7 +188,7 @@ public final class Discovery {
     }
 
     /**
-     * Returns the interface on which the answer of a link-local sender arrived, because only this one leads back to it.
+     * Returns the interface on which the answer arrived. A link-local sender is reachable only through that interface.
      */
     private static @Nullable NetworkInterface scopeOf(Inet6Address sender, @Nullable NetworkInterface otherwise) {
         try {

@@ -3,11 +3,11 @@ package io.flomd.client;
 import java.time.Duration;
 
 /**
- * Settings for finding a server by multicast.
+ * Settings for discovering a server by multicast.
  *
- * @param attempts maximum number of queries
+ * @param attempts the maximum number of queries
  * @param timeout how long to wait for an answer to each query
- * @param ttl number of routers that a query may cross, plus one
+ * @param ttl the IP time to live of a query; 1 keeps it on the local network
  */
 public record DiscoverySettings(int attempts, Duration timeout, int ttl) {
     private static final int MAX_TTL = 255;
@@ -15,7 +15,11 @@ public record DiscoverySettings(int attempts, Duration timeout, int ttl) {
     /** FLoM's defaults: two queries, half a second each, on the local network only. */
     public static final DiscoverySettings DEFAULT = new DiscoverySettings(2, Duration.ofMillis(500), 1);
 
-    /** @throws IllegalArgumentException if a value is out of its range */
+    /**
+     * Validates the settings.
+     *
+     * @throws IllegalArgumentException if a value is out of range
+     */
     public DiscoverySettings {
         if (attempts < 1) {
             throw new IllegalArgumentException("discovery attempts " + attempts + " is less than 1");

@@ -3,7 +3,7 @@ package io.flomd.client;
 import io.flomd.wire.ReturnCode;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown if the communication with the server fails. {@link #code()} returns FLoM's return code. */
+/** The base class of the client's exceptions. It is thrown directly if communication with the server fails. */
 public class FlomException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -18,11 +18,14 @@ public class FlomException extends RuntimeException {
         this.code = code;
     }
 
+    /** Returns the FLoM return code that classifies the failure. */
     public ReturnCode code() {
         return code;
     }
 
-    /** Creates the exception for another caller, because each has its own stack trace and suppressed exceptions. */
+    /**
+     * Returns a copy to throw in another thread, so that each caller has its own stack trace and suppressed exceptions.
+     */
     FlomException copy() {
         return new FlomException(code, String.valueOf(getMessage()), getCause());
     }

@@ -11,25 +11,42 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@link Lock} view of a resource, without conditions. All views of one name are the same lock: a thread can lock it
- * through one view and unlock it through another. The sides of a {@link FlomReadWriteLock} are stricter.
+ * A distributed lock that implements {@link Lock}. Conditions are not supported.
  *
- * <p>Reentrant: a thread that holds the lock can lock it again in the same or a weaker mode. The last {@link #unlock()}
- * releases it. A stronger mode, such as writing while reading, throws an {@link IllegalStateException}, because the
- * thread would wait for itself.
+ * <pre>{@code
+ * Lock lock = client.lock("/orders/42");
+ * lock.lock();
+ * try {
+ *     updateOrder();
+ * } finally {
+ *     lock.unlock();
+ * }
+ * }</pre>
  *
- * <p>A lost lock counts as not held, and the next call of a lock method acquires it again. Each lock call still needs
- * its {@link #unlock()}, which then reports the loss.
+ * <p>An instance is only a view. All views of one name from the same client represent the same lock, so a thread can
+ * lock one and unlock another. The two locks of a {@link FlomReadWriteLock} are an exception: each must be unlocked
+ * itself.
+ *
+ * <p>The lock is reentrant. A thread that holds it can lock it again in the same or a weaker mode, and the last
+ * {@link #unlock()} releases it. Asking for a stronger mode, such as writing while reading, throws an
+ * {@link IllegalStateException}, because the thread would wait for itself.
+ *
+ * <p>If the lock is lost, it no longer counts as held, and the next call of a lock method acquires it again. Each
+ * earlier lock call still needs its {@link #unlock()}, which then throws a {@link LockLostException}.
  */
 public final class FlomLock implements Lock {
     private final FlomClient client;
     private final LockRequest request;
     private final ThreadLocal<Map<ResourceName, ThreadHold>> holds;
 
-    /** Whether this is a side of a {@link FlomReadWriteLock}, which counts its own lock calls. */
+    /** Whether this is the read or write lock of a {@link FlomReadWriteLock}, which must be unlocked itself. */
     private final boolean isSide;
 
-    /** @param holds locks of the current thread, through all views of the client */
+    /**
+     * Creates a view.
+     *
+     * @param holds the locks of each thread, shared by all views of the client
+     */
     FlomLock(FlomClient client, LockRequest request, ThreadLocal<Map<ResourceName, ThreadHold>> holds) {
         this(client, request, holds, false);
     }
@@ -45,7 +62,7 @@ public final class FlomLock implements Lock {
         this.isSide = isSide;
     }
 
-    /** Returns this view as a side of a {@link FlomReadWriteLock}. */
+    /** Returns this view as the read or write lock of a {@link FlomReadWriteLock}. */
     FlomLock asSide() {
         return isSide ? this : new FlomLock(client, request, holds, true);
     }
@@ -78,11 +95,11 @@ public final class FlomLock implements Lock {
     }
 
     /**
-     * Like {@link #tryLock(long, TimeUnit)}, but the lock ends after the hold time. Requires a client with a
-     * {@linkplain ClientSettings.Builder#lease lease}. If the thread already holds the lock, it is extended to at least
-     * the hold time.
+     * Like {@link #tryLock(long, TimeUnit)}, but the lock expires after the hold time. The client needs a
+     * {@linkplain ClientSettings.Builder#lease lease}. If the thread already holds the lock with a hold time, the lock
+     * is extended to at least the given time.
      *
-     * @param holdTime -1 for a lock without a maximum hold time
+     * @param holdTime the maximum hold time, or -1 for no limit
      */
     public boolean tryLock(long waitTime, long holdTime, TimeUnit unit) throws InterruptedException {
         if (holdTime == -1) {
@@ -121,7 +138,7 @@ public final class FlomLock implements Lock {
                 + (request.element() == null ? "" : " with element " + request.element());
     }
 
-    /** Returns null if this thread has no lock, or has lost it. */
+    /** Returns the current thread's hold on this lock, or null if it has none or the lock is lost. */
     private @Nullable ThreadHold current() {
         ThreadHold hold = holds.get().get(request.resource());
         return hold != null && hold.lock().isHeld() ? hold : null;
@@ -147,10 +164,10 @@ public final class FlomLock implements Lock {
     }
 
     /**
-     * Releases the lock if this thread has unlocked it as often as it has locked it.
+     * Undoes one lock call of the current thread, and releases the lock after the last one.
      *
-     * @throws IllegalMonitorStateException if this thread has not locked it
-     * @throws LockLostException if it was lost since it was locked
+     * @throws IllegalMonitorStateException if the current thread has not locked it
+     * @throws LockLostException if the lock was lost since the matching lock call
      */
     @Override
     public void unlock() {
@@ -171,7 +188,7 @@ public final class FlomLock implements Lock {
         }
     }
 
-    /** Returns the hold of this thread, even if the lock is lost. */
+    /** Returns the current thread's hold even if the lock is lost, and throws if the thread has not locked it. */
     private ThreadHold lockedHold() {
         ThreadHold hold = holds.get().get(request.resource());
         if (hold == null || (isSide && !hold.hasCall(request.mode()))) {
@@ -182,8 +199,9 @@ public final class FlomLock implements Lock {
     }
 
     /**
-     * Whether the current thread holds the lock in this view's mode or a stronger one, and no loss is known. A side of
-     * a {@link FlomReadWriteLock} is only held if the thread has locked that side.
+     * Returns whether the current thread holds the lock in this view's mode or a stronger one, and the lock is not
+     * known to be lost. The read or write lock of a {@link FlomReadWriteLock} counts as held only if the thread has
+     * locked that very one.
      */
     public boolean isHeld() {
         ThreadHold hold = current();
@@ -191,9 +209,9 @@ public final class FlomLock implements Lock {
     }
 
     /**
-     * Calls the listener once if the current thread's lock is lost, see {@link HeldLock#onLost}.
+     * Registers a listener that is called once if the current thread's lock is lost; see {@link HeldLock#onLost}.
      *
-     * @throws IllegalMonitorStateException if this thread has not locked it
+     * @throws IllegalMonitorStateException if the current thread has not locked it
      */
     public void onLost(Consumer<LockLoss> listener) {
         lockedHold().lock().onLost(listener);
@@ -204,7 +222,7 @@ public final class FlomLock implements Lock {
         throw new UnsupportedOperationException("a lock of a FLoM server has no conditions");
     }
 
-    /** Whether the other is a view of the same name, client, mode and quantity. */
+    /** Two views are equal if they have the same client, name, mode and quantity. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof FlomLock lock

@@ -3,17 +3,21 @@ package io.flomd.client;
 import java.util.concurrent.locks.ReadWriteLock;
 
 /**
- * Lock that readers share and a writer holds alone, like {@link java.util.concurrent.locks.ReentrantReadWriteLock}.
+ * A distributed lock that readers share and a writer holds exclusively, like
+ * {@link java.util.concurrent.locks.ReentrantReadWriteLock}.
  *
- * <p>Each side counts its own lock calls, and throws an {@link IllegalMonitorStateException} for an unlock without one.
- * A writer can also read. If it then unlocks the write lock, it goes on as a reader, and no other writer comes between.
- * With a server that cannot {@linkplain HeldLock#downgrade downgrade}, other readers wait until its last unlock.
+ * <p>The read lock and the write lock are counted separately. Unlocking one that the thread has not locked throws an
+ * {@link IllegalMonitorStateException}.
  *
- * <p>A reader must unlock before it writes. Otherwise {@code tryLock} returns false at once, and {@code lock} throws an
- * {@link IllegalStateException} instead of waiting for ever.
+ * <p>A writer may also lock the read lock. If it then unlocks the write lock, it is downgraded to a reader atomically.
+ * If the server does not support {@linkplain HeldLock#downgrade downgrades}, other readers wait until the thread has
+ * unlocked both.
  *
- * @param readLock excludes only writers (mode PR)
- * @param writeLock excludes all others (mode EX)
+ * <p>A reader cannot upgrade: it must unlock before it writes. Otherwise {@code tryLock} returns false immediately, and
+ * {@code lock} throws an {@link IllegalStateException} instead of waiting forever.
+ *
+ * @param readLock the lock that excludes only writers (mode PR)
+ * @param writeLock the lock that excludes readers and writers (mode EX)
  */
 public record FlomReadWriteLock(FlomLock readLock, FlomLock writeLock) implements ReadWriteLock {
     public FlomReadWriteLock {

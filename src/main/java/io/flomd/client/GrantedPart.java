@@ -8,12 +8,12 @@ import io.flomd.wire.ReturnCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a grant says about one of the locks of a request. */
+/** The fencing token and the element that the server granted for one lock of a request. */
 record GrantedPart(@Nullable Long token, @Nullable String element) {
     /**
-     * Returns one for each part of the request.
+     * Reads a grant into one entry for each lock of the request.
      *
-     * @throws FlomException if the answer does not have a lock for each part
+     * @throws FlomException if the grant has a different number of locks than the request
      */
     static List<GrantedPart> allOf(LockRequest request, FlomMessage.LockAnswer grant, boolean hasTokens) {
         if (!request.isCompound()) {
@@ -30,7 +30,7 @@ record GrantedPart(@Nullable Long token, @Nullable String element) {
                 .toList();
     }
 
-    /** Returns the members of a set, or else the element if there is one. */
+    /** Returns the granted elements: one or more for a set, one for a sequence or timestamp, and otherwise none. */
     List<String> elementsOf(ResourceName resource) {
         if (element == null) {
             return List.of();

@@ -7,13 +7,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends heartbeats to flomd on connections that hold or await a lock. Proxies close silent connections, and a server
- * that hangs still answers TCP keepalive.
+ * Sends heartbeats to flomd on connections that hold or await a lock. TCP keepalive is not enough, because proxies
+ * close idle connections anyway and the kernel of a hung server still answers the probes.
  *
- * <p>Uses one thread per client, only while there are such connections. Thread-safe.
+ * <p>Each client has one heartbeat thread, which runs only while there are such connections. Thread-safe.
  */
 final class Heartbeat implements Runnable {
-    /** Time limit for an answer, unless {@link ClientSettings#answerTimeout} is shorter. */
+    /** How long the server may take to answer a heartbeat, unless {@link ClientSettings#answerTimeout} is shorter. */
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(8);
 
     /** Number of checks per heartbeat interval. */
@@ -34,7 +34,7 @@ final class Heartbeat implements Runnable {
         this.sleep = sleep;
         long beatNanos = Times.nanos(settings.heartbeat());
         intervalNanos = beatNanos / CHECKS;
-        // A check may be late by one interval.
+        // Checks are periodic, so start one check interval early to keep the heartbeat from being late.
         quietNanos = beatNanos - intervalNanos;
         answerNanos = Math.min(Times.nanos(ANSWER_LIMIT), Times.nanos(settings.answerTimeout()));
     }
@@ -55,7 +55,7 @@ final class Heartbeat implements Runnable {
         }
     }
 
-    /** Waits for the next check; returns the connections, or none if heartbeats are no longer needed. */
+    /** Waits for the next check and returns the connections in use. An empty list tells the thread to exit. */
     private List<Connection> next() {
         boolean over;
         try {
@@ -70,7 +70,7 @@ final class Heartbeat implements Runnable {
         }
     }
 
-    /** For tests. */
+    /** Whether the heartbeat thread is running. Used by tests. */
     synchronized boolean isRunning() {
         return running;
     }

@@ -17,9 +17,19 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A granted lock, until it is released, rolled back or lost.
+ * A lock that the server has granted. It is held until it is released or lost.
  *
- * <p>The lock is lost when its connection ends: the server has freed it, or soon will. Thread-safe.
+ * <pre>{@code
+ * try (HeldLock lock = client.acquire(LockRequest.ofText("/report"))) {
+ *     lock.onLost(loss -> job.cancel());
+ *     job.run(lock.token());
+ * } // throws LockLostException if the lock was lost meanwhile
+ * }</pre>
+ *
+ * <p>A lock is lost when its connection closes, when its lease or maximum hold time expires, or when an operator
+ * revokes it. Another client may then acquire it, so the work that it protects must stop.
+ *
+ * <p>This class is thread-safe, and any thread may release the lock.
  */
 public final class HeldLock implements AutoCloseable {
     private final FlomClient client;
@@ -29,16 +39,19 @@ public final class HeldLock implements AutoCloseable {
     private final List<String> elements;
     private final @Nullable Long token;
     private final @Nullable String warning;
-    /** Number of locks that the owning thread has lost; null if no thread owns the lock. */
+    /**
+     * The owning thread's {@linkplain ThreadTask#losses() loss counter}, which also identifies that thread. Null if no
+     * thread owns the lock.
+     */
     private final @Nullable AtomicInteger lossesOfThread;
 
     private final HolderState state = new HolderState();
     private volatile LockMode mode;
-    /** Whether a part was released with a rollback before the others. */
+    /** Whether a part was rolled back before the others were released. If so, the final release is a rollback. */
     private volatile boolean isPartRolledBack;
-    /** Whether the server keeps the lock after its release. */
+    /** Whether the lock has a minimum hold time, for which the server keeps blocking it after its release. */
     private volatile boolean isKept;
-    /** Whether {@link SeveralLocks} still waits for other locks, so that the application does not know this one. */
+    /** True while {@link SeveralLocks} is acquiring further locks and has not returned this one to the application. */
     volatile boolean isProvisional;
 
     HeldLock(FlomClient client, LockHandle handle, LockRequest request, FlomMessage.LockAnswer grant) {
@@ -50,7 +63,11 @@ public final class HeldLock implements AutoCloseable {
                 grant.warning());
     }
 
-    /** @param granted one for each of the request's parts */
+    /**
+     * Creates a lock from a grant.
+     *
+     * @param granted one entry for each lock of the request
+     */
     private HeldLock(
             FlomClient client,
             LockHandle handle,
@@ -108,12 +125,12 @@ public final class HeldLock implements AutoCloseable {
                 .orElse(null);
     }
 
-    /** Returns the resource; the one that the request names first if it is for several. */
+    /** Returns the locked resource. For a request for several locks, this is the one that was named first. */
     public ResourceName resource() {
         return request.resource();
     }
 
-    /** Returns the mode of the lock on {@link #resource}; relevant for simple and hierarchical resources. */
+    /** Returns the current mode of the lock on {@link #resource}. Only simple and hierarchical resources have modes. */
     public LockMode mode() {
         for (HeldLock part : parts) {
             if (part.resource().equals(resource())) {
@@ -124,50 +141,59 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Returns the member of a set, value of a sequence or time of a timestamp; null for other types. Of several
-     * members, returns the first.
+     * Returns the element that the server assigned: the member of a set, the value of a sequence, or a timestamp. If
+     * several members were granted, this is the first. It is null for other types of resource.
      */
     public @Nullable String element() {
         return elements.isEmpty() ? null : elements.get(0);
     }
 
-    /** Returns all members of a set that this lock has, or else {@link #element} if there is one. */
+    /** Returns all elements that the server assigned, for example several members of a set. The list may be empty. */
     public List<String> elements() {
         return elements;
     }
 
     /**
-     * Returns each lock of a request for {@linkplain LockRequest#and several}; otherwise only this one. They are lost
-     * together. A part with a mode may be released before the others, unless the locks are {@linkplain #keepFor kept};
-     * any other part stays locked until all are released.
+     * Returns the individual locks of a request for {@linkplain LockRequest#and several locks}, or a list with only
+     * this lock.
+     *
+     * <p>The parts are lost together. A part on a simple or hierarchical resource can be released before the others,
+     * unless the locks have a {@linkplain #keepFor minimum hold time}. Any other part stays locked until all parts are
+     * released.
      */
     public List<HeldLock> parts() {
         return parts;
     }
 
     /**
-     * Returns a human-readable warning of the server: the lock may not exclude clients that it should, because they use
-     * another name, such as {@code licences[4]} for {@code licences[5]}. Null if there is none.
+     * Returns the server's warning about this lock, or null if there is none. A warning means that other clients use a
+     * similar name, such as {@code licences[4]} instead of {@code licences[5]}, and that this lock does not exclude
+     * them.
      */
     public @Nullable String warning() {
         return warning;
     }
 
-    /** Returns the fencing token, which is greater than all earlier ones. Empty if the server gives none. */
+    /**
+     * Returns the fencing token, a number that is greater than the token of every earlier grant. Send it with each
+     * write, so that the protected resource can reject a client that has lost its lock. The result is empty if the
+     * server provides no tokens.
+     */
     public OptionalLong token() {
         return token == null ? OptionalLong.empty() : OptionalLong.of(token);
     }
 
+    /** Returns the address of the server through which the lock is held. */
     public String server() {
         return handle.server();
     }
 
     /**
-     * Whether the lock is neither released nor known to be lost.
+     * Returns whether the lock is neither released nor known to be lost. If it was lost, {@link #loss} has the reason.
      *
-     * <p>While this host sleeps or its virtual machine is paused, another client may get the lock. Afterwards this
-     * method asks the server, and returns false if none answers within {@link ClientSettings#tryTimeout}. If it returns
-     * false for a lock that was lost, {@link #loss} has the reason.
+     * <p>This method normally returns immediately. After this host has slept or its virtual machine was paused, another
+     * client may have the lock. In that case the method asks the server, and returns false if none answers within
+     * {@link ClientSettings#tryTimeout}.
      */
     public boolean isHeld() {
         if (state.isHeld() && handle.isConfirmedSince(client.wokenNanos())) {
@@ -177,7 +203,7 @@ public final class HeldLock implements AutoCloseable {
         return false;
     }
 
-    /** Records a loss that the client's own threads have not reported to this lock yet. */
+    /** Records a loss that the handle already knows about but that the background threads have not reported yet. */
     private void updateLoss() {
         LockLoss noticed = handle.noticedLoss();
         if (noticed != null) {
@@ -185,26 +211,30 @@ public final class HeldLock implements AutoCloseable {
         }
     }
 
-    /** Returns how the lock was lost; null if it was not. */
+    /** Returns how the lock was lost, or null if it was not lost. */
     public @Nullable LockLoss loss() {
         return state.loss();
     }
 
     /**
-     * Calls the listener once if the lock is lost before its release; at once if it is lost already. A later call comes
-     * on one of the client's 16 listener threads.
+     * Registers a listener that is called once if the lock is lost before it is released.
+     *
+     * <p>If the lock is already lost, the listener runs immediately on the calling thread. Otherwise it runs on one of
+     * the client's 16 listener threads, or on the thread that {@linkplain FlomClient#close closes} the client.
      */
     public void onLost(Consumer<LockLoss> listener) {
         state.onLost(listener);
     }
 
     /**
-     * Extends the lock to at least this time from now. Only for locks of a {@linkplain ClientSettings.Builder#lease
-     * lease} with a {@linkplain LockRequest#holdFor maximum hold time}. Does not wait for the server: if its
-     * confirmation comes too late, {@link #onLost} reports the loss. If it refuses the time, the lock keeps its old
-     * end, and {@link #release} throws the reason.
+     * Extends a lock with a {@linkplain LockRequest#holdFor maximum hold time}, so that it expires no sooner than this
+     * time from now.
      *
-     * @throws LockLostException if the lock was lost before
+     * <p>This method does not wait for the server. If the confirmation arrives too late, the lock is
+     * {@linkplain #onLost lost}. If the server refuses the time, the lock keeps its expiry time, and {@link #release}
+     * throws an exception with the reason.
+     *
+     * @throws LockLostException if the lock is already lost
      * @throws IllegalStateException if the lock was released, or has no maximum hold time
      */
     public void extend(Duration time) {
@@ -212,30 +242,38 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Like {@link #extend}, but waits for the server's answer, at most {@link ClientSettings#tryTimeout}.
+     * Like {@link #extend}, but waits up to {@link ClientSettings#tryTimeout} for the server's confirmation.
      *
-     * @return whether the lock has this time for certain; false if it was lost, or no server has answered yet
-     * @throws FlomException if the server refuses the time; the lock keeps its old end
+     * @return true if the extension is confirmed; false if the lock was lost meanwhile, or no server answered in
+     *     time
+     * @throws FlomException if the server refuses the time, in which case the lock keeps its expiry time
      */
     public boolean tryExtend(Duration time) {
         return extend(time, client.settings().tryTimeout());
     }
 
-    /** @param limit how long to wait for the server's answer; zero does not wait */
+    /**
+     * Extends the lock, and returns whether the server confirmed that in time.
+     *
+     * @param limit how long to wait for the server's answer; zero does not wait
+     */
     boolean extend(Duration time, Duration limit) {
         requireHeld();
         return handle.extend(time, limit);
     }
 
     /**
-     * Blocks the lock for other clients for at least this time from now, even after its release or the end of its
-     * holder. Like {@link LockRequest#keepFor}, for a job that learns only while it runs when it may run next. Never
-     * shortens the time, and extends an earlier end of the lock. If the server refuses the time, nothing changes, and
-     * {@link #release} throws the reason.
+     * Keeps other clients from acquiring the lock for at least this time from now, even if it is released or this
+     * process exits. Use this instead of {@link LockRequest#keepFor} if a job finds out only while it runs when it may
+     * run next.
      *
-     * @throws LockLostException if the lock was lost before
-     * @throws IllegalStateException if the lock was released, or belongs to no {@linkplain ClientSettings.Builder#lease
-     *     lease}
+     * <p>The call never shortens an earlier minimum hold time, and it extends a maximum hold time that would expire
+     * sooner. If the server refuses the time, nothing changes, and {@link #release} throws an exception with the
+     * reason.
+     *
+     * @throws LockLostException if the lock is already lost
+     * @throws IllegalStateException if the lock was released, or the client has no
+     *     {@linkplain ClientSettings.Builder#lease lease}
      * @throws IllegalArgumentException if the time is less than a millisecond
      */
     public void keepFor(Duration time) {
@@ -246,16 +284,19 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Weakens the mode of the lock in one step, so that no other client comes between. For example, a writer goes on as
-     * a reader with {@link LockMode#PR}. The lock keeps its fencing token and its times. Of several locks, this changes
-     * all that have modes. Waits for the server's answer, at most {@link ClientSettings#tryTimeout}; without one, the
-     * lock counts as downgraded.
+     * Changes the lock to a weaker mode atomically, so that no other client can acquire it in between. For example, a
+     * writer becomes a reader with {@link LockMode#PR}. The lock keeps its fencing token and its hold times. If it
+     * consists of several locks, all those that have modes are changed.
      *
-     * @throws IllegalArgumentException if the lock has no mode, or if the new one excludes a mode that it does not
-     * @throws LockLostException if the lock was lost before
+     * <p>The call waits up to {@link ClientSettings#tryTimeout} for the server. Without an answer, the lock counts as
+     * downgraded.
+     *
+     * @throws IllegalArgumentException if the resource has no modes, or the new mode is not weaker than or equal to
+     *     the current one
+     * @throws LockLostException if the lock is already lost
      * @throws IllegalStateException if the lock was released
-     * @throws FlomException if the server refuses the mode, because it does not cover a request under the lock or the
-     *     server is of an earlier release; the lock keeps its mode
+     * @throws FlomException if the server refuses, because a request {@linkplain LockRequest#under under} this lock
+     *     needs the stronger mode or because the server is older than flomd 1.0.0. The lock then keeps its mode
      */
     public void downgrade(LockMode weaker) {
         requireHeld();
@@ -281,25 +322,26 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Releases the lock and uses up the value of a transactional sequence. Does nothing if the lock was released
-     * before.
+     * Releases the lock. For a transactional sequence, this commits the value. Further calls do nothing.
      *
-     * <p>FLoM does not confirm releases. The server has processed the release when {@link FlomClient#close()} returns,
-     * or when the next request on this connection is answered.
+     * <p>The protocol does not confirm a release, so this method may return before the server has processed it. The
+     * server has done so by the time {@link FlomClient#close()} returns, or the next request on the same connection is
+     * answered.
      *
-     * @throws LockLostException if the lock was lost before
-     * @throws FlomException if the release cannot be sent, or the server has refused the time of {@link #extend} or
-     *     {@link #keepFor}; the lock is released in the latter case
+     * @throws LockLostException if the lock was lost before this call
+     * @throws FlomException if the release cannot be sent, or if the server refused an earlier {@link #extend} or
+     *     {@link #keepFor}. In the second case the lock is still released
      */
     public void release() {
         end(false);
     }
 
     /**
-     * Releases the lock, so that the value of a transactional sequence is given out again.
+     * Releases the lock and returns the value of a transactional sequence, so that the next client gets it again. For
+     * other resources this is the same as {@link #release}.
      *
-     * @return whether the resource is transactional; if not, the lock was only released
-     * @throws LockLostException if the lock was lost before
+     * @return whether the resource is transactional
+     * @throws LockLostException if the lock was lost before this call
      * @throws FlomException if the release cannot be sent
      */
     public boolean rollback() {
@@ -331,7 +373,8 @@ public final class HeldLock implements AutoCloseable {
             return;
         }
         if (request.isCompound() || handle instanceof PartHandle) {
-            // The server has kept other clients out until now, because the work under the lock may have gone on.
+            // The server keeps the other parts of a lost compound lock until the holder has stopped its work and
+            // released them.
             handle.drop();
         }
         throw new LockLostException(resource().text(), known);
@@ -342,7 +385,10 @@ public final class HeldLock implements AutoCloseable {
         handle.release(rollback);
     }
 
-    /** Releases the whole after its last part. Before that, frees the part for others if that is possible. */
+    /**
+     * Called when the application releases one part. After the last part, this releases the whole lock. Before that, it
+     * downgrades the part to mode NL if possible, which makes it available to other clients.
+     */
     void onPartReleased(ResourceName name, boolean rollback) {
         if (rollback) {
             isPartRolledBack = true;
@@ -354,7 +400,7 @@ public final class HeldLock implements AutoCloseable {
         }
     }
 
-    /** Returns the parts that have no handle at the server, and so share the state of this lock. */
+    /** Returns the parts of a compound lock that are released and lost together with it; empty for other locks. */
     private List<HeldLock> dependentParts() {
         return parts.get(0).handle instanceof PartHandle && parts.size() > 1 ? parts : List.of();
     }
@@ -368,13 +414,13 @@ public final class HeldLock implements AutoCloseable {
         return true;
     }
 
-    /** Releases the lock; throws if it was lost, like {@link #release}. */
+    /** Same as {@link #release}, so it throws a {@link LockLostException} if the lock was lost. */
     @Override
     public void close() {
         release();
     }
 
-    /** Whether the lock keeps the request, which is for one lock, from being granted. */
+    /** Whether this lock conflicts with the given request, which must be for a single lock. */
     boolean excludes(LockRequest other) {
         for (HeldLock part : parts) {
             if (part.resource().type().hasModes()
@@ -388,7 +434,7 @@ public final class HeldLock implements AutoCloseable {
         return false;
     }
 
-    /** Whether a part of the lock is on this resource, or on one above or below it. */
+    /** Whether any part of this lock is on the given resource, on an ancestor of it, or on a descendant of it. */
     boolean overlaps(ResourceName other) {
         return parts.stream().anyMatch(part -> part.isAround(other));
     }
@@ -397,12 +443,16 @@ public final class HeldLock implements AutoCloseable {
         return resource().isSameOrBelow(other) || other.isSameOrBelow(resource());
     }
 
-    /** @param losses the {@linkplain ThreadTask#losses() counter} of the thread */
+    /**
+     * Whether a thread owns this lock.
+     *
+     * @param losses the {@linkplain ThreadTask#losses() loss counter} that identifies the thread
+     */
     boolean isOwnedBy(AtomicInteger losses) {
         return lossesOfThread == losses;
     }
 
-    /** Keeps the lock for other processes: this client no longer releases it. */
+    /** Detaches the lock from this client without releasing it at the server, for {@link FlomClient#leave}. */
     LockHandle leave() {
         markReleased();
         client.forget(this);
@@ -425,7 +475,10 @@ public final class HeldLock implements AutoCloseable {
         }
     }
 
-    /** Returns the calls for the listeners; null if the lock was released or lost before. */
+    /**
+     * Marks the lock as lost, and returns the listener calls that the caller must run. Returns null if the lock was
+     * already released or lost.
+     */
     @Nullable
     List<Runnable> lose(LockLoss known) {
         List<Runnable> calls = state.lose(known);

@@ -16,7 +16,7 @@ final class HeldLocks {
     @GuardedBy("this")
     private boolean closed;
 
-    /** Returns false if the client is closed. */
+    /** Registers a lock. Returns false if the client is closed. */
     synchronized boolean add(HeldLock lock) {
         return !closed && locks.add(lock);
     }
@@ -25,7 +25,7 @@ final class HeldLocks {
         locks.remove(lock);
     }
 
-    /** Accepts no more locks, and returns the present ones. */
+    /** Stops accepting locks, and returns those that are currently held. */
     synchronized List<HeldLock> close() {
         closed = true;
         return List.copyOf(locks);
@@ -39,7 +39,7 @@ final class HeldLocks {
         return locks.stream().anyMatch(lock -> lock.overlaps(wanted));
     }
 
-    /** Returns the lock of this thread that blocks its own request; null if there is none. */
+    /** Returns a lock of the current thread that conflicts with the request, or null if there is none. */
     synchronized @Nullable HeldLock blockerInThread(LockRequest request) {
         AtomicInteger thread = ThreadTask.losses();
         for (HeldLock lock : locks) {

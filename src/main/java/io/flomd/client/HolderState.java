@@ -39,7 +39,7 @@ final class HolderState {
         }
     }
 
-    /** Adds a listener; calls it at once if the lock is lost. */
+    /** Registers a loss listener, or calls it immediately if the lock is already lost. */
     void onLost(Consumer<LockLoss> listener) {
         LockLoss known;
         synchronized (this) {
@@ -53,14 +53,17 @@ final class HolderState {
         }
     }
 
-    /** Returns false if the lock was released before. */
+    /** Marks the lock as released. Returns false if it was already released. */
     synchronized boolean release() {
         boolean isFirst = !isReleased;
         isReleased = true;
         return isFirst;
     }
 
-    /** Returns the calls for the listeners; null if the lock was released or lost before. */
+    /**
+     * Marks the lock as lost, and returns the listener calls that the caller must run. Returns null if the lock was
+     * already released or lost.
+     */
     synchronized @Nullable List<Runnable> lose(LockLoss known) {
         if (!isHeld()) {
             return null;

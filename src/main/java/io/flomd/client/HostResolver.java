@@ -23,7 +23,7 @@ final class HostResolver {
      */
     static InetSocketAddress[] resolve(String host, int port, @Nullable NetworkInterface scope) {
         if (host.isBlank()) {
-            // The JDK would resolve it to this host.
+            // The JDK would resolve an empty name to the loopback address.
             throw new FlomException(ReturnCode.GETADDRINFO_ERROR, "the host name is empty");
         }
         InetAddress[] found;
@@ -57,7 +57,11 @@ final class HostResolver {
         }
     }
 
-    /** @throws FlomException if there is no such interface */
+    /**
+     * Looks up a network interface by name. Returns null if the name is null.
+     *
+     * @throws FlomException if there is no such interface
+     */
     static @Nullable NetworkInterface networkInterface(@Nullable String name) {
         if (name == null) {
             return null;

@@ -1,24 +1,28 @@
 package io.flomd.client;
 
 /**
- * TCP keepalive, which detects a vanished server.
+ * The TCP keepalive parameters, which detect a server that has become unreachable without closing the connection.
  *
- * <p>Linux accepts at most {@value #MAX_SECONDS} seconds and {@value #MAX_PROBES} probes; greater values count as
- * these.
+ * <p>Values above the limits of Linux, {@value #MAX_SECONDS} seconds and {@value #MAX_PROBES} probes, are reduced to
+ * those limits.
  *
- * @param timeSeconds silence before the first probe
- * @param intervalSeconds time between probes
- * @param probes unanswered probes after which the connection is broken
+ * @param timeSeconds the idle time before the first probe
+ * @param intervalSeconds the time between probes
+ * @param probes the number of unanswered probes after which the connection counts as broken
  */
 public record Keepalive(int timeSeconds, int intervalSeconds, int probes) {
     static final int MAX_SECONDS = 32_767;
 
     static final int MAX_PROBES = 127;
 
-    /** FLoM's defaults: a vanished server is detected after 120 seconds. */
+    /** FLoM's defaults, which detect an unreachable server after 120 seconds. */
     public static final Keepalive DEFAULT = new Keepalive(60, 10, 6);
 
-    /** @throws IllegalArgumentException if a value is less than 1 */
+    /**
+     * Validates the parameters.
+     *
+     * @throws IllegalArgumentException if a value is less than 1
+     */
     public Keepalive {
         atLeastOne("keepalive time", timeSeconds);
         atLeastOne("keepalive interval", intervalSeconds);

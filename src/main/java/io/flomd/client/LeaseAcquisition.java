@@ -13,25 +13,28 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Acquires a lock in the client's lease, and repeats the request in a new lease if the first one ends. Needs no thread
- * while it waits. Thread-safe.
+ * One call that acquires a lock through the client's lease. If the lease is lost before the grant, the request is
+ * repeated in a new lease. Callbacks drive this class, so a waiting request needs no thread. Thread-safe.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // the dependent stages do all the work
+@SuppressWarnings("FutureReturnValueIgnored") // the callbacks cannot fail, so their futures are not needed
 final class LeaseAcquisition {
     final LockRequest request;
     final @Nullable String task;
     final Call call;
-    /** End of the wait; null for no limit. */
+    /** When the request times out, or null if it has no timeout. */
     final @Nullable Long deadlineNanos;
 
-    /** Request that has begun over HTTP; null if there is none. */
+    /** The take-over that started this request over HTTP, or null for an ordinary request. */
     private final TakeOver.@Nullable Begun begun;
 
     private final LeaseManager manager;
     final ClientSettings settings;
-    /** Deadline for the first answer, even after several leases; null for none. */
+    /** The deadline for a server's first answer, or null if there is none. Repeating the request does not reset it. */
     private final @Nullable Long answerDeadlineNanos;
-    /** Returns the grant or throws the failure, on the caller's thread for a useful stack trace. */
+    /**
+     * The outcome. Its supplier returns the grant or throws the failure, so that the exception has the caller's stack
+     * trace.
+     */
     private final CompletableFuture<Supplier<Grant>> decision = new CompletableFuture<>();
 
     private final ChangeSignal changes = new ChangeSignal();
@@ -39,11 +42,15 @@ final class LeaseAcquisition {
     private volatile @Nullable LeaseRenewer renewer;
     private volatile @Nullable LeaseLockHandle latest;
     private volatile boolean cancelled;
-    /** Deadline for finding a server that accepts the request; null while a server has it. */
+    /** The deadline for finding a server during an outage. Null while the request is queued at a server. */
     @GuardedBy("this")
     private @Nullable Long searchUntilNanos;
 
-    /** @param begun request that has begun over HTTP; null if there is none */
+    /**
+     * Creates the acquisition and sends its request.
+     *
+     * @param begun the take-over that started the request over HTTP, or null
+     */
     LeaseAcquisition(LockRequest request, Call call, LeaseManager manager, TakeOver.@Nullable Begun begun) {
         this.request = request;
         this.call = call;
@@ -63,7 +70,8 @@ final class LeaseAcquisition {
 
     private void ask() {
         if (decision.isDone()) {
-            // Withdrawn since the last attempt. A server might grant the lock, and keep it for its minimum hold time.
+            // The request was withdrawn since the last attempt. If it were sent again, a server might grant the lock
+            // and block it for its minimum hold time.
             return;
         }
         LeaseLockHandle sent = null;
@@ -82,7 +90,9 @@ final class LeaseAcquisition {
         }
     }
 
-    /** Returns the number under which a server already knows the request; null if it is new to the lease. */
+    /**
+     * Returns the request number that a take-over has already used in this lease, or null if a new number is needed.
+     */
     @Nullable
     Long begunIn(ClientLease lease) {
         return begun == null || begun.lease() != lease ? null : (Long) begun.number();
@@ -92,7 +102,10 @@ final class LeaseAcquisition {
         latest = next;
     }
 
-    /** Records that no server has the request. Returns whether the client still looks for one. */
+    /**
+     * Records that the request has no server, and starts the search timer if necessary. Returns false once that timer
+     * has expired.
+     */
     synchronized boolean onOutage(Duration searchTime) {
         if (searchUntilNanos == null) {
             searchUntilNanos = System.nanoTime() + Times.nanos(searchTime);
@@ -128,7 +141,10 @@ final class LeaseAcquisition {
         }
     }
 
-    /** An open request ends if the client is closed, or if it has lost a lock before its grant has arrived. */
+    /**
+     * Returns the exception for a request that finished without being decided. Either the client was closed, or one of
+     * the locks was revoked before the grant reached this client.
+     */
     private RuntimeException ended(LeaseLockHandle from) {
         LockAnswer last = from.answer();
         LeaseReplyAttributes state =
@@ -142,7 +158,7 @@ final class LeaseAcquisition {
         return deadline != null && System.nanoTime() - deadline >= 0;
     }
 
-    /** Repeats the request soon, unless its time is over. */
+    /** Schedules a retry of the request, or fails it if it has timed out or no server is expected to accept it. */
     private void askAgain(LeaseLockHandle ended) {
         boolean isSearching = onOutage(settings.reconnectTimeout());
         boolean isRefused = ended.answer() != null && !ended.wasQueued();
@@ -203,7 +219,7 @@ final class LeaseAcquisition {
         return decision.join().get();
     }
 
-    /** Returns the decision without blocking. Its supplier returns the grant or throws the failure. */
+    /** Returns the future outcome without blocking. Its supplier returns the grant or throws the failure. */
     CompletableFuture<Supplier<Grant>> decision() {
         watchDeadline();
         return decision;

@@ -4,21 +4,24 @@ import io.flomd.wire.FlomMessage.LockAnswer;
 import io.flomd.wire.LeaseReplyAttributes;
 import io.flomd.wire.ReturnCode;
 
-/** What an answer of a server means for a request of a lease. */
+/** The meaning of a server's answer to a lock request of a lease. */
 enum LeaseAnswer {
     HELD,
     WAITING,
-    /** The message had a time that is not allowed, and has changed nothing. */
+    /** The server rejected a hold or keep time in the message, and changed nothing. */
     BAD_VALUE,
-    /** The message had other locks or modes than its number, and has changed nothing. */
+    /** The server knows this request number with other locks or modes, and changed nothing. */
     OTHER_REQUEST,
     /** The server is shutting down, and another one may accept the request. */
     RETIRED,
-    /** A granted compound request has lost a lock or its parent. The server keeps the rest until the release. */
+    /**
+     * A granted compound request has lost one of its locks, or the lock under which it runs. The server keeps the
+     * remaining locks until the client releases them.
+     */
     PART_LOST,
-    /** Like {@link #PART_LOST}, but with the code of a request that was still waiting. */
+    /** Like {@link #PART_LOST}, but the return code shows that the request had not been granted yet. */
     PART_REFUSED,
-    /** The request was refused, released or revoked, or has expired. Unknown states mean this, too. */
+    /** The request was refused, released or revoked, or has expired. Unknown states are treated the same way. */
     ENDED;
 
     static LeaseAnswer of(LockAnswer answer, LeaseReplyAttributes attributes, boolean isCompound) {

@@ -20,18 +20,22 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One lock request of a lease, and the resulting lock. Its number identifies it, so that it can be sent again to
- * another server. Carries out what its {@link LeaseLockMachine} decides.
+ * One lock request of a lease, and the lock that results from it. The request has a number, so it can safely be sent
+ * again to another server.
  *
- * <p>Times are those of {@link System#nanoTime()}. Thread-safe.
+ * <p>{@link LeaseLockMachine} makes the decisions. This class synchronizes access to it, builds the messages and
+ * notifies the holder. All times are in {@link System#nanoTime()}. Thread-safe.
  */
 final class LeaseLockHandle implements LockHandle {
-    /** Extra time before the server ends a wait, so that the client ends it first. */
+    /** Added to the timeout that is sent to the server, so that the client times out first. */
     private static final long LATE_MILLIS = 1_000;
 
-    /** The least value of {@code flom.server.max-message-bytes}. A server ends the connection of a longer message. */
+    /**
+     * The lowest allowed value of {@code flom.server.max-message-bytes}. Every server accepts messages of this size,
+     * but may close the connection after a longer one.
+     */
     private static final int MAX_SAFE_BYTES = 1_023;
-    /** Number of connections that may end with a longer request unanswered. */
+    /** A request above {@link #MAX_SAFE_BYTES} fails after this many connections have closed without answering it. */
     private static final int MAX_LOST_SENDINGS = 3;
 
     final long number;
@@ -43,17 +47,17 @@ final class LeaseLockHandle implements LockHandle {
     @GuardedBy("this")
     private final LeaseLockMachine machine;
 
-    /** Result of the latest extension; null if there was none. */
+    /** Completes with whether the server accepted the latest extension. Null if the lock was never extended. */
     @GuardedBy("this")
     private @Nullable CompletableFuture<Boolean> agreement;
-    /** Result of the latest downgrade; null if there was none. */
+    /** Completes with whether the server accepted the latest downgrade. Null if the lock was never downgraded. */
     @GuardedBy("this")
     private @Nullable CompletableFuture<Boolean> downgrade;
-    /** Reason why the server has refused a longer hold or keep time; null if it has not. */
+    /** The server's refusal of a longer hold or keep time, saved until it can be thrown to the application; or null. */
     @GuardedBy("this")
     private @Nullable FlomException refusedTime;
 
-    /** Number of connections that ended before the first answer. */
+    /** The number of connections that closed after the request was sent and before it was answered. */
     @GuardedBy("this")
     private int lostSendings;
 
@@ -86,7 +90,7 @@ final class LeaseLockHandle implements LockHandle {
         return machine.wasQueued();
     }
 
-    /** Returns null if there was no answer. */
+    /** Returns the answer that queued, granted or refused the request, or null if there is none yet. */
     synchronized @Nullable LockAnswer answer() {
         return machine.answer();
     }
@@ -120,7 +124,10 @@ final class LeaseLockHandle implements LockHandle {
                 message.request().options(acquisition.call.startNanos()));
     }
 
-    /** Returns how long the server may queue the request if this client disappears; 0 if the lease ends earlier. */
+    /**
+     * Returns how long the server should keep the request queued if this client disappears. The result is 0, meaning no
+     * limit, if the request has no timeout or the lease would expire first.
+     */
     private long limitMillis(long nowNanos) {
         Long deadline = acquisition.deadlineNanos;
         if (deadline == null) {
@@ -135,7 +142,10 @@ final class LeaseLockHandle implements LockHandle {
         return machine.isUnansweredSince(momentNanos);
     }
 
-    /** Fails a request that may be too long for the server, because it would end each connection of the lease. */
+    /**
+     * Handles a disconnect. Fails the request if it seems too long for the server, because resending it would break
+     * every further connection of the lease.
+     */
     void onDisconnected() {
         synchronized (this) {
             lostSendings += machine.onDisconnected() ? 1 : 0;
@@ -216,7 +226,7 @@ final class LeaseLockHandle implements LockHandle {
                 "it was held for the " + request.holdMillis() + " ms that it was asked for");
     }
 
-    /** Ends the lock, or repeats a waiting request in another lease. */
+    /** Handles the loss of the lease: a held lock is lost, and a waiting request is repeated in a new lease. */
     void onLeaseOver(LockLoss why) {
         synchronized (this) {
             loss = machine.onLeaseOver() ? why : loss;
@@ -225,7 +235,7 @@ final class LeaseLockHandle implements LockHandle {
         acquisition.onChange(this);
     }
 
-    /** Ends the lock if its hold time is over. */
+    /** Expires the lock if its maximum hold time has passed. */
     void onTime(long nowNanos) {
         synchronized (this) {
             if (!machine.onTime(nowNanos)) {
@@ -237,17 +247,20 @@ final class LeaseLockHandle implements LockHandle {
         lease.defer(() -> lease.send(this));
     }
 
-    /** Returns {@link Long#MAX_VALUE} if the lock has no known end. */
+    /** Returns when the lock expires, or {@link Long#MAX_VALUE} if no expiry time is known. */
     synchronized long endNanos() {
         return machine.endNanos();
     }
 
-    /** Forgets when the lock ends; returns false if it has no hold time. */
+    /** Discards the lock's expiry time. Returns whether the server must be asked for it again. */
     synchronized boolean forgetEnd() {
         return machine.forgetEnd();
     }
 
-    /** Notifies the holder if the lock is lost, and then wakes its threads, so that they find the reason. */
+    /**
+     * If the lock is lost, notifies the holder and then wakes the threads that wait for an extension or a downgrade. In
+     * this order, those threads see the loss when they wake up.
+     */
     private void reportLoss() {
         HeldLock lock;
         LockLoss known;
@@ -265,7 +278,7 @@ final class LeaseLockHandle implements LockHandle {
         }
     }
 
-    /** Returns null if a server has accepted the request, or the lease has ended. */
+    /** Returns why the request is in the state {@link State#FAILED}, or null if it is not. */
     synchronized @Nullable FlomException failure() {
         return failure;
     }
@@ -283,7 +296,7 @@ final class LeaseLockHandle implements LockHandle {
 
     @Override
     public @Nullable LockLoss noticedLoss() {
-        // After a suspension of the process, the caller may run before the thread that watches the time.
+        // Check the expiry here too: after the process was suspended, the caller may run before the expiry thread.
         lease.loseIfUnconfirmed();
         onTime(System.nanoTime());
         LockLoss known;
@@ -379,7 +392,7 @@ final class LeaseLockHandle implements LockHandle {
         }
     }
 
-    /** Waits for the server's answer; an interrupt does not end the wait. */
+    /** Waits for the server's answer, ignoring interrupts. Returns {@code withoutAnswer} after the timeout. */
     private static boolean await(CompletableFuture<Boolean> answer, Duration limit, boolean withoutAnswer) {
         CompletableFuture<Boolean> result = answer.copy();
         Future<?> timer = AsyncThreads.runAfter(Times.nanos(limit), () -> result.complete(withoutAnswer));

@@ -12,12 +12,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * State machine of one request of a lease: decides whether the client holds the lock, and what it sends next.
+ * The state machine of one lock request of a lease. It decides whether the client holds the lock and which message to
+ * send next.
  *
- * <p>Has no clock, threads or sockets. Times are those of {@link System#nanoTime()}. Not thread-safe.
+ * <p>Messages state what the client wants rather than what has changed, so they can be repeated after a reconnect. The
+ * server replies to each message in order, and also sends unsolicited notifications. A reply describes the state when
+ * its message arrived, so it is interpreted together with that message.
+ *
+ * <p>The class has no clock, threads or sockets. All times are in {@link System#nanoTime()}. Not thread-safe.
  */
 final class LeaseLockMachine {
-    /** End of a lock that has no known one. */
+    /** The expiry time of a lock that has no maximum hold time, or whose expiry time is unknown. */
     static final long NO_END = Long.MAX_VALUE;
 
     enum State {
@@ -27,24 +32,26 @@ final class LeaseLockMachine {
         HELD,
         /** A compound request has lost a lock. The server keeps the others until the holder releases them. */
         LOST,
-        /** The holder has released the lock, but a server must first confirm its keep time. */
+        /**
+         * The holder has released the lock, but the release is held back until a server confirms the minimum hold time.
+         */
         KEEPING,
         /** The client has released the lock or withdrawn the request, but no server has confirmed that. */
         RELEASING,
         REFUSED,
         /** No server accepted the request in time. */
         FAILED,
-        /** The lease or server ended before the decision. The client may repeat the request elsewhere. */
+        /** The lease was lost or the server shut down before the request was decided. The request may be retried. */
         DISCONNECTED,
         /** The lock was lost completely, or a server has confirmed its release. */
         ENDED;
 
-        /** Whether the request waits for its decision. */
+        /** Whether the request is neither granted nor refused yet. */
         boolean isOpen() {
             return this == SENT || this == QUEUED;
         }
 
-        /** Whether a server has locks that the holder has not released. */
+        /** Whether the server still holds locks for this request that the application has not released. */
         boolean isGranted() {
             return this == HELD || this == LOST;
         }
@@ -53,7 +60,7 @@ final class LeaseLockMachine {
             return this == KEEPING || this == RELEASING;
         }
 
-        /** Whether the client has nothing more to send about the request. */
+        /** Whether this is a final state, in which the client has nothing more to send. */
         boolean isLast() {
             return !isOpen() && !isGranted() && !isReleasing();
         }
@@ -63,7 +70,7 @@ final class LeaseLockMachine {
     enum Effect {
         /** Send the {@linkplain #nextMessage next message}. */
         SEND,
-        /** A server has the request in its queue. */
+        /** Record that a server has queued the request. */
         QUEUED,
         /** Notify the holder of the loss. */
         LOST,
@@ -74,9 +81,9 @@ final class LeaseLockMachine {
     }
 
     enum Verb {
-        /** Asks for the lock. */
+        /** Requests the lock. */
         ACQUIRE,
-        /** Asks for the state of a granted lock, and changes its modes and times. */
+        /** Queries the state of a granted lock, and updates its modes and hold times. */
         UPDATE,
         RELEASE
     }
@@ -97,16 +104,16 @@ final class LeaseLockMachine {
     private boolean wasQueued;
     private @Nullable LockAnswer answer;
 
-    /** The request with the modes that the client wants now. */
+    /** The request with the lock modes that the client currently wants, which a downgrade changes. */
     private LockRequest wanted;
     /** The request with the modes that a server has confirmed. */
     private LockRequest confirmed;
 
-    /** End of the hold time. */
+    /** When the maximum hold time expires, as confirmed by a server. */
     private long endNanos = NO_END;
-    /** Requested end of the lock; null if it was never extended. */
+    /** The expiry time that the application has asked for, or null if it never extended the lock. */
     private @Nullable Long wantedNanos;
-    /** Requested end of the keep time; null if there is none, or a server has confirmed it. */
+    /** The end of a minimum hold time that no server has confirmed yet, or null if there is none. */
     private @Nullable Long keptUntilNanos;
     /** When the client last asked for a longer hold or keep time; null if it never has. */
     private @Nullable Long timeAskedNanos;
@@ -141,12 +148,13 @@ final class LeaseLockMachine {
         return message;
     }
 
-    /** Like {@link #nextMessage}, but expects no reply. */
+    /** Like {@link #nextMessage}, but does not record the message as sent. */
     @Nullable
     Message peekMessage(long nowNanos) {
         long keepMillis = millisUntil(keptUntilNanos, nowNanos);
         return switch (state) {
-            // The request names its keep time, because a later message may not arrive before the job has run.
+            // The minimum hold time is part of the request itself, because the job may finish before a later message
+            // arrives.
             case SENT, QUEUED ->
                 new Message(Verb.ACQUIRE, nowNanos, wanted, request.holdMillis(), request.keepMillis());
             case HELD, LOST -> {
@@ -155,19 +163,23 @@ final class LeaseLockMachine {
                 long holdMillis = extensionMillis == 0 ? 0 : Math.max(extensionMillis, keepMillis);
                 yield new Message(Verb.UPDATE, nowNanos, wanted, holdMillis, keepMillis);
             }
-            // A server that does not know the keep time would grant the lock to the next client.
+            // Send an unconfirmed minimum hold time before the release. Otherwise the server would grant the lock to
+            // the next client immediately.
             case KEEPING, RELEASING ->
                 new Message(keepMillis > 0 ? Verb.UPDATE : Verb.RELEASE, nowNanos, wanted, 0, keepMillis);
             case REFUSED, FAILED, DISCONNECTED, ENDED -> null;
         };
     }
 
-    /** Returns 0 if the time is over, or there is none. */
+    /** Returns the milliseconds until the given time, or 0 if it has passed or is null. */
     private static long millisUntil(@Nullable Long endNanos, long nowNanos) {
         return endNanos == null ? 0 : Times.millis(Duration.ofNanos(endNanos - nowNanos));
     }
 
-    /** Applies the reply to the oldest unanswered message, or a notification that the server sends by itself. */
+    /**
+     * Applies a server message, which is either the reply to the oldest unanswered message or an unsolicited
+     * notification.
+     */
     Set<Effect> onAnswer(LockAnswer received, LeaseReplyAttributes attributes) {
         Message asked = received.step() == LockAnswer.FIRST ? unanswered.poll() : null;
         LeaseAnswer kind = LeaseAnswer.of(received, attributes, request.isCompound());
@@ -183,17 +195,21 @@ final class LeaseLockMachine {
             answer = received;
         }
         if (state.isGranted() && kind == LeaseAnswer.HELD && asked != null && attributes.leftMillis() > 0) {
-            // Counted from the question, so that the lock ends here before it ends at the server.
+            // Measure from when the message was sent, so that the lock expires here before it expires at the server.
             long end = asked.nanos + Times.nanosOfMillis(attributes.leftMillis());
             endNanos = endNanos == NO_END ? end : Math.max(endNanos, end);
         }
         return effects;
     }
 
-    /** @param asked the message that the answer replies to; null for a notification */
+    /**
+     * Returns the next state of a request that is not decided yet.
+     *
+     * @param asked the message that the answer replies to, or null for a notification
+     */
     private State whileOpen(LeaseAnswer kind, @Nullable Message asked, Set<Effect> effects) {
         return switch (kind) {
-            // Only a reply tells how long the lock has been held, and so when it ends.
+            // A notification does not say when the lock expires. For a lock with a hold time, ask again.
             case HELD -> asked == null && request.holdMillis() > 0 ? sending(state, effects) : State.HELD;
             case WAITING -> {
                 wasQueued = true;
@@ -202,10 +218,11 @@ final class LeaseLockMachine {
             }
             case PART_LOST, PART_REFUSED -> {
                 if (asked == null && !unanswered.isEmpty()) {
-                    // Only the reply that follows tells a refusal from the loss of a granted lock.
+                    // Wait for the outstanding reply, which shows whether the request was refused or was granted and
+                    // then lost.
                     yield state;
                 }
-                // A lock that was granted and lost before this client learnt of either needs a release.
+                // If the request was granted and then lost a lock, the server still holds the rest, so release it.
                 yield kind == LeaseAnswer.PART_LOST ? sending(State.RELEASING, effects) : State.REFUSED;
             }
             case RETIRED -> State.DISCONNECTED;
@@ -219,7 +236,8 @@ final class LeaseLockMachine {
                 confirm(asked, effects);
                 yield state;
             }
-            // The reply to a message from before the grant may be out of date. Any other means that the grant is gone.
+            // "Waiting" is merely stale if it replies to the original request. Otherwise the server has forgotten the
+            // grant.
             case WAITING ->
                 asked != null && asked.verb == Verb.ACQUIRE
                         ? state
@@ -254,7 +272,10 @@ final class LeaseLockMachine {
         };
     }
 
-    /** Handles a reply after which the server may still have locks, unless the message was the release itself. */
+    /**
+     * Returns the next state after a reply that did not confirm the message. If that message was the release, the
+     * request is finished. Otherwise the release must still follow.
+     */
     private State afterFutileMessage(Message asked, Set<Effect> effects) {
         if (asked.verb == Verb.RELEASE) {
             return State.ENDED;
@@ -278,7 +299,7 @@ final class LeaseLockMachine {
     }
 
     /** Records that the server has accepted the modes and times of a message. */
-    @SuppressWarnings("ReferenceEquality") // each downgrade makes a new request
+    @SuppressWarnings("ReferenceEquality") // each downgrade creates a new LockRequest instance
     private void confirm(@Nullable Message asked, Set<Effect> effects) {
         if (asked == null) {
             return;
@@ -294,49 +315,52 @@ final class LeaseLockMachine {
     }
 
     /**
-     * Returns to the confirmed modes if the message was a downgrade, which a server that refuses it takes for another
-     * request. Returns false for any other message.
+     * Reverts to the confirmed modes if the rejected message was a downgrade, and returns whether it was. A server
+     * reports a refused downgrade as {@link LeaseAnswer#OTHER_REQUEST}.
      */
-    @SuppressWarnings("ReferenceEquality") // each downgrade makes a new request
+    @SuppressWarnings("ReferenceEquality") // each downgrade creates a new LockRequest instance
     private boolean refuseMode(@Nullable Message asked, Set<Effect> effects) {
         if (asked == null || asked.request == confirmed) {
             return false;
         }
         wanted = confirmed;
         effects.add(Effect.MODE_REFUSED);
-        // The refused message may have had new times, too.
+        // Send again, because the refused message may also have carried new hold times.
         effects.add(Effect.SEND);
         return true;
     }
 
-    /** Forgets the refused times. The server would refuse them again, and never receive the release. */
+    /**
+     * Discards the hold times that the server refused. Otherwise they would be resent forever, and the release would
+     * never be sent.
+     */
     private void forgetTimes(Set<Effect> effects) {
         wantedNanos = null;
         keptUntilNanos = null;
         effects.add(Effect.TIME_REFUSED);
     }
 
-    /** Forgets the messages that will get no reply. Returns whether the first answer to the request was among them. */
+    /** Discards the messages that will never be answered. Returns whether the initial request was one of them. */
     boolean onDisconnected() {
         boolean isSendingLost = state == State.SENT && !unanswered.isEmpty();
         unanswered.clear();
         return isSendingLost;
     }
 
-    /** Whether the request has awaited its first answer since before this time. */
+    /** Whether the request was sent before this time and has not been answered yet. */
     boolean isUnansweredSince(long momentNanos) {
         Message oldest = unanswered.peek();
         return state == State.SENT && oldest != null && oldest.nanos - momentNanos < 0;
     }
 
-    /** Gives up a request that waits for its decision. Returns false if it was decided before. */
+    /** Fails a request that is still pending. Returns false if it was already granted or refused. */
     boolean fail() {
         boolean isOpen = state.isOpen();
         state = isOpen ? State.FAILED : state;
         return isOpen;
     }
 
-    /** Returns whether the holder loses its lock. */
+    /** Handles the loss of the lease. Returns whether the lock was held, so that its holder must be notified. */
     boolean onLeaseOver() {
         boolean isLost = state == State.HELD;
         if (!state.isLast()) {
@@ -346,8 +370,8 @@ final class LeaseLockMachine {
     }
 
     /**
-     * Releases the lock if its hold time is over, because a server may have extended it and not replied yet. Returns
-     * whether the caller must send the next message.
+     * Releases the lock if its maximum hold time has passed. An explicit release is needed, because the server may have
+     * applied an extension whose reply is still missing. Returns whether the caller must send the next message.
      */
     boolean onTime(long nowNanos) {
         return endNanos() != NO_END && nowNanos - endNanos >= 0 && release();
@@ -357,7 +381,7 @@ final class LeaseLockMachine {
         return state.isGranted() ? endNanos : NO_END;
     }
 
-    /** Forgets when the lock ends. Returns whether the caller must send the next message to learn it again. */
+    /** Discards the lock's expiry time. Returns whether the caller must send the next message to learn it again. */
     boolean forgetEnd() {
         endNanos = NO_END;
         return state.isGranted() && request.holdMillis() > 0;
@@ -385,7 +409,7 @@ final class LeaseLockMachine {
         wanted = wanted.withMode(names, mode);
     }
 
-    /** Returns the end of this time from now, or the known end if that is later. */
+    /** Records that a longer time was requested, and returns the later of the known deadline and this time from now. */
     private long later(@Nullable Long knownNanos, Duration time, long nowNanos) {
         timeAskedNanos = nowNanos;
         long endOfTime = nowNanos + Times.nanos(time);

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Current lease of a client; creates a new one when it has ended. Thread-safe. */
+/**
+ * Owns the current lease of a client, and opens a new one on demand after the previous one was closed or lost.
+ * Thread-safe.
+ */
 final class LeaseManager {
     static final int MAX_GIVEN_UP = 16;
 
@@ -25,7 +28,7 @@ final class LeaseManager {
 
     @GuardedBy("this")
     private Set<LockHandle> leftLocks = Set.of();
-    /** How long the lease outlives the client, 0 to end with it; null while the client is open. */
+    /** How long the lease outlives the client: null while the client is open, and zero after an ordinary close. */
     @GuardedBy("this")
     private @Nullable Duration left;
 
@@ -36,7 +39,11 @@ final class LeaseManager {
         this.sleep = sleep;
     }
 
-    /** @throws IllegalStateException if the client is closed */
+    /**
+     * Returns the renewer of the current lease, and starts a new lease if there is none.
+     *
+     * @throws IllegalStateException if the client is closed
+     */
     synchronized LeaseRenewer current() {
         if (left != null) {
             throw LockAcquirer.closedException();
@@ -44,14 +51,14 @@ final class LeaseManager {
         LeaseRenewer present = renewer;
         if (present == null || present.lease.isOver()) {
             present = new LeaseRenewer(this);
-            // Start first: if the system allows no more threads, the next call must try again.
+            // Start before publishing the renewer, so that the next call retries if no thread can be created.
             present.start();
             renewer = present;
         }
         return present;
     }
 
-    /** Defers work to the thread of the current lease; returns false if the client is closed. */
+    /** Queues a task for the renewer thread of the current lease. Returns false if the client is closed. */
     boolean defer(Runnable work) {
         try {
             boolean isTaken = false;
@@ -85,8 +92,8 @@ final class LeaseManager {
     }
 
     /**
-     * Remembers a lease that this client has abandoned, to end it on the next connection. Until then its locks block
-     * other clients.
+     * Remembers a lease that this client has abandoned, so that it is revoked on the next connection. Until then its
+     * locks block other clients.
      */
     synchronized void giveUp(String secret) {
         givenUp.add(secret);
@@ -104,8 +111,9 @@ final class LeaseManager {
     }
 
     /**
-     * Ends the lease, or detaches it for this time with these locks. Waits for the confirmation, at most
-     * {@link ClientSettings#closeTimeout}, or {@link ClientSettings#answerTimeout} if locks stay.
+     * Revokes the lease if the time is zero. Otherwise leaves it at the server for this time, with the given locks.
+     * Waits for the server's confirmation, up to {@link ClientSettings#closeTimeout} in the first case and
+     * {@link ClientSettings#answerTimeout} in the second.
      */
     void end(Duration time, Set<LockHandle> locks) {
         LeaseRenewer present;
@@ -118,7 +126,7 @@ final class LeaseManager {
         }
         if (present != null) {
             if (time.isZero() && !present.lease.hasUnconfirmedReleases()) {
-                // No server has to learn anything, so do not wait for a connection.
+                // There are no releases to deliver, so abort any attempt to connect.
                 servers.close();
             }
             present.awaitEnd(time.isZero() ? servers.settings.closeTimeout() : servers.settings.answerTimeout());

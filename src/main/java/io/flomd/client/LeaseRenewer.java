@@ -9,20 +9,23 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renews one lease, and moves it to another server when that fails. A second thread ends the lease and its locks when
- * their time is over.
+ * Keeps one lease alive, using two threads.
+ *
+ * <p>The renewer thread connects to a server, renews the lease about three times per time to live, and fails over to
+ * another server if a renewal is not confirmed. It may block on the network. A separate expiry thread therefore reports
+ * the loss of the lease, or of a lock with a maximum hold time, on time.
  */
 final class LeaseRenewer {
     private static final int RENEWALS_IN_TTL = 3;
-    /** Renewals come earlier or later by up to this fraction, so that those of many clients are spread. */
+    /** Renewal intervals vary randomly by up to this fraction, so that many clients do not renew at the same time. */
     private static final double JITTER = 0.1;
 
-    /** Return codes of servers that will not accept the lease later either. */
+    /** Return codes that mean a permanent refusal of the lease, so that waiting requests fail immediately. */
     private static final Set<ReturnCode> REFUSALS =
             Set.of(ReturnCode.PROTOCOL_LEVEL_MISMATCH, ReturnCode.CONTAINER_FULL, ReturnCode.INVALID_OPTION);
 
     private static final Duration MAX_PAUSE = Duration.ofMillis(250);
-    /** Interval for detecting that this host has slept. */
+    /** How often the renewer checks whether this host has slept. */
     private static final long CHECK_NANOS = Times.nanos(Duration.ofSeconds(1));
 
     private final LeaseManager manager;
@@ -30,17 +33,17 @@ final class LeaseRenewer {
     private final LeaseRpc rpc;
     private final ChangeSignal changes = new ChangeSignal();
     final ClientLease lease;
-    /** Servers that have rejected the lease since one last accepted it. */
+    /** Servers that have failed or rejected the lease in the current round of connection attempts. */
     private final Set<String> avoided = new LinkedHashSet<>();
 
-    /** Reason why the last of them rejected it. */
+    /** The failure to report if no server accepts the lease in the current round. */
     private @Nullable FlomException failure;
-    /** Reason why no server accepts the lease; null if one may. */
+    /** Why the last round of connection attempts failed, or null if no outage is known. */
     private volatile @Nullable FlomException outage;
 
     private long pauseNanos = Times.nanos(RequestFailover.FIRST_PAUSE);
     private final long nodeNanos;
-    /** Whether a server has confirmed the end or the new time of the lease. */
+    /** Whether a server has confirmed the final message, which revokes the lease or detaches it from the client. */
     private volatile boolean finished;
 
     private volatile boolean over;
@@ -58,7 +61,11 @@ final class LeaseRenewer {
         DaemonThread.start("flom-lease-time", this::watchTime);
     }
 
-    /** @throws FlomException if no server opens the lease */
+    /**
+     * Waits until a server has opened the lease.
+     *
+     * @throws FlomException if no server does so within {@link ClientSettings#tryTimeout}
+     */
     void awaitOpen() {
         outage = null;
         long limit = Times.nanos(settings.tryTimeout());
@@ -121,7 +128,7 @@ final class LeaseRenewer {
         return !lease.isOver() && !manager.isEnding();
     }
 
-    /** Whether a server must still learn of released locks, or how long the lease outlives the client. */
+    /** Whether a closing client still needs a server, to deliver releases or to set how long the lease outlives it. */
     private boolean mustLeave() {
         return !lease.isOver() && !finished && (manager.leftMillis() > 0 || lease.hasUnconfirmedReleases());
     }
@@ -160,7 +167,11 @@ final class LeaseRenewer {
         return connection;
     }
 
-    /** @param others whether there are several servers, of which one may soon accept the lease */
+    /**
+     * Reports that a round of connection attempts has failed, and pauses before the next one.
+     *
+     * @param others whether there are several servers, in which case requests keep waiting for a while
+     */
     private void onNoServer(FlomException why, boolean others) {
         avoided.clear();
         failure = null;
@@ -174,7 +185,7 @@ final class LeaseRenewer {
         pauseNanos = Math.min(2 * pauseNanos, Times.nanos(MAX_PAUSE));
     }
 
-    /** Ends abandoned leases, and opens or renews the current one. Throws if the server refuses. */
+    /** Revokes abandoned leases, and opens or renews the current one. Throws if the server refuses. */
     private void begin(Connection connection) {
         connection.onLeaseAnswer(answer -> lease.onAnswer(connection, answer));
         connection.onEnd(end -> changes.announce());
@@ -203,7 +214,7 @@ final class LeaseRenewer {
         }
     }
 
-    /** Returns at most half of the remaining time, so that another connection can renew the lease. */
+    /** Returns the timeout of a renewal: at most half of the lease's remaining time, which leaves time to fail over. */
     private Duration limit(Connection connection) {
         long limitNanos = Math.min(Times.nanos(rpc.limit(connection)), lease.sureNanos() / 2);
         return Duration.ofNanos(Math.max(limitNanos, Times.nanos(RequestFailover.FIRST_ANSWER_FLOOR)));
@@ -236,7 +247,7 @@ final class LeaseRenewer {
                 lease.runDeferred();
                 deferralNanos = Math.min(2 * deferralNanos, Times.nanos(RequestFailover.MAX_PAUSE));
             }
-            // A server that leaves a request unanswered may be hanging.
+            // If a request has gone unanswered, the server may hang. Renew early to find out.
             boolean isDoubtful = now - renewedNanos >= nodeNanos && lease.isUnansweredSince(now - nodeNanos);
             if (isTime || isDoubtful || !isConfirmed()) {
                 if (!renewAll(connection)) {
@@ -249,8 +260,8 @@ final class LeaseRenewer {
     }
 
     /**
-     * Renews the lease, and after a sleep of this host asks when its locks end. Returns false if the server does not
-     * confirm.
+     * Renews the lease. After this host has slept, it also refreshes the expiry times of the locks. Returns false if
+     * the server does not confirm the renewal.
      */
     private boolean renewAll(Connection connection) {
         long beginNanos = System.nanoTime();
@@ -264,7 +275,7 @@ final class LeaseRenewer {
                 return true;
             }
         } catch (FlomException unconfirmed) {
-            // Another connection may work.
+            // The caller fails over to another connection.
         }
         if (connection.places() > 1) {
             avoided.add(connection.server());
@@ -278,8 +289,8 @@ final class LeaseRenewer {
     }
 
     /**
-     * Makes the server end the lease or keep it for its remaining time. It has then processed all earlier messages
-     * about its locks.
+     * Sends the final message, which revokes the lease or detaches it from the client. Messages are processed in order,
+     * so its confirmation also covers all earlier releases.
      */
     private void finish(Connection connection) {
         long newTtl = manager.leftMillis();
@@ -288,7 +299,7 @@ final class LeaseRenewer {
         }
         boolean hasOthers = connection.places() > 1;
         try {
-            // Leave time for another server.
+            // In a cluster use only half of the timeout, so that there is time to try another node.
             rpc.ask(connection, lease.secret, newTtl, settings.closeTimeout().dividedBy(hasOthers ? 2 : 1));
             finished = true;
         } catch (FlomException unconfirmed) {

@@ -12,21 +12,24 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Asks a server about leases and holders, each time with one request that no lock depends on. */
+/**
+ * The request-response calls that manage leases and look up holders. Each is sent as a lock request for an invalid
+ * name, so it never acquires a lock.
+ */
 record LeaseRpc(ClientSettings settings, UnresponsiveServers silent) {
-    /** Invalid name, which every server refuses without any other effect. */
+    /** An invalid resource name. Every server refuses a request for it without side effects. */
     static final String NO_NAME = "are-you-there";
 
-    /** Returns the time limit for an answer, which leaves time for other servers. */
+    /** Returns the timeout for an answer. It is shorter if there are other servers to fail over to. */
     Duration limit(Connection connection) {
         return connection.places() > 1 ? settings.nodeTimeout() : settings.answerTimeout();
     }
 
     /**
-     * Opens, renews or ends a lease.
+     * Opens, renews or revokes a lease.
      *
-     * @param ttlMillis lifetime of a new lease without heartbeats; 0 ends it, null renews it
-     * @throws FlomException if the server does not answer, or has no leases
+     * @param ttlMillis the time to live of a new lease; 0 revokes the lease, and null renews it
+     * @throws FlomException if the server does not answer, or does not support leases
      */
     LeaseReplyAttributes ask(Connection connection, String secret, @Nullable Long ttlMillis, Duration limit) {
         return ask(connection, LeaseRequestAttributes.ofLease(secret, ttlMillis), limit);
@@ -45,9 +48,9 @@ record LeaseRpc(ClientSettings settings, UnresponsiveServers silent) {
     }
 
     /**
-     * Makes the lease of a client that is ending live for at least this time.
+     * Raises the time to live of the lease of a client that is about to detach from it.
      *
-     * @return false if it had ended before
+     * @return false if the lease has already expired
      * @throws FlomException if the server does not answer, or refuses the secret or the time
      */
     boolean lengthen(Connection connection, String secret, long ttlMillis) {
@@ -59,10 +62,10 @@ record LeaseRpc(ClientSettings settings, UnresponsiveServers silent) {
     }
 
     /**
-     * Sets the time of a lease whose client has ended.
+     * Sets the remaining time of a lease whose client has detached from it.
      *
-     * @param ttlMillis time from now for which the lease lives; 0 ends it
-     * @return false if it had ended or lost a lock before
+     * @param ttlMillis the time from now until the lease expires; 0 revokes it
+     * @return false if the lease has already expired or lost a lock
      * @throws FlomException if the server does not answer, or refuses the secret or the time
      */
     boolean changeDetached(Connection connection, String secret, long ttlMillis) {
@@ -80,11 +83,14 @@ record LeaseRpc(ClientSettings settings, UnresponsiveServers silent) {
                     "server " + connection.server() + " cannot shorten the time, because it or another node is of an"
                             + " earlier release; the locks live for " + changed.leftMillis() + " ms from now");
         }
-        // The lease may have ended between the two messages.
+        // The lease may have expired between the two messages.
         return !present.state().equals(LeaseReplyAttributes.LOST) && (ttlMillis == 0 || !isOver(changed));
     }
 
-    /** Must be checked before a lease gets a time, because that would open a lease that does not exist. */
+    /**
+     * Whether the reply shows that the lease exists. Check this before sending a time to live, which would otherwise
+     * open a new lease.
+     */
     private static boolean isOpen(LeaseReplyAttributes present) {
         if (!isOver(present)
                 && !present.state().equals("renewed")
@@ -104,12 +110,15 @@ record LeaseRpc(ClientSettings settings, UnresponsiveServers silent) {
         }
     }
 
-    /** Returns the reason that the server gives for the state, or else the state. */
+    /** Returns the reason in the server's reply, or the name of the state if there is none. */
     static String why(LeaseReplyAttributes attributes) {
         return attributes.reason() == null ? attributes.state() : attributes.reason();
     }
 
-    /** Returns a message that changes nothing. Only the answer of a server with leases has a state. */
+    /**
+     * Returns a harmless request that identifies the server: only one that supports leases answers it with a lease
+     * state.
+     */
     static FlomMessage.LockRequest anyone(ClientSettings settings) {
         LeaseRequestAttributes unknown =
                 LeaseRequestAttributes.ofLease(UUID.randomUUID().toString(), null);

@@ -7,8 +7,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Calls the application's listeners on separate threads, so that a slow or failing one stops neither the client nor the
- * others. Thread-safe.
+ * Runs the application's loss listeners on a thread pool, so that a slow or failing listener blocks neither the client
+ * nor other listeners. Thread-safe.
  */
 final class ListenerCalls {
     static final int MAX_THREADS = 16;
@@ -27,13 +27,16 @@ final class ListenerCalls {
         threads.allowCoreThreadTimeOut(true);
     }
 
-    /** Calls on this thread if the system allows no more threads, because each holder must learn of its loss. */
+    /**
+     * Runs the calls on the pool. If no thread can be created, runs them on the current thread, because every holder
+     * must learn of its loss.
+     */
     void run(List<Runnable> calls) {
         for (Runnable call : calls) {
             try {
                 threads.execute(call);
             } catch (OutOfMemoryError noThread) {
-                // The task keeps the exception of a listener that fails.
+                // FutureTask swallows any exception, so that the remaining listeners still run.
                 new FutureTask<>(call, null).run();
             }
         }

@@ -12,9 +12,28 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Acquires locks: chooses a connection, and tries other servers if one fails. Thread-safe. */
+/**
+ * Acquires locks for a client without a lease, and opens the connections of every client.
+ *
+ * <p>{@link #ask} is a retry loop. It takes a connection from the {@link ConnectionPool} or opens one, makes one
+ * attempt ({@link Acquisition}), and retries if the failure concerns the connection or the server rather than the lock.
+ * {@link RequestFailover} decides which server is next and when to give up.
+ *
+ * <p>Most of the difficulty comes from connections that also hold other locks:
+ *
+ * <ul>
+ *   <li>Closing a connection withdraws its request but also releases its locks. On a shared connection, a request
+ *       is therefore withdrawn with an unlock message.
+ *   <li>A refusal may apply to this request, to this connection or to the whole server ({@link Refusals.Scope}).
+ *       Only the first kind is final. Old servers do not say which it is, so the scope is then inferred.
+ *   <li>A server may fail after granting a lock and before answering. The retry then finds the lock held by this
+ *       very client, and must wait until the cluster has released it instead of reporting it as busy.
+ * </ul>
+ *
+ * <p>Thread-safe. The monitor guards only the sets of pending operations, which {@link #close} aborts.
+ */
 final class LockAcquirer {
-    /** How long a server that shuts down may take to close a connection on which it has refused a request. */
+    /** How long to wait for a server that may be shutting down to close the connection after a refusal. */
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(3);
 
     record Grant(LockHandle handle, FlomMessage.LockAnswer answer) {}
@@ -51,7 +70,7 @@ final class LockAcquirer {
         this.silent = silent;
     }
 
-    /** Repeats the request until it is granted or has failed. */
+    /** Acquires the lock, retrying on other connections and servers until it is granted or finally refused. */
     Grant ask(LockRequest request, Call call) throws InterruptedException {
         RequestFailover failover = new RequestFailover(request, settings, call);
         Connection connection = pool.take(request, isAlone(request, call));
@@ -81,19 +100,22 @@ final class LockAcquirer {
         }
     }
 
-    /** Whether the request needs a connection of its own, so that the loss of another lock does not free its locks. */
+    /**
+     * Whether the request needs a dedicated connection, because the loss of an unrelated lock must not release its
+     * locks.
+     */
     private static boolean isAlone(LockRequest request, Call call) {
         return request.isCompound() || call.isForSeveralLocks();
     }
 
-    /** Throws if the client is closed meanwhile. */
+    /** Sleeps before a retry, and throws if the client is closed meanwhile. */
     private void pause(long nanos, Call call) throws InterruptedException {
         if (changes.await(this::isClosed, System.nanoTime() + nanos, call.interruptible())) {
             throw closedException();
         }
     }
 
-    /** Handles a connection that ended before the grant. Throws if the request has failed. */
+    /** Handles a connection that closed before the grant. Throws if the request must not be retried. */
     private void onConnectionEnd(RequestFailover failover, Connection connection, boolean isNew, ConnectionEnd end) {
         failover.onUnanswered();
         String what = "resource '" + failover.request.resource() + "': " + end.detail();
@@ -108,8 +130,7 @@ final class LockAcquirer {
             FlomException why = Refusals.ended(settings, connection, end, what);
             failover.onTurnedAway(connection.server(), connection.places(), why, System.nanoTime());
         }
-        // Otherwise the connection has served locks before, so a new one may work, for example after a restart of the
-        // server.
+        // Otherwise a pooled connection has gone stale, for example after a server restart. Retry on a new one.
     }
 
     private Connection openFor(RequestFailover failover) throws InterruptedException {
@@ -136,7 +157,7 @@ final class LockAcquirer {
         }
     }
 
-    /** Opens an unused connection, without a time limit. */
+    /** Opens a connection that is not registered in the pool. Only the configured connect timeouts apply. */
     Connection open(Set<String> avoided) {
         try {
             return Objects.requireNonNull(open(avoided, Times.MAX_NANOS, null, false));
@@ -169,7 +190,7 @@ final class LockAcquirer {
         }
     }
 
-    /** Returns null if the deadline passed. */
+    /** Opens a connection to a server that is not avoided. Returns null if the deadline passes first. */
     private @Nullable Connection open(
             Set<String> avoided, long remainingNanos, @Nullable Long deadlineNanos, boolean interruptible)
             throws InterruptedException {
@@ -198,8 +219,8 @@ final class LockAcquirer {
     }
 
     /**
-     * Sends the request on this connection. Returns null if only this connection refuses it, so that another one may
-     * work.
+     * Makes one attempt on this connection. Returns null if the refusal applies only to this connection, so that the
+     * request should be retried on another one.
      */
     private @Nullable Grant requestOn(Connection connection, RequestFailover failover)
             throws InterruptedException, ConnectionEndedException, NoAnswerException {
@@ -254,24 +275,24 @@ final class LockAcquirer {
         } finally {
             endRequest(connection);
             if (mustClose) {
-                // The server withdraws the request when it notices that.
+                // Closing the connection also withdraws the request at the server.
                 connection.close();
             }
         }
     }
 
-    /** Guesses the scope of a refusal by a server that does not say it, such as release b0aaaf1. */
+    /** Infers the scope of a refusal from a server that does not state it, such as flomd 0.2. */
     private static Scope guess(Connection connection, boolean isShared, RequestFailover failover) {
         if (!failover.isQueued()) {
             return isShared ? Scope.CONNECTION : Scope.REQUEST;
         } else if (!isShared) {
-            // The connection has no other locks, so a server that shuts down closes it now.
+            // A server that is shutting down closes a connection without locks right after the refusal.
             connection.awaitEnd(CLOSE_LIMIT);
         }
         return isShared || connection.end() != null ? Scope.SERVER : Scope.REQUEST;
     }
 
-    /** Avoids the server until it answers, but keeps the locks there. */
+    /** Marks the server as unresponsive and closes its idle connections. Connections that hold locks stay open. */
     private void leave(Connection connection) {
         silent.onSilence(connection);
         for (Connection idle : pool.takeIdle(connection.server())) {
@@ -304,7 +325,7 @@ final class LockAcquirer {
         active.remove(connection);
     }
 
-    /** For tests. */
+    /** Returns the number of pending requests and connection attempts. Used by leak tests. */
     synchronized int underWay() {
         return active.size() + connectAttempts.size();
     }

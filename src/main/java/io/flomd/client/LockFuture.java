@@ -17,14 +17,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Future of a lock, which withdraws the request or releases the lock if no code of the application can receive it.
- * Thread-safe.
+ * The future that {@link FlomClient#acquireAsync} returns. It withdraws the request, or releases the lock, as soon as
+ * no application code can receive the lock any more. Thread-safe.
  *
- * <p>A plain {@link CompletableFuture} skips the function of a stage that was cancelled or has timed out, although that
- * function would have released the lock. So this class counts its direct stages, and notices when all of them have
- * ended without a call of their functions.
+ * <p>A plain {@link CompletableFuture} skips the function of a dependent stage that was cancelled or has timed out.
+ * That function would have released the lock, so the lock would leak. This class therefore counts its direct dependent
+ * stages, and notices when all of them have completed without running their functions.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // the dependent stages do all the work
+@SuppressWarnings("FutureReturnValueIgnored") // the callbacks cannot fail, so their futures are not needed
 final class LockFuture extends CompletableFuture<HeldLock> {
     /** Whether the request has a result, or was withdrawn. */
     private final AtomicBoolean isDecided = new AtomicBoolean();
@@ -34,14 +34,14 @@ final class LockFuture extends CompletableFuture<HeldLock> {
     private volatile boolean isWithdrawn;
     private volatile @Nullable HeldLock granted;
 
-    /** Number of stages and callers that have received the lock, or still can. */
+    /** The number of dependent stages and callers that have received the lock or may still receive it. */
     @GuardedBy("this")
     private long receivers;
 
     @GuardedBy("this")
     private boolean isAbandoned;
 
-    /** Sets how the request is withdrawn; does so at once if it was withdrawn before. */
+    /** Sets the action that withdraws the request, and runs it immediately if the future was already cancelled. */
     void withdrawBy(Runnable action) {
         withdrawal = action;
         if (isWithdrawn) {
@@ -49,7 +49,7 @@ final class LockFuture extends CompletableFuture<HeldLock> {
         }
     }
 
-    /** Completes this future with the lock, or releases the lock if the future has ended. */
+    /** Completes this future with the lock, or releases the lock if the future is already complete. */
     void grant(HeldLock lock) {
         granted = lock;
         if (!isDecided.compareAndSet(false, true) || !super.complete(lock)) {
@@ -68,11 +68,11 @@ final class LockFuture extends CompletableFuture<HeldLock> {
         try {
             lock.rollback();
         } catch (FlomException lostAnyway) {
-            // The server frees the lock when it notices the end of the connection.
+            // The server releases the lock when it notices the disconnect.
         }
     }
 
-    /** Withdraws the request before any stage runs, because a stage may block. */
+    /** Withdraws the request. Call this before completing the future, because dependent stages may block. */
     private void withdraw() {
         if (isDecided.compareAndSet(false, true)) {
             isWithdrawn = true;
@@ -98,12 +98,17 @@ final class LockFuture extends CompletableFuture<HeldLock> {
         return super.completeExceptionally(failure);
     }
 
-    /** A stage whose function receives the lock. */
+    /** Tracks one dependent stage whose function takes the lock as its argument. */
     private final class Receiver {
-        /** Whether the function was called, or the stage has ended without that. */
+        /** Whether the stage has either run its function or completed without running it. */
         private final AtomicBoolean isSettled = new AtomicBoolean();
 
-        /** @throws CancellationException if the stage has ended meanwhile, or the lock was released for lack of one */
+        /**
+         * Hands the lock to the stage's function.
+         *
+         * @throws CancellationException if the stage has completed meanwhile, or the lock was already released as
+         *     unused
+         */
         HeldLock receive(HeldLock lock) {
             if (!isSettled.compareAndSet(false, true)) {
                 throw new CancellationException();
@@ -142,14 +147,17 @@ final class LockFuture extends CompletableFuture<HeldLock> {
         }
     }
 
-    /** Counts every stage. A stage without a {@link Receiver}, such as a copy, may pass the lock on at any time. */
+    /**
+     * Counts each new dependent stage. One without a {@link Receiver}, such as a copy, counts forever, because it may
+     * pass the lock on at any time.
+     */
     @Override
     public synchronized <U> CompletableFuture<U> newIncompleteFuture() {
         receivers++;
         return new CompletableFuture<>();
     }
 
-    /** Counts a stage of another future, which calls this to combine the two. */
+    /** Counts a receiver, because another future calls this method when it combines itself with this one. */
     @Override
     public synchronized CompletableFuture<HeldLock> toCompletableFuture() {
         receivers++;
@@ -176,7 +184,10 @@ final class LockFuture extends CompletableFuture<HeldLock> {
         return isDone() ? join() : valueIfAbsent;
     }
 
-    /** Uses the client's timer. The JDK would also add a stage that counts as a receiver. */
+    /**
+     * Uses the client's own timer, because the JDK's implementation adds a dependent stage that would count as a
+     * receiver.
+     */
     @Override
     public CompletableFuture<HeldLock> orTimeout(long timeout, TimeUnit unit) {
         return after(unit.toNanos(timeout), () -> completeExceptionally(new TimeoutException()));

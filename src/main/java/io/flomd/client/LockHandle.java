@@ -6,40 +6,46 @@ import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Releases and extends a granted lock. */
+/**
+ * The operations on a granted lock that involve the server. {@link HeldLock} delegates to one implementation for each
+ * way of holding a lock: by a connection, by a lease, as part of a compound lock, or as several separate locks.
+ */
 interface LockHandle {
     String server();
 
     /**
-     * Whether the server has confirmed the lock, its connection or its lease since this time. If not, asks the server
-     * and waits.
+     * Returns whether the server has confirmed the lock's connection or lease since the given time. If necessary, asks
+     * the server and waits.
      *
      * @return false if the lock is lost, or no server answers within {@link ClientSettings#tryTimeout}
      */
     boolean isConfirmedSince(long momentNanos);
 
-    /** Returns how the connection, the lease or a part of the lock was lost, even before {@link #watch} reports it. */
+    /**
+     * Returns the loss of the lock as soon as it is known, which may be before {@link #watch} reports it; otherwise
+     * null.
+     */
     @Nullable
     LockLoss noticedLoss();
 
     /**
      * Releases the lock.
      *
-     * @param rollback whether the value of a transactional sequence is given out again
+     * @param rollback whether the value of a transactional sequence is returned for reuse
      * @throws FlomException if the release cannot be sent
      */
     void release(boolean rollback);
 
     /**
-     * Like {@link HeldLock#extend}.
+     * Implements {@link HeldLock#extend}.
      *
      * @param limit how long to wait for the server's answer; zero does not wait
-     * @return whether the server has agreed within the limit
-     * @throws FlomException if the server refuses the time, and the limit is not zero
+     * @return whether the server confirmed the extension in time
+     * @throws FlomException if the server refuses the time and the limit is not zero
      */
     boolean extend(Duration time, Duration limit);
 
-    /** Like {@link HeldLock#keepFor}. */
+    /** Implements {@link HeldLock#keepFor}. */
     void keepFor(Duration time);
 
     /**
@@ -50,9 +56,12 @@ interface LockHandle {
      */
     void downgrade(Set<ResourceName> names, LockMode mode, Duration limit);
 
-    /** Reports the loss of the lock to {@link HeldLock#onLoss}, at once if it is lost already. */
+    /** Reports any loss of the lock to {@link HeldLock#onLoss}, immediately if it is already lost. */
     void watch(HeldLock lock);
 
-    /** Releases what is left of a lock that was lost, has no {@link HeldLock} or belongs to a closed client. */
+    /**
+     * Releases whatever the server still holds, without throwing. Used if the lock is partly lost or cannot be handed
+     * to the application.
+     */
     void drop();
 }

@@ -1,30 +1,30 @@
 package io.flomd.client;
 
 /**
- * How a lock was lost. The server frees a lock when its connection or lease ends.
+ * Describes how a held lock was lost. Another client may have acquired it since.
  *
- * @param kind type of the loss
- * @param detail description with the address of the server
+ * @param kind the category of the cause
+ * @param detail a description for people, which usually includes the server's address
  */
 public record LockLoss(Kind kind, String detail) {
-    /** Stands for the loss of a lock that no server has confirmed since this host slept. */
+    /** The loss of a lock that no server has confirmed since this host woke from sleep. */
     public static final LockLoss UNCONFIRMED =
             new LockLoss(Kind.CONNECTION_BROKEN, "no server has confirmed it since this host slept");
 
     static final LockLoss CLOSED = new LockLoss(Kind.CLOSED_BY_CLIENT, "this client was closed while it held the lock");
 
+    /** The category of the cause of a loss. */
     public enum Kind {
         /**
-         * The server closed the connection, or ended the lock or its lease because of a time limit, an operator or its
-         * shutdown.
+         * The server closed the connection or released the lock, because a time limit expired, an operator revoked the
+         * lock, or the server shut down.
          */
         CLOSED_BY_SERVER,
         /**
-         * The connection broke, or the server did not answer keepalive probes. With a lease: no server has confirmed it
-         * in time.
+         * The connection broke or the server stopped answering. With a lease, no server confirmed a renewal in time.
          */
         CONNECTION_BROKEN,
-        /** The server sent something that is not the protocol. */
+        /** The server sent a message that violates the protocol. */
         PROTOCOL_ERROR,
         /** This client was closed while it held the lock. */
         CLOSED_BY_CLIENT

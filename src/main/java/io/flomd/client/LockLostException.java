@@ -2,7 +2,7 @@ package io.flomd.client;
 
 import io.flomd.wire.ReturnCode;
 
-/** Thrown if a lock was lost before its release, so that it did not protect the latest work. */
+/** Thrown if a lock was lost before it was released. Some of the work done under it may have run without protection. */
 public final class LockLostException extends FlomException {
     private static final long serialVersionUID = 1L;
 
@@ -13,6 +13,7 @@ public final class LockLostException extends FlomException {
         this.loss = loss;
     }
 
+    /** Returns how the lock was lost. */
     public LockLoss loss() {
         return loss;
     }

@@ -17,10 +17,17 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Request for a lock. Immutable; the {@code with} methods and others return changed copies.
+ * Describes which lock to acquire, and how. Requests are immutable and can be reused; each modifier returns a copy.
  *
- * <p>By default a request is exclusive, for one unit, waits without limit, and creates the resource if it does not
- * exist.
+ * <pre>{@code
+ * LockRequest request = LockRequest.ofText("/reports/daily")
+ *         .withMode(LockMode.PR)
+ *         .waitingAtMost(Duration.ofSeconds(10));
+ * }</pre>
+ *
+ * <p>By default a request is exclusive, asks for one unit, waits indefinitely, and creates the resource if it does not
+ * exist. Use {@link #ofText} for a mutex with any name, and {@link #of(String)} for semaphores, sets, sequences and
+ * timestamps.
  */
 public final class LockRequest {
     static final int MAX_PRIORITY = 9;
@@ -58,33 +65,39 @@ public final class LockRequest {
     }
 
     /**
-     * Requests the lock with this text as its name, such as a file, a class, a host or an order. It excludes only
-     * programs that use the same text. A text that begins with a slash is a path, and also excludes the paths above and
-     * below it.
+     * Returns a request for the mutex with this name. The name can be any text, such as a file name, a host or an order
+     * id, and has no special syntax, with one exception: a name that begins with a slash is a path. A lock on a path
+     * also conflicts with locks on the paths above and below it.
      *
-     * @throws IllegalArgumentException if the text is empty
+     * @throws IllegalArgumentException if the name is empty
      */
     public static LockRequest ofText(String name) {
         return of(TextName.of(name));
     }
 
+    /** Returns a request for this resource. */
     public static LockRequest of(ResourceName resource) {
         RequestedLock lock = new RequestedLock(resource, LockMode.EX, 1, true, 0, null, null);
         return new LockRequest(lock, RequestTerms.DEFAULT, RequestOptions.NONE, List.of());
     }
 
-    /** @deprecated replaced by {@link #of(ResourceName)} */
+    /**
+     * Returns a request for this resource.
+     *
+     * @deprecated use {@link #of(ResourceName)}
+     */
     @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // its annotation is in a library that programs do not have
+    @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency to applications
     public static LockRequest of(io.flomd.lock.ResourceName resource) {
         return of(resource.present());
     }
 
     /**
-     * Requests the resource with this name in FLoM's grammar, such as {@code licences[5]} or {@code red.green.blue}, of
-     * which several clients can hold parts.
+     * Returns a request for a resource whose name follows FLoM's grammar. The form of the name selects the type: for
+     * example, {@code licences[5]} is a semaphore with five units, and {@code red.green.blue} is a set of three
+     * elements.
      *
-     * @throws IllegalArgumentException if the name matches none of FLoM's patterns
+     * @throws IllegalArgumentException if the name is not valid in that grammar
      */
     public static LockRequest of(String resource) {
         try {
@@ -95,23 +108,27 @@ public final class LockRequest {
     }
 
     /**
-     * Returns a copy with another lock mode; relevant for simple and hierarchical resources. Of {@linkplain #and
-     * several} locks, it changes only the first.
+     * Returns a copy with this lock mode. Only simple and hierarchical resources have modes. In a request for
+     * {@linkplain #and several locks}, only the first lock is changed.
      */
     public LockRequest withMode(LockMode newMode) {
         return with(lock.withMode(newMode));
     }
 
-    /** @deprecated replaced by {@link #withMode(LockMode)} */
+    /**
+     * Returns a copy with this lock mode.
+     *
+     * @deprecated use {@link #withMode(LockMode)}
+     */
     @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // its annotation is in a library that programs do not have
+    @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency to applications
     public LockRequest withMode(io.flomd.lock.LockMode newMode) {
         return withMode(newMode.present());
     }
 
     /**
-     * Returns a copy for this number of units of a numeric resource, or of elements of a set; has no effect on other
-     * types.
+     * Returns a copy that asks for this number of units of a semaphore, or of elements of a set. Other types of
+     * resource ignore the quantity.
      *
      * @throws IllegalArgumentException if the quantity is less than 1
      */
@@ -122,17 +139,20 @@ public final class LockRequest {
         return with(lock.withQuantity(newQuantity));
     }
 
-    /** Returns a copy that waits without limit. */
+    /** Returns a copy that waits indefinitely for a busy lock. This is the default. */
     public LockRequest waitingForever() {
         return waiting(RequestTerms.FOREVER);
     }
 
-    /** Returns a copy that does not wait. */
+    /** Returns a copy that fails immediately if the lock is busy. */
     public LockRequest notWaiting() {
         return waiting(0);
     }
 
-    /** Returns a copy that waits at most this long from the call; zero or less does not wait. */
+    /**
+     * Returns a copy that waits at most this long, measured from the start of the call. With zero or less, it does not
+     * wait.
+     */
     public LockRequest waitingAtMost(Duration limit) {
         return waiting(Times.millis(limit));
     }
@@ -147,9 +167,10 @@ public final class LockRequest {
     }
 
     /**
-     * Returns a copy that sets how long the resource is kept unused, if this request creates it.
+     * Returns a copy that sets how long the server remembers the resource, such as the last value of a sequence, while
+     * no client uses it. This applies only if the request creates the resource.
      *
-     * @throws IllegalArgumentException if the time is negative or does not fit in 32 bits of milliseconds
+     * @throws IllegalArgumentException if the time is negative or exceeds {@link Integer#MAX_VALUE} milliseconds
      */
     public LockRequest keepingUnusedFor(Duration lifespan) {
         long millis = Times.millis(lifespan);
@@ -161,9 +182,9 @@ public final class LockRequest {
     }
 
     /**
-     * Returns a copy with a maximum hold time, for a job that could hang. The lock ends this long after its grant,
-     * unless {@link HeldLock#extend} gives it more time. The client needs a {@linkplain ClientSettings.Builder#lease
-     * lease}.
+     * Returns a copy with a maximum hold time, which guards against a job that hangs. The lock expires this long after
+     * it is granted, unless it is {@linkplain HeldLock#extend extended}. The client needs a
+     * {@linkplain ClientSettings.Builder#lease lease}.
      *
      * @throws IllegalArgumentException if the time is less than a millisecond
      */
@@ -172,17 +193,23 @@ public final class LockRequest {
         return with(new RequestTerms(waitLimitMillis(), newHoldMillis, keepMillis(), isOwnedByThread()));
     }
 
-    /** @deprecated replaced by {@link #holdFor} */
+    /**
+     * Returns a copy with a maximum hold time.
+     *
+     * @deprecated use {@link #holdFor}
+     */
     @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // its annotation is in a library that programs do not have
+    @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency to applications
     public LockRequest endingAfter(Duration time) {
         return holdFor(time);
     }
 
     /**
-     * Returns a copy with a minimum hold time, for a job that must run only once in each period. No other client gets
-     * the lock for this long after its grant, even after its release or the end of its holder. Only for simple,
-     * hierarchical and numeric resources. The client needs a {@linkplain ClientSettings.Builder#lease lease}.
+     * Returns a copy with a minimum hold time, for a job that must run only once per period. No other client can
+     * acquire the lock for this long after it is granted, even if it is released earlier or its holder exits.
+     *
+     * <p>Only simple and hierarchical resources and semaphores support this. The client needs a
+     * {@linkplain ClientSettings.Builder#lease lease}.
      *
      * @throws IllegalArgumentException if the time is less than a millisecond
      */
@@ -190,25 +217,30 @@ public final class LockRequest {
         return with(new RequestTerms(waitLimitMillis(), holdMillis(), millisToKeep(time), isOwnedByThread()));
     }
 
-    /** @deprecated replaced by {@link #keepFor} */
+    /**
+     * Returns a copy with a minimum hold time.
+     *
+     * @deprecated use {@link #keepFor}
+     */
     @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // its annotation is in a library that programs do not have
+    @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency to applications
     public LockRequest keptFor(Duration time) {
         return keepFor(time);
     }
 
     /**
-     * Returns a copy for a lock that only the requesting thread releases. While this thread waits for another lock, it
-     * releases none. This lets the server detect deadlocks, and end the latest wait with a {@link DeadlockException}.
+     * Returns a copy that takes part in deadlock detection. It declares that only the requesting thread will release
+     * the lock, so the lock stays held while that thread waits for another one. If such waits form a cycle, the most
+     * recent request fails with a {@link DeadlockException}.
      */
     public LockRequest ownedByThread() {
         return with(new RequestTerms(waitLimitMillis(), holdMillis(), keepMillis(), true));
     }
 
     /**
-     * Returns a copy with this priority. Waiting requests with a higher one are granted first; the default is 0.
+     * Returns a copy with this priority. Waiting requests with a higher priority are granted first. The default is 0.
      *
-     * @throws IllegalArgumentException if the priority is not 0 to 9
+     * @throws IllegalArgumentException if the priority is not between 0 and 9
      */
     public LockRequest withPriority(int priority) {
         if (priority < 0 || priority > MAX_PRIORITY) {
@@ -218,10 +250,10 @@ public final class LockRequest {
     }
 
     /**
-     * Returns a copy that ends the waiting requests of the same group that share a name with it, so that only the
-     * newest one waits.
+     * Returns a copy that belongs to a group in which only the newest request waits. Older requests of the group that
+     * wait for the same resource fail with a {@link ReplacedException}. Current holders are not affected.
      *
-     * @throws IllegalArgumentException if the group does not have 1 to 100 characters
+     * @throws IllegalArgumentException if the group name is empty or longer than 100 characters
      */
     public LockRequest withGroup(String group) {
         if (group.isEmpty() || group.length() > MAX_GROUP_LENGTH) {
@@ -231,29 +263,35 @@ public final class LockRequest {
         return with(new RequestOptions(priority(), group, reason(), options.beside()));
     }
 
-    /** @deprecated replaced by {@link #withGroup} */
+    /**
+     * Returns a copy that belongs to this group.
+     *
+     * @deprecated use {@link #withGroup}
+     */
     @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // its annotation is in a library that programs do not have
+    @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency to applications
     public LockRequest replacing(String group) {
         return withGroup(group);
     }
 
     /**
-     * Returns a copy for this element of a set, instead of any free one.
+     * Returns a copy that asks for this element of a set, instead of any free one.
      *
-     * @throws IllegalArgumentException if the resource is no set with this element, or the quantity is not 1
+     * @throws IllegalArgumentException if the resource is not a set that contains the element, or the quantity is
+     *     not 1
      */
     public LockRequest withElement(String element) {
         return with(lock.withElement(element));
     }
 
     /**
-     * Returns a copy for work under a lock that is held on this name or a path above it. Such requests exclude each
-     * other and those of {@code flom --under}, but do not wait for the held lock. Of {@linkplain #and several} locks,
-     * this applies only to the first.
+     * Returns a copy that asks for a child lock under a held parent lock. The parent must be on the same name or on a
+     * path above it. Child locks exclude each other, including those of {@code flom --under}, but do not wait for their
+     * parent. In a request for {@linkplain #and several locks}, only the first lock becomes a child.
      *
-     * <p>The server refuses the request unless the held lock covers its mode, quantity and element. If the held lock
-     * ends, this one is {@linkplain HeldLock#onLost lost}, and other clients wait until it is released.
+     * <p>The server refuses the request unless the parent covers its mode, quantity and element. If the parent is
+     * released or lost, the child is {@linkplain HeldLock#onLost lost} too, and other clients wait until the child is
+     * released.
      *
      * @throws IllegalArgumentException if the held lock does not cover the name
      */
@@ -268,10 +306,10 @@ public final class LockRequest {
     }
 
     /**
-     * Like {@link #under(HeldLock)}, for the locks of a {@linkplain FlomClient#key key}. These must cover all locks of
-     * this request.
+     * Like {@link #under(HeldLock)}, but the parents are the locks of the client with this {@linkplain FlomClient#key
+     * key}. They must cover all locks of this request.
      *
-     * @throws IllegalArgumentException if the text is not a key
+     * @throws IllegalArgumentException if the key is malformed
      */
     public LockRequest underKey(String key) {
         requireKey(key);
@@ -279,9 +317,9 @@ public final class LockRequest {
     }
 
     /**
-     * Like {@link #underKey}, but a name that is outside the locks of the key is locked as usual.
+     * Like {@link #underKey}, but a name that the key's locks do not cover is locked in the ordinary way.
      *
-     * @throws IllegalArgumentException if the text is not a key
+     * @throws IllegalArgumentException if the key is malformed
      */
     public LockRequest underKeyIfHeld(String key) {
         requireKey(key);
@@ -290,19 +328,21 @@ public final class LockRequest {
 
     private static void requireKey(String key) {
         if (!key.matches("[A-Za-z0-9_-]{22,64}")) {
-            // The text may be almost a secret.
+            // Do not quote the text in the message, because it may be a mistyped secret.
             throw new IllegalArgumentException(
                     "a key has 22 to 64 letters, digits, _ or -, but this one has " + key.length() + " characters");
         }
     }
 
     /**
-     * Returns a copy that these locks of the requesting thread do not block, for example to write after reading, or to
-     * lock a path above a held one. The result is a lock of its own. Both it and the held locks must be
-     * {@linkplain #ownedByThread owned by the thread}. If two threads upgrade the same lock, the later one gets a
-     * {@link DeadlockException}.
+     * Returns a copy that is not blocked by the given locks of the requesting thread. Use this to upgrade from reading
+     * to writing, or to lock a path above one that is already held. The result is a separate lock, which must be
+     * released separately.
      *
-     * @throws IllegalArgumentException if a lock has no fencing token
+     * <p>This request and the held locks must be {@linkplain #ownedByThread owned by the thread}. If two threads
+     * upgrade the same lock, the second one gets a {@link DeadlockException}.
+     *
+     * @throws IllegalArgumentException if one of the locks has no fencing token
      */
     public LockRequest beside(HeldLock... own) {
         List<Long> tokens = new ArrayList<>();
@@ -318,18 +358,24 @@ public final class LockRequest {
         return with(options.and(new RequestOptions(0, null, null, tokens)));
     }
 
-    /** Returns a copy with a reason, which others see while they wait for the lock. Only 200 characters are sent. */
+    /**
+     * Returns a copy with a reason, which is shown to other clients that wait for the lock. It is truncated to 200
+     * characters.
+     */
     public LockRequest withReason(String reason) {
         return with(new RequestOptions(
                 priority(), group(), reason.isEmpty() ? null : RequestOptions.cut(reason), options.beside()));
     }
 
     /**
-     * Returns a copy that also needs the locks of other requests: all or none. Each lock keeps its mode, quantity and
-     * element. Times, owner, priority, group and reason apply to all. The highest priority of the requests counts.
+     * Returns a request that acquires this lock and the given ones together: either all of them or none.
      *
-     * @throws IllegalArgumentException if one of the locks includes another, if the groups differ, or if another
-     *     request has times or an owner of its own
+     * <p>Each lock keeps its own mode, quantity and element. The timeout, hold times, owner, group and reason apply to
+     * all locks, and so does the highest priority. Set the timeout, hold times and owner on the combined request, as in
+     * {@code a.and(b).notWaiting()}.
+     *
+     * @throws IllegalArgumentException if one lock includes another, if the groups differ, or if one of the given
+     *     requests has its own timeout, hold time or owner
      */
     public LockRequest and(LockRequest... more) {
         List<RequestedLock> all = new ArrayList<>(others);
@@ -353,45 +399,48 @@ public final class LockRequest {
         return Times.atLeastOneMilli("time to keep the lock", time);
     }
 
+    /** Returns the resource. For a request for several locks, this is the one that was named first. */
     public ResourceName resource() {
         return lock.resource();
     }
 
+    /** Returns the requested mode of {@link #resource}. */
     public LockMode mode() {
         return lock.mode();
     }
 
+    /** Returns the requested number of units or elements of {@link #resource}. */
     public int quantity() {
         return lock.quantity();
     }
 
+    /** Returns whether the request waits if the lock is busy. */
     public boolean mayWait() {
         return terms.waitLimitMillis() != 0;
     }
 
+    /** Returns whether the request waits without a timeout. */
     public boolean waitsForever() {
         return terms.waitLimitMillis() == RequestTerms.FOREVER;
     }
 
-    /** Returns how long to wait, in milliseconds; -1 without limit, 0 not at all. */
+    /** Returns the timeout in milliseconds: -1 if the request waits indefinitely, and 0 if it does not wait. */
     public long waitLimitMillis() {
         return terms.waitLimitMillis();
     }
 
-    /** Returns null if the request has no limit, or does not wait. */
+    /** Returns when a request that started at this time expires, or null if it waits indefinitely or not at all. */
     @Nullable
     Long deadlineNanos(long startNanos) {
         return waitsForever() || !mayWait() ? null : (Long) (startNanos + Times.nanosOfMillis(waitLimitMillis()));
     }
 
+    /** Returns whether the request creates the resource if it does not exist. */
     public boolean mayCreate() {
         return lock.mayCreate();
     }
 
-    /**
-     * Returns how long the resource is kept unused if this request creates it, in milliseconds; 0 for the server's
-     * default.
-     */
+    /** Returns the time that {@link #keepingUnusedFor} set, in milliseconds, or 0 for the server's default. */
     public int lifespanMillis() {
         return lock.lifespanMillis();
     }
@@ -406,34 +455,34 @@ public final class LockRequest {
         return terms.keepMillis();
     }
 
-    /** Whether only the requesting thread releases the lock. */
+    /** Returns whether the request is {@linkplain #ownedByThread owned by its thread}. */
     public boolean isOwnedByThread() {
         return terms.isOwnedByThread();
     }
 
-    /** Returns 0 to 9; waiting requests with a higher priority are granted first. */
+    /** Returns the priority, from 0 to 9. Waiting requests with a higher priority are granted first. */
     public int priority() {
         return options.priority();
     }
 
-    /** Returns the group in which this request replaces waiting ones; null for none. */
+    /** Returns the request's {@linkplain #withGroup group}, or null if it has none. */
     public @Nullable String group() {
         return options.group();
     }
 
-    /** Returns the requested element of a set; null for any. */
+    /** Returns the requested element of a set, or null if any free element will do. */
     public @Nullable String element() {
         return lock.element();
     }
 
-    /** Returns the reason that others see; null for none. */
+    /** Returns the reason that is shown to other clients, or null if there is none. */
     public @Nullable String reason() {
         return options.reason();
     }
 
     /**
-     * Returns a request for each lock, in the order in which they are acquired. Only the last one has the hold and keep
-     * times, because they begin when all locks are granted.
+     * Returns one request for each lock, in the order of acquisition. Only the last one has the maximum and minimum
+     * hold times, because those start when all locks are granted.
      */
     public List<LockRequest> parts() {
         if (others.isEmpty()) {
@@ -454,12 +503,15 @@ public final class LockRequest {
         return all;
     }
 
-    /** Whether only servers from table level 4 on know such a request. */
+    /**
+     * Whether this is a compound request: it has several locks, or refers to held locks. Servers support these from
+     * table level 4 (flomd 1.0.0) on.
+     */
     boolean isCompound() {
         return !others.isEmpty() || lock.under() != null || !options.beside().isEmpty();
     }
 
-    /** Whether any of the locks runs under another. */
+    /** Whether any of the locks is requested as a child of a held lock. */
     boolean hasParent() {
         boolean found = lock.under() != null;
         for (RequestedLock other : others) {
@@ -468,7 +520,7 @@ public final class LockRequest {
         return found;
     }
 
-    /** Whether the request is {@link #underKeyIfHeld} and under no other lock. */
+    /** Whether the request has parent locks, and all of them were set with {@link #underKeyIfHeld}. */
     boolean hasOnlyOptionalParents() {
         return hasParent()
                 && sortedLocks().stream()
@@ -498,20 +550,23 @@ public final class LockRequest {
         return withEach(one -> names.contains(one.resource()) ? one.withMode(newMode) : one);
     }
 
-    /** Compares no records, because the first comparison in a process takes a fifth of a run of {@code flom}. */
+    /**
+     * Whether the request uses an option that the original FLoM server does not know. The fields are checked one by
+     * one, because the first call of a record's {@code equals} would take a fifth of the run time of {@code flom}.
+     */
     boolean hasOptions() {
         return priority() != 0 || group() != null || reason() != null || hasOptionsOfLocks();
     }
 
-    /** Whether a message needs options to say which locks it means. */
+    /** Whether the name, mode and quantity alone are not enough to identify the requested locks on the wire. */
     boolean hasOptionsOfLocks() {
         return element() != null || (quantity() > 1 && resource().type() == ResourceType.SET) || isCompound();
     }
 
     /**
-     * Returns null if there are none, so that other servers than flomd accept the request.
+     * Returns the options to send. It is null if there are none, so that servers other than flomd accept the request.
      *
-     * @param startNanos when the client began to ask for the lock, which decides what is the latest request of a group
+     * @param startNanos when the call started, which determines the newest request of a group
      */
     @Nullable
     OptionAttributes options(long startNanos) {

@@ -2,7 +2,10 @@ package io.flomd.client;
 
 import java.util.concurrent.locks.Lock;
 
-/** Keeps the methods that return plain {@link Lock}s, for programs that were compiled with earlier releases. */
+/**
+ * Makes the compiler generate bridge methods in {@link FlomClient} that return a plain {@link Lock}. Programs that were
+ * compiled against earlier releases link to those signatures.
+ */
 interface LockViews {
     Lock lock(LockRequest request);
 

@@ -5,13 +5,15 @@ import io.flomd.resource.ResourceName;
 import io.flomd.wire.LeaseReplyAttributes;
 import org.jspecify.annotations.Nullable;
 
-/** Describes the losses of locks that a server reports. */
+/** Turns a server's notices of lost locks into descriptions for people. */
 final class Losses {
     private Losses() {}
 
     /**
-     * @param state kind and reason of the loss
-     * @param name bytes of the lost lock's name, each as one character; null if the server does not say
+     * Describes the loss of a lock of this request.
+     *
+     * @param state the kind of loss and its reason, as the server reported them
+     * @param name the name of the lost lock as sent on the wire, or null if the server did not name it
      */
     static LockLoss of(LockRequest request, String server, LeaseReplyAttributes state, @Nullable String name) {
         String reason = state.reason() == null ? null : EscapedText.plain(state.reason());
@@ -30,7 +32,9 @@ final class Losses {
         return "with resource '" + part + "': " + detail;
     }
 
-    /** Describes the end of a connection that the server closes because an operator took a lock or the session. */
+    /**
+     * Describes a connection that the server closes because an operator revoked one of its locks or its whole session.
+     */
     static String ofConnection(String server, LeaseReplyAttributes state, @Nullable String name) {
         ResourceName lock = name == null ? null : ResourceName.ofBytesAsText(name);
         return "server " + server + " closed the connection, because an operator took "

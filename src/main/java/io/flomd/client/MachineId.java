@@ -17,7 +17,7 @@ public final class MachineId {
 
     private MachineId() {}
 
-    /** Returns null if this host has no machine id. */
+    /** Returns the machine id, or null if this host has none. */
     public static @Nullable String read() {
         for (String file : FILES) {
             String id = readFile(Path.of(file));

@@ -7,8 +7,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of several locks that a server has granted together. The server releases them together, too. So a part that is
- * released before the others is downgraded to mode NL if it can be, and otherwise stays locked until the last one.
+ * The handle of one part of a compound lock. The server can release such a lock only as a whole. A part that is
+ * released early is therefore downgraded to mode NL if it has modes, and otherwise stays locked until the last part is
+ * released.
  */
 record PartHandle(HeldLock whole, LockHandle ofWhole, ResourceName name) implements LockHandle {
     @Override
@@ -46,7 +47,7 @@ record PartHandle(HeldLock whole, LockHandle ofWhole, ResourceName name) impleme
         ofWhole.downgrade(names, mode, limit);
     }
 
-    /** Does nothing, because the whole reports its loss to its parts. */
+    /** Does nothing, because the compound lock reports its loss to each of its parts. */
     @Override
     public void watch(HeldLock lock) {}
 

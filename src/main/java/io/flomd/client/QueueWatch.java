@@ -9,10 +9,14 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Asks flomd who holds the lock while a request waits, if the observer wants to know. Thread-safe. */
+/**
+ * Provides progress output for a waiting request. It periodically asks flomd for the lock's holder and the request's
+ * queue position, and passes changes to {@link ClientObserver#onWaiting}. It has no thread of its own: the waiting
+ * thread calls {@link #ask}. Thread-safe.
+ */
 final class QueueWatch {
     private static final Duration INTERVAL = Duration.ofSeconds(3);
-    /** Time until the next check whether a server has queued the request. */
+    /** The shorter polling interval that applies until a server has queued the request. */
     private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
 
     private final LockRequest request;
@@ -25,7 +29,11 @@ final class QueueWatch {
     @GuardedBy("this")
     private int position;
 
-    /** @param isQueued whether the request still waits */
+    /**
+     * Creates a poller for one request.
+     *
+     * @param isQueued tells whether the request is currently queued at a server
+     */
     QueueWatch(LockRequest request, ClientObserver observer, BooleanSupplier isQueued) {
         this.request = request;
         this.observer = observer;
@@ -33,11 +41,11 @@ final class QueueWatch {
     }
 
     /**
-     * Sends the question if the request waits.
+     * Queries the server if the request is queued and the observer wants progress events.
      *
-     * @param connection connection that the request waits on, or null
-     * @param deadlineNanos null for none
-     * @return when to call this again, or the deadline if that is earlier
+     * @param connection the connection on which the request waits, or null if there is none
+     * @param deadlineNanos the request's deadline, or null if it has none
+     * @return when the caller should wake up next: the time of the next poll, or the deadline if that is earlier
      */
     @Nullable
     Long ask(@Nullable Connection connection, @Nullable Long deadlineNanos) {
@@ -53,7 +61,10 @@ final class QueueWatch {
         return deadlineNanos != null && deadlineNanos - next < 0 ? deadlineNanos : (Long) next;
     }
 
-    /** Returns a request for an invalid name, which flomd answers with the holder. */
+    /**
+     * Builds the query for the holder: a lock request whose name has a "?" prefix. flomd refuses it as invalid, and
+     * names the holder in its answer.
+     */
     static FlomMessage.LockRequest question(LockRequest request) {
         String asked = "?" + request.resource().bytesAsText();
         OptionAttributes options = request.hasOptionsOfLocks()
@@ -78,7 +89,7 @@ final class QueueWatch {
 
     private void onAnswer(LockAnswer answer) {
         String now = answer.holder();
-        // The answers come in order: after the grant, the holder is this client.
+        // Ignore an answer that arrives after the grant, because it names this client as the holder.
         if (now == null || !isQueued.getAsBoolean()) {
             return;
         }

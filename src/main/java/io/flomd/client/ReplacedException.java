@@ -4,13 +4,13 @@ import io.flomd.resource.ResourceName;
 import io.flomd.wire.ReturnCode;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown if a later request of the same {@linkplain LockRequest#withGroup group} has ended the wait. */
+/** Thrown if a waiting request was replaced by a newer request of the same {@linkplain LockRequest#withGroup group}. */
 public final class ReplacedException extends LockNotAcquiredException {
     private static final long serialVersionUID = 1L;
 
     private final @Nullable String successor;
 
-    /** Creates the exception, for example in a test of an application. */
+    /** Creates the exception, for example to simulate a replaced request in an application's test. */
     public ReplacedException(String resource, @Nullable String successor) {
         super(
                 Reason.BUSY,
@@ -28,7 +28,10 @@ public final class ReplacedException extends LockNotAcquiredException {
         this.successor = successor;
     }
 
-    /** Returns the client with the later request, and its reason if it has one; null if the server named none. */
+    /**
+     * Returns the client that sent the newer request, with its reason if it gave one, or null if the server did not
+     * say.
+     */
     public @Nullable String successor() {
         return successor;
     }

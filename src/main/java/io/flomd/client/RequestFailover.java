@@ -8,24 +8,32 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides for one request which servers to skip, how long each may take for its first answer, and when to give up.
+ * The retry policy of one request: which servers to skip, how long to wait for each server's first answer, and when to
+ * give up.
  *
- * <p>Times are those of {@link System#nanoTime()}. Not thread-safe.
+ * <p>Servers are tried in rounds. One that fails is skipped for the rest of the round, and the timeouts and pauses
+ * double with each round. The class does no I/O and takes all times, in {@link System#nanoTime()}, as arguments. Not
+ * thread-safe.
  */
 final class RequestFailover {
-    /** Minimum time for a server's first answer, unless {@link ClientSettings#answerTimeout} is shorter. */
+    /**
+     * Each server gets at least this long for its first answer, unless {@link ClientSettings#answerTimeout} is shorter.
+     */
     static final Duration FIRST_ANSWER_FLOOR = Duration.ofMillis(250);
 
-    /** First pause when no server accepts the request; it doubles each time, up to {@link #MAX_PAUSE}. */
+    /** The pause after the first round in which no server accepted the request. It doubles up to {@link #MAX_PAUSE}. */
     static final Duration FIRST_PAUSE = Duration.ofMillis(50);
 
     static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
-    /** If a server ends sooner after it has queued the request, the time limit for finding a server is not reset. */
+    /**
+     * The reconnect timeout restarts only after the request has been queued this long. Otherwise a server in a crash
+     * loop would keep it retrying forever.
+     */
     static final Duration MIN_QUEUED_TIME = Duration.ofSeconds(1);
 
     private static final int MAX_DOUBLINGS = 10;
-    /** Maximum number of characters of a reason in the name of a holder. */
+    /** The server truncates a request's reason to this many characters when it describes a holder. */
     private static final int MAX_SHOWN_REASON_LENGTH = 60;
 
     final LockRequest request;
@@ -33,26 +41,28 @@ final class RequestFailover {
     private final Set<String> skipped = new LinkedHashSet<>();
     final Call call;
     /**
-     * Start of the time without an answer; null if no server was asked since the last answer. For a request that does
-     * not wait, it includes connecting.
+     * Since when the request has been waiting for a first answer, or null if it is not waiting for one. For a request
+     * that does not wait for the lock, this includes the time to connect.
      */
     private @Nullable Long askedNanos;
     /** Deadline for finding another server; null if the request does not look for one. */
     private @Nullable Long searchUntilNanos;
-    /** First failure since then, which is thrown if no other server accepts the request. */
+    /** The first failure of the current search for a server. It is thrown if the search fails. */
     private @Nullable FlomException failure;
-    /** Latest failure after that. */
+    /** The most recent further failure, which is attached to {@link #failure} as a suppressed exception. */
     private @Nullable FlomException latest;
 
     private boolean queued;
-    /** When the request was last queued; valid only if it was. */
+    /** When a server last queued the request. Meaningful only if one has. */
     private long enqueuedNanos;
-    /** Deadline for finding a server after the loss of a queue position; null if none was lost. */
+    /**
+     * The deadline for reconnecting after a server failed while the request was queued; null if that has not happened.
+     */
     private @Nullable Long reconnectUntilNanos;
 
     /**
-     * Whether a server that failed may have granted the request. Then the lock becomes free when the other servers
-     * notice that.
+     * Whether a failed server may have granted the request without answering. Such a lock stays held until the other
+     * nodes notice the failure.
      */
     private boolean mayBeGranted;
 
@@ -71,7 +81,7 @@ final class RequestFailover {
         return skipped;
     }
 
-    /** Returns null if the request has no limit, or does not wait. */
+    /** Returns when the request times out, or null if it waits indefinitely or not at all. */
     @Nullable
     Long deadlineNanos() {
         return request.deadlineNanos(call.startNanos());
@@ -84,10 +94,10 @@ final class RequestFailover {
     }
 
     /**
-     * Returns how long a server may take for its first answer. Several servers share the time; it doubles each time
-     * that none of them has answered.
+     * Returns how long the next server may take for its first answer. The remaining time is divided among the servers,
+     * and the limit per server doubles with each round.
      *
-     * @param places number of addresses where the client could find a server, including this one
+     * @param places the number of known server addresses, including this one
      */
     long answerLimitNanos(int places, long nowNanos) {
         long limit = Times.nanos(settings.answerTimeout());
@@ -109,12 +119,12 @@ final class RequestFailover {
         return deadline == null ? remaining : Math.min(remaining, deadline - nowNanos);
     }
 
-    /** Returns the deadline for connecting; null to use only the limits of the settings. */
+    /** Returns the deadline for connecting, or null if only the configured timeouts apply. */
     @Nullable
     Long connectDeadlineNanos(long nowNanos) {
         Long deadline = request.mayWait() ? deadlineNanos() : (Long) answerDeadlineNanos(nowNanos);
         if (deadline != null) {
-            // A server that was not asked yet has time to answer, even if the limit is shorter.
+            // Give a new server a minimum time to answer, even if the request's timeout is shorter.
             deadline = Math.max(deadline, nowNanos + Times.nanos(FIRST_ANSWER_FLOOR));
         }
         Long until = searchUntilNanos;
@@ -135,8 +145,9 @@ final class RequestFailover {
     }
 
     /**
-     * Handles a server that is full or not ready. Nodes of a cluster are so briefly while they elect a leader. Waiting
-     * is useless if the peer does not speak the protocol, but another server may work.
+     * Handles a server that rejects the client because it is full or not ready. Cluster nodes do this briefly during a
+     * leader election, so with several addresses the request keeps trying. If the peer does not speak the protocol,
+     * each other server is tried only once.
      *
      * @param places as for {@link #answerLimitNanos}
      */
@@ -147,8 +158,8 @@ final class RequestFailover {
     }
 
     /**
-     * Handles the end of the server that had queued the request. The request continues at another one, or at the same
-     * when it is back.
+     * Handles the failure of the server that had queued the request. The request is retried at another server, or at
+     * the same one after its restart.
      */
     void onQueueLost(String server, FlomException why, long nowNanos) {
         boolean wasQueuedLong = nowNanos - enqueuedNanos >= Times.nanos(MIN_QUEUED_TIME);
@@ -165,8 +176,8 @@ final class RequestFailover {
     }
 
     /**
-     * Whether the lock may be busy because a server granted it to this request and stopped before it could reply. A
-     * request that does not wait is then repeated until the time for an answer is over.
+     * Whether the lock seems busy only because a failed server granted it to this very request without answering. A
+     * request that does not wait is then retried until its answer timeout expires.
      */
     boolean isItsOwn(LockNotAcquiredException refusal) {
         String holder = refusal.holder();
@@ -177,7 +188,10 @@ final class RequestFailover {
                 && isOwnName(holder);
     }
 
-    /** Whether a server names this client so: its process, perhaps cut, and the reason of the request. */
+    /**
+     * Whether the holder is this request. A server describes a holder by its process, which may be truncated, followed
+     * by its reason.
+     */
     private boolean isOwnName(String holder) {
         String reason = request.reason();
         String end = reason == null
@@ -191,10 +205,10 @@ final class RequestFailover {
     }
 
     /**
-     * Returns the pause before a request that {@linkplain #isItsOwn blocks itself} is repeated.
+     * Returns the pause before retrying a request that is {@linkplain #isItsOwn blocked by its own grant}.
      *
-     * @throws FlomException if the time for an answer is over; the lock is not reported as busy, because no other
-     *     client has it
+     * @throws FlomException if the answer timeout has expired. This is not reported as a busy lock, because no
+     *     other client holds it
      */
     long pauseForItsOwn(long nowNanos) {
         if (nowNanos - answerDeadlineNanos(nowNanos) >= 0) {
@@ -208,10 +222,10 @@ final class RequestFailover {
     }
 
     /**
-     * Handles a server that has not answered in time. When all have failed, they are asked again.
+     * Handles a server that did not answer in time, and starts a new round if it was the last one.
      *
      * @param places as for {@link #answerLimitNanos}
-     * @throws FlomException if the request has failed
+     * @throws FlomException if the request must not be retried
      */
     void onSilence(String server, int places, long nowNanos) {
         onUnanswered();
@@ -234,7 +248,11 @@ final class RequestFailover {
         return (askedNanos == null ? nowNanos : askedNanos) + Times.nanos(settings.answerLimit(request));
     }
 
-    /** @param untilNanos deadline for finding another server; null to stop after this failure */
+    /**
+     * Records a failure, and starts the search for another server if none is running.
+     *
+     * @param untilNanos the deadline of that search, or null to give up after the current round
+     */
     private void note(FlomException why, @Nullable Long untilNanos) {
         if (searchUntilNanos == null) {
             failure = why;
@@ -247,9 +265,9 @@ final class RequestFailover {
     /**
      * Handles a failure to connect to any of the remaining servers.
      *
-     * @param why null if the time was over
-     * @return pause before all servers are tried again
-     * @throws FlomException if the request has failed
+     * @param why the failure, or null after a timeout
+     * @return the pause before the next round
+     * @throws FlomException if the request must not be retried
      */
     long onNoServer(@Nullable FlomException why, long nowNanos) {
         if (failure == null) {
@@ -268,10 +286,10 @@ final class RequestFailover {
     }
 
     /**
-     * Allows all servers to be asked again, unless the request has failed.
+     * Starts a new round in which all servers may be tried again, or throws if the request has run out of time.
      *
-     * @param state what prevented the grant last
-     * @param timeIsUp whether a limit is known to have passed
+     * @param state the latest obstacle, for the message of a timeout
+     * @param timeIsUp whether a timeout is already known to have expired
      */
     private void beginRound(String state, boolean timeIsUp, long nowNanos) {
         Long deadline = deadlineNanos();

@@ -6,15 +6,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * RequestOptions of a whole request, other than its times and owner.
+ * The options that apply to all locks of a request, except those in {@link RequestTerms}.
  *
- * @param beside fencing tokens of held locks that do not block the request
+ * @param beside the fencing tokens of held locks that must not block the request
  */
 record RequestOptions(
         int priority, @Nullable String group, @Nullable String reason, List<Long> beside) {
     static final RequestOptions NONE = new RequestOptions(0, null, null, List.of());
 
-    /** @throws IllegalArgumentException if the groups differ */
+    /**
+     * Merges the options of two requests that are being combined.
+     *
+     * @throws IllegalArgumentException if their groups differ
+     */
     RequestOptions and(RequestOptions other) {
         if (group != null && other.group != null && !group.equals(other.group)) {
             throw new IllegalArgumentException("a request has one group for all its locks, but these have '" + group
@@ -30,7 +34,7 @@ record RequestOptions(
                 List.copyOf(tokens));
     }
 
-    /** Shortens a reason to the length that is sent. */
+    /** Truncates a reason to the maximum length. */
     static String cut(String reason) {
         return reason.length() > LockRequest.MAX_REASON_LENGTH
                 ? reason.substring(0, LockRequest.MAX_REASON_LENGTH)

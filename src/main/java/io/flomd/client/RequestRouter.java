@@ -4,8 +4,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses how a request is acquired: by a connection or a lease, and at once or lock by lock. Registers the granted
- * locks. Thread-safe.
+ * Chooses how a request is acquired, and registers the granted lock with the client. A request goes through
+ * {@link LockAcquirer}, or through {@link LeaseAcquisition} if the client has a lease. A compound request falls back to
+ * {@link SeveralLocks} if the server cannot grant it in one step. Thread-safe.
  */
 final class RequestRouter {
     private final FlomClient client;
@@ -14,7 +15,11 @@ final class RequestRouter {
     private final @Nullable LeaseManager leaseManager;
     private final HeldLocks held;
 
-    /** @param leaseManager null if the client has no lease */
+    /**
+     * Creates the router of a client.
+     *
+     * @param leaseManager null if the client has no lease
+     */
     RequestRouter(
             FlomClient client,
             ClientObserver observer,
@@ -70,14 +75,16 @@ final class RequestRouter {
     }
 
     /**
-     * Acquires the locks of a compound request by plain ones, if that is safe.
+     * Acquires the locks of a compound request with one plain request each, if that is safe.
      *
-     * @param unsupported refusal of a server that does not know compound requests; null if the request is too large
+     * @param unsupported the refusal of a server that does not support compound requests, or null if the request is
+     *     too large
      */
     private HeldLock acquireOneByOne(LockRequest request, Call call, @Nullable LockNotAcquiredException unsupported)
             throws InterruptedException {
         if (unsupported != null && request.hasOnlyOptionalParents()) {
-            // A lock that is free is outside the reservation, or does not conflict with it.
+            // Try without the optional parents. If the lock is free, it does not conflict with them, so they are not
+            // needed.
             try {
                 return acquire(request.withoutParents().notWaiting(), call);
             } catch (LockNotAcquiredException e) {

@@ -1,6 +1,6 @@
 package io.flomd.client;
 
-/** Times and owner of a whole request. */
+/** The timeout, hold times and ownership that apply to all locks of a request. */
 record RequestTerms(long waitLimitMillis, long holdMillis, long keepMillis, boolean isOwnedByThread) {
     static final long FOREVER = -1;
     static final RequestTerms DEFAULT = new RequestTerms(FOREVER, 0, 0, false);

@@ -8,9 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request says of one lock.
+ * One lock of a {@link LockRequest}, with the settings that can differ between its locks.
  *
- * @param under the lock under which it runs, as {@link CompoundAttributes.Part#under}; null for none
+ * @param under identifies the parent lock, as in {@link CompoundAttributes.Part#under}; null if there is none
  */
 record RequestedLock(
         ResourceName resource,
@@ -56,7 +56,11 @@ record RequestedLock(
         return new RequestedLock(resource, mode, quantity, mayCreate, lifespanMillis, other, under);
     }
 
-    /** @throws IllegalArgumentException if one of the two locks includes the other */
+    /**
+     * Checks that two locks can be part of the same request.
+     *
+     * @throws IllegalArgumentException if one of them includes the other
+     */
     void requireSeparate(RequestedLock second) {
         ResourceName one = resource;
         ResourceName other = second.resource;

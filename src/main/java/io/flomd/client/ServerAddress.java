@@ -5,12 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Address of a server, or where to look for it. */
+/**
+ * Where a client finds its server: at a TCP address, in a cluster, at a Unix domain socket, or by multicast discovery.
+ * {@link #tcp} parses the first two from text.
+ */
 public sealed interface ServerAddress {
     /** Default TCP and UDP port of FLoM. */
     int DEFAULT_PORT = 28015;
 
-    /** Server on this host, at a Unix domain socket. */
+    /** A server on this host that listens on a Unix domain socket. */
     record Unix(Path path) implements ServerAddress {
         @Override
         public String toString() {
@@ -19,9 +22,9 @@ public sealed interface ServerAddress {
     }
 
     /**
-     * Server at a TCP address.
+     * A server at a TCP address.
      *
-     * @param host name or address; all addresses of a name are tried
+     * @param host a host name or IP address; all addresses of a name are tried in turn
      */
     record Tcp(String host, int port) implements ServerAddress {
         @Override
@@ -31,12 +34,16 @@ public sealed interface ServerAddress {
     }
 
     /**
-     * Nodes of one cluster. The client uses any node that is ready, beginning with the last one used.
+     * The nodes of one cluster. The client uses any node that is ready, and tries the one that it used last first.
      *
-     * @param nodes at least one
+     * @param nodes at least one node
      */
     record Cluster(List<Tcp> nodes) implements ServerAddress {
-        /** @throws IllegalArgumentException if there is no node */
+        /**
+         * Copies the list of nodes.
+         *
+         * @throws IllegalArgumentException if the list is empty
+         */
         public Cluster {
             nodes = List.copyOf(nodes);
             if (nodes.isEmpty()) {
@@ -51,10 +58,11 @@ public sealed interface ServerAddress {
     }
 
     /**
-     * Parses one host or a comma-separated list, each with an optional port after a colon. An IPv6 address with a port
-     * needs brackets: {@code locks1,locks2:28016,[2001:db8::3]:28015}.
+     * Parses one host or a comma-separated list of hosts, each with an optional port. An IPv6 address with a port needs
+     * brackets, as in {@code locks1,locks2:28016,[2001:db8::3]:28015}.
      *
-     * @param port default port
+     * @param port the port of hosts that do not have their own
+     * @return a {@link Tcp} for one host, and otherwise a {@link Cluster}
      */
     static ServerAddress tcp(String hosts, int port) {
         List<Tcp> nodes = new ArrayList<>();
@@ -89,9 +97,9 @@ public sealed interface ServerAddress {
     }
 
     /**
-     * Server that is found with a datagram; the first valid answer gives its address.
+     * A server that is discovered with a UDP query. The first valid answer provides its TCP address.
      *
-     * @param host multicast group, or address of one host
+     * @param host a multicast group, or the address of a single host
      */
     record Multicast(String host, int port) implements ServerAddress {
         @Override

@@ -4,8 +4,8 @@ import io.flomd.wire.ReturnCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown if no server answers at the configured address, or if the server rejects the client. Another attempt later may
- * succeed.
+ * Thrown if no server is reachable at the configured address, or if the server turns the client away. Retrying later
+ * may succeed.
  */
 public final class ServerUnavailableException extends FlomException {
     private static final long serialVersionUID = 1L;
@@ -14,7 +14,7 @@ public final class ServerUnavailableException extends FlomException {
         super(ReturnCode.CONNECT_ERROR, message, cause);
     }
 
-    /** @param code how the connection to a server ended that did not take the request */
+    /** Creates the exception for a server that closed the connection without accepting the request. */
     ServerUnavailableException(ReturnCode code, String message, @Nullable Throwable cause) {
         super(code, message, cause);
     }

@@ -12,19 +12,29 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several locks that the client acquires one after the other. This is the fallback for servers that do not know
- * requests for several locks, and for requests that are too large for one message. Without a lease, each lock has a
- * connection of its own, because a server ends the connection of a revoked lock.
+ * Several locks that the client acquires one at a time, always in the same order. This is the fallback for servers that
+ * do not support compound requests, and for requests that are too large for one message.
  *
- * @param locks in the order in which they were acquired
+ * <p>Without a lease, each lock has its own connection, because revoking a lock closes its connection.
+ *
+ * @param locks the locks in the order of acquisition
  */
 record SeveralLocks(List<HeldLock> locks) implements LockHandle {
-    /** Maximum number of attempts that end in a deadlock, because the client may have caused it by other locks. */
+    /**
+     * How many attempts may fail with a deadlock before it is reported. Retrying does not help if the caller's other
+     * locks cause the deadlock.
+     */
     static final int MAX_DEADLOCKS = 10;
 
-    /** Maximum number of locks in one request to a server. */
+    /**
+     * The maximum number of locks in one compound request. It must equal the server's limit, which is not part of the
+     * client library.
+     */
     private static final int MAX_PARTS = 16;
-    /** Servers read 4,096 bytes by default. The rest is for the client's names, lease and trace. */
+    /**
+     * Servers accept messages of 4,096 bytes by default. This limit leaves room for the process, lease and trace
+     * attributes.
+     */
     private static final int MAX_REQUEST_BYTES = 3_000;
 
     /** Whether the request is for several locks that do not fit in one message. */
@@ -40,10 +50,10 @@ record SeveralLocks(List<HeldLock> locks) implements LockHandle {
     }
 
     /**
-     * Checks that the request has no option that only a server can apply to all its locks.
+     * Checks that acquiring the locks one at a time preserves the meaning of the request's options, and throws if not.
      *
-     * @param unsupported refusal of a server that does not know compound requests, which is thrown with the option;
-     *     null if the request is too large, for which an {@link IllegalArgumentException} is thrown
+     * @param unsupported the refusal of a server that does not support compound requests, which is rethrown with an
+     *     explanation; null if the request is too large, in which case an {@link IllegalArgumentException} is thrown
      */
     static void requireSafe(LockRequest request, @Nullable LockNotAcquiredException unsupported) {
         String unsafe = request.isCompound() ? unsafeOption(request) : null;
@@ -68,8 +78,8 @@ record SeveralLocks(List<HeldLock> locks) implements LockHandle {
     }
 
     /**
-     * Acquires the locks one after the other. Releases all if one is refused, and begins again if that ends a deadlock
-     * or one was lost meanwhile.
+     * Acquires the locks in order, and releases them all if one is refused. Starts over after a deadlock, or if one
+     * lock was lost while the others were being acquired.
      */
     static SeveralLocks acquire(List<LockRequest> parts, RequestRouter router, Call call) throws InterruptedException {
         int deadlocks = 0;
@@ -134,7 +144,7 @@ record SeveralLocks(List<HeldLock> locks) implements LockHandle {
         RunAll.run(calls);
     }
 
-    /** Throws, because none of the locks has a maximum hold time. */
+    /** Always throws, because locks that are acquired one at a time cannot have a maximum hold time. */
     @Override
     public boolean extend(Duration time, Duration limit) {
         return last().extend(time, limit);
@@ -157,14 +167,14 @@ record SeveralLocks(List<HeldLock> locks) implements LockHandle {
         }
     }
 
-    /** Releases the locks that are left. */
+    /** Releases all locks that are still held, ignoring failures. */
     @Override
     public void drop() {
         for (HeldLock lock : locks) {
             try {
                 lock.release();
             } catch (FlomException lostAnyway) {
-                // The server frees the lock when it notices the end of the connection. The others must follow.
+                // The server releases this lock when it notices the disconnect. Continue with the others.
             }
         }
     }

@@ -3,12 +3,14 @@ package io.flomd.client;
 import java.util.function.LongSupplier;
 
 /**
- * Detects that this host slept or its virtual machine was paused: {@link System#nanoTime()} then stands still, but the
- * wall clock does not. A wall clock that was set forward looks the same, so after a jump the client only asks the
- * server about its locks. Thread-safe.
+ * Detects that this host has slept or that its virtual machine was paused. During such a pause
+ * {@link System#nanoTime()} stands still while the wall clock advances.
+ *
+ * <p>Setting the wall clock forward has the same effect, so a jump never means that a lock is lost. It only makes the
+ * client confirm its locks with the server. Thread-safe.
  */
 final class SleepDetector {
-    /** Shorter jumps of the wall clock do not matter for any lease. */
+    /** Smaller jumps of the wall clock are ignored, because they are too short to matter for a lease. */
     static final long TOLERANCE_MILLIS = 100;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -25,8 +27,8 @@ final class SleepDetector {
     }
 
     /**
-     * Returns when the end of the last sleep was noticed, as {@link System#nanoTime()}. Only answers to later requests
-     * prove that a lock is held.
+     * Returns when the last wake-up was detected, in {@link System#nanoTime()}. Only answers to requests that were sent
+     * after this time prove that a lock is still held.
      */
     long wokenNanos() {
         long now;
@@ -34,12 +36,12 @@ final class SleepDetector {
         do {
             now = System.nanoTime();
             wall = wallMillis.getAsLong();
-            // Repeat if this thread was stopped between the readings of the two clocks.
+            // Read again if this thread was descheduled between reading the two clocks.
         } while (System.nanoTime() - now > NANOS_PER_MILLI);
         long difference = wall - (now - startNanos) / NANOS_PER_MILLI;
         long jump = difference - differenceMillis;
         if (jump > TOLERANCE_MILLIS) {
-            // Set this first, because another thread that sees the new difference must see it, too.
+            // Write this first, so that a thread that sees the new clock difference also sees the wake-up time.
             wokenNanos = now;
         }
         if (Math.abs(jump) > TOLERANCE_MILLIS) {

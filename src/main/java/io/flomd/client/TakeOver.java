@@ -9,15 +9,20 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a lock from its holders for a lease. The request begins over HTTP, because only there operators have tokens.
- * The client then repeats it with the same number on its own connection, which also watches the lock.
+ * Implements {@link FlomClient#takeOver}. The request starts over HTTP, because only the HTTP API authenticates
+ * operators. The client then repeats it with the same request number on its lease's connection, so that it is notified
+ * if the lock is lost.
  */
 record TakeOver(
         URI service, @Nullable String token, @Nullable SSLContext tls, LeaseManager manager) {
-    /** @param number of the request in its lease */
+    /** Identifies a request that was started over HTTP, by its lease and its number in that lease. */
     record Begun(ClientLease lease, long number) {}
 
-    /** @throws IllegalArgumentException if the request cannot take a lock over */
+    /**
+     * Validates a take-over.
+     *
+     * @throws IllegalArgumentException if the request is not suitable for one
+     */
     static void check(LockRequest request) {
         if (request.reason() == null
                 || request.isCompound()
@@ -30,7 +35,11 @@ record TakeOver(
         }
     }
 
-    /** @param group group in which the request replaces waiting ones, or null */
+    /**
+     * Takes the lock over.
+     *
+     * @param group the group whose waiting requests this one replaces, or null
+     */
     LockAcquirer.Grant acquire(LockRequest request, @Nullable String group, ClientObserver observer)
             throws InterruptedException {
         LeaseRenewer renewer = manager.current();
@@ -60,18 +69,18 @@ record TakeOver(
         return millis == 0 ? "" : "&" + parameter + "=" + millis + "ms";
     }
 
-    /** Releases a lock that the service may have granted without an answer. */
+    /** Releases the lock after a failure, because the service may have granted it even though no answer arrived. */
     private void undo(Begun begun) {
         try {
             send("DELETE", begun, "", "");
         } catch (FlomException unanswered) {
-            // The lock ends with the lease.
+            // The lock is released when the lease expires.
             return;
         }
     }
 
     private void send(String method, Begun begun, String action, String form) {
-        // Java sends no user and password of an address, and messages must not show them.
+        // Strip any user and password from the URL. Java would not send them, and error messages must not show them.
         String address = service.toString().replaceFirst("//[^/]*@", "//").replaceFirst("/$", "");
         String url = address + "/api/v1/lease/locks/" + begun.number + action;
         int limitMillis = Times.socketMillis(manager.servers.settings.tryTimeout());

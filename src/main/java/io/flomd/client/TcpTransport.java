@@ -14,30 +14,40 @@ import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TCP connection with keepalive, with or without TLS. Uses a plain socket, because an interrupt would close a channel.
+ * A TCP connection with keepalive, and optionally with TLS. It uses a plain socket, because an interrupt would close a
+ * channel and so release its locks.
  *
- * @param stream reads and writes messages: the socket, or TLS on top of it
+ * @param stream the socket that carries the messages: either {@code socket} itself or a TLS socket on top of it
  */
 record TcpTransport(
         Socket socket,
         Socket stream,
         String server,
         @Nullable PeerNames peer) implements Transport {
-    /** Name of the thread group of virtual threads (JEP 444). The library is compiled for a JDK without them. */
+    /**
+     * The name of the thread group of virtual threads (JEP 444). It is used to detect them, because the library is
+     * compiled for Java 17.
+     */
     private static final String VIRTUAL = "VirtualThreads";
 
-    /** Loaded when the first virtual thread writes. A connection uses at most one of these threads. */
+    /**
+     * Holds the platform threads that write on behalf of virtual threads, so that the pool is created only when needed.
+     */
     private static final class Writers {
         private static final Executor ALL =
                 Executors.newCachedThreadPool(work -> DaemonThread.create("flom-writer", work));
     }
 
-    /** Returns this connection with TLS. */
+    /** Returns a copy that sends and receives through the given TLS socket. */
     TcpTransport with(Socket tls, PeerNames names) {
         return new TcpTransport(socket, tls, server, names);
     }
 
-    /** @param connectAttempt closes the socket if it is abandoned */
+    /**
+     * Opens a connection.
+     *
+     * @param connectAttempt aborts this call by closing the socket if the attempt is abandoned
+     */
     static TcpTransport connect(
             InetSocketAddress address, Duration timeout, Keepalive keepalive, ConnectAttempt connectAttempt)
             throws IOException {
@@ -64,12 +74,12 @@ record TcpTransport(
                     Math.min(keepalive.intervalSeconds(), Keepalive.MAX_SECONDS));
             socket.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, Math.min(keepalive.probes(), Keepalive.MAX_PROBES));
         } catch (UnsupportedOperationException systemWithoutThem) {
-            // Keepalive is on, with the system's default times.
+            // Keepalive is still enabled, with the operating system's default parameters.
             return;
         }
     }
 
-    /** Returns the address as text, without a query to a name server. */
+    /** Formats the address as {@code host:port}, without a DNS lookup. */
     static String text(InetSocketAddress address) {
         String host = address.isUnresolved()
                 ? address.getHostString()
@@ -87,8 +97,8 @@ record TcpTransport(
     }
 
     /**
-     * JDK 21 to 25 close a socket if a virtual thread is interrupted while it blocks there, so another thread writes
-     * for it.
+     * Writes the bytes. For a virtual thread, a platform thread does the writing, because JDK 21 to 25 close the socket
+     * if a virtual thread is interrupted while it is blocked there.
      */
     @Override
     public void write(byte[] bytes) throws IOException {
@@ -109,7 +119,8 @@ record TcpTransport(
         try {
             Writers.ALL.execute(write);
         } catch (OutOfMemoryError noThread) {
-            // The system allows no more threads. An interrupt is less likely than the loss of a message.
+            // No thread can be created. Write directly: the small risk of an interrupt is better than losing the
+            // message.
             write.run();
         }
         Throwable failure = end.join();
@@ -118,14 +129,18 @@ record TcpTransport(
         }
     }
 
-    /** Ends the TCP output without a close_notify, as the original does and its daemon expects (protocol, TLS). */
+    /**
+     * Shuts down the TCP output without a TLS close_notify. The original FLoM client does the same, and its daemon
+     * expects it.
+     */
     @Override
     public void endOutput() throws IOException {
         socket.shutdownOutput();
     }
 
     /**
-     * Closes the TCP connection, because {@link javax.net.ssl.SSLSocket#close} waits for threads that read or write.
+     * Closes the underlying TCP socket, because {@link javax.net.ssl.SSLSocket#close} would wait for blocked readers
+     * and writers.
      */
     @Override
     public void close() {

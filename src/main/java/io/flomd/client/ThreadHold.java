@@ -6,10 +6,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lock that one thread holds through {@link FlomLock}s, with the lock calls that await their unlock. Not thread-safe.
+ * The reentrancy state of one thread for one {@link FlomLock}: the held lock, and the lock calls that have not been
+ * unlocked yet. Not thread-safe.
  */
 final class ThreadHold {
-    /** @param loss loss of an earlier lock since this call; null if there was none */
+    /**
+     * A lock call that awaits its unlock.
+     *
+     * @param loss set if the lock was lost and acquired again since this call; otherwise null
+     */
     private record LockCall(LockMode mode, @Nullable LockLoss loss) {}
 
     private final List<LockCall> calls = new ArrayList<>();
@@ -31,8 +36,8 @@ final class ThreadHold {
     }
 
     /**
-     * Replaces a lock that counts as lost, after the thread has locked again. Also releases it, because a server may
-     * still count it as held.
+     * Replaces a lost lock with the one that the thread has just acquired. The old lock is released, because a server
+     * may still consider it held.
      */
     void renew(HeldLock newLock, LockRequest newRequest) {
         LockLoss loss = releaseLost();
@@ -47,7 +52,7 @@ final class ThreadHold {
         } catch (LockLostException e) {
             return e.loss();
         } catch (FlomException unsent) {
-            // The server frees the lock when it notices the end of the connection.
+            // The server releases the lock when it notices the disconnect.
         }
         return LockLoss.UNCONFIRMED;
     }
@@ -57,9 +62,9 @@ final class ThreadHold {
     }
 
     /**
-     * Ends the latest lock call with this mode, or else the latest of all.
+     * Removes the most recent lock call with this mode, or the most recent of any mode if there is none.
      *
-     * @return the loss since that call; null if there was none
+     * @return the loss of the lock since that call, or null if it was held throughout
      */
     @Nullable
     LockLoss onUnlock(LockMode mode) {
@@ -85,14 +90,14 @@ final class ThreadHold {
         return calls.isEmpty();
     }
 
-    /** Whether this lock includes what the other request needs. */
+    /** Whether the held lock satisfies the mode, quantity and element of the other request. */
     boolean covers(LockRequest other) {
         return request.mode().covers(other.mode())
                 && request.quantity() >= other.quantity()
                 && (other.element() == null || lock.elements().contains(other.element()));
     }
 
-    /** Weakens the lock to the weakest mode that covers all remaining lock calls. */
+    /** Downgrades the lock to the weakest mode that satisfies all remaining lock calls. */
     void downgradeToRemainingCalls() {
         LockMode needed = neededMode();
         if (needed == request.mode()
@@ -104,7 +109,7 @@ final class ThreadHold {
         try {
             lock.downgrade(needed);
         } catch (FlomException lostOrRefused) {
-            // The next unlock reports a loss. A server that refuses keeps the stronger lock, which is safe.
+            // Safe to ignore: the next unlock reports a loss, and after a refusal the stronger lock stays held.
         }
     }
 

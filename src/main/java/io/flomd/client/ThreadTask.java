@@ -6,9 +6,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Names the current thread as a task, within the task of the {@code flom} command that runs this process. */
+/**
+ * Creates the task names by which the server detects deadlocks between threads. If this process runs under a
+ * {@code flom} command, the names are nested in that command's task.
+ */
 final class ThreadTask {
-    /** Distinguishes threads of this process from others. */
+    /** A random prefix that makes the task names of this process unique. */
     private static final String PROCESS =
             Long.toString(ThreadLocalRandom.current().nextLong(Long.MAX_VALUE), Character.MAX_RADIX);
 
@@ -18,12 +21,12 @@ final class ThreadTask {
 
     private ThreadTask() {}
 
-    /** Returns null if the name would be too long. */
+    /** Returns the task name of the current thread, or null if it would be too long. */
     static @Nullable String name() {
         return name(Thread.currentThread().getId() + "." + losses().get());
     }
 
-    /** Returns a new name for one call; null if it would be too long. */
+    /** Returns a new task name for a single call, or null if it would be too long. */
     static @Nullable String ofCall() {
         return name("call." + CALLS.incrementAndGet());
     }
@@ -33,8 +36,9 @@ final class ThreadTask {
     }
 
     /**
-     * Number of locks that the current thread has lost; part of its task name. The server may still count a lost lock
-     * as held. The new name keeps it from seeing later requests as those of the holder.
+     * Returns the counter of locks that the current thread has lost. It is part of the task name, so the thread becomes
+     * a new task after each loss. The server may still consider the lost lock held, and would otherwise report false
+     * deadlocks.
      */
     static AtomicInteger losses() {
         return LOSSES.get();

@@ -3,9 +3,11 @@ package io.flomd.client;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Converts durations to numbers. Longer durations than 146 years count as 146 years. */
+/** Converts durations to numbers without overflow. Durations are capped at 146 years. */
 final class Times {
-    /** A deadline so far away can still be distinguished from one in the past. */
+    /**
+     * The longest supported duration. Differences of {@link System#nanoTime()} values do not overflow up to this size.
+     */
     static final long MAX_NANOS = Long.MAX_VALUE / 2;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -17,12 +19,16 @@ final class Times {
         return Math.min(MAX_NANOS, Math.max(0, TimeUnit.NANOSECONDS.convert(time)));
     }
 
-    /** Rounds up, so that a short time does not become 0. */
+    /** Converts to milliseconds, rounding up so that a short duration does not become 0. */
     static long millis(Duration time) {
         return (nanos(time) + NANOS_PER_MILLI - 1) / NANOS_PER_MILLI;
     }
 
-    /** @throws IllegalArgumentException if the time is shorter */
+    /**
+     * Converts to milliseconds.
+     *
+     * @throws IllegalArgumentException if the duration is less than one millisecond
+     */
     static long atLeastOneMilli(String what, Duration time) {
         if (time.compareTo(ONE_MILLI) < 0) {
             throw new IllegalArgumentException(what + " " + time + " is less than a millisecond");
@@ -30,7 +36,7 @@ final class Times {
         return millis(time);
     }
 
-    /** Returns at least 1, for methods that take 0 as no limit. */
+    /** Converts to a socket timeout. The result is at least 1, because sockets treat 0 as no timeout. */
     static int socketMillis(Duration time) {
         return (int) Math.max(1, Math.min(Integer.MAX_VALUE, millis(time)));
     }

@@ -17,11 +17,11 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Adds TLS to TCP connections. Thread-safe. */
+/** Performs the client's TLS handshake on TCP connections. Thread-safe. */
 final class TlsHandshake {
     private final ClientTls settings;
     private final ClientObserver observer;
-    /** Last usable contents of the files. */
+    /** The certificates and key that were last loaded successfully. */
     private volatile @Nullable TlsIdentity lastGood;
 
     TlsHandshake(ClientTls settings, ClientObserver observer) {
@@ -30,8 +30,10 @@ final class TlsHandshake {
     }
 
     /**
-     * @param host host name that the certificate must match, if that is checked
-     * @throws FlomException with the return code of the original; the connection is then closed
+     * Performs the handshake and returns the encrypted transport.
+     *
+     * @param host the name that the certificate must match, if host names are checked
+     * @throws FlomException with the same return code as the original FLoM client; the connection is then closed
      */
     TcpTransport over(TcpTransport tcp, String host, Duration limit) {
         try (Watchdog watchdog = new Watchdog(limit, tcp::close)) {
@@ -53,7 +55,7 @@ final class TlsHandshake {
     private SSLSocket socket(TcpTransport tcp, String host, TlsIdentity identity, ServerTrust trust)
             throws IOException {
         try {
-            // Use a new context for each connection: sessions are not resumed, so expired certificates are noticed.
+            // A new context for each connection prevents session resumption, which would hide an expired certificate.
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(identity.keyManagers().getKeyManagers(), new TrustManager[] {trust}, null);
             SSLSocket socket = (SSLSocket) context.getSocketFactory()
@@ -63,7 +65,7 @@ final class TlsHandshake {
             if (settings.checkHostName()) {
                 parameters.setEndpointIdentificationAlgorithm("HTTPS");
             } else {
-                // The original client sends no host name either.
+                // Send no server name (SNI), like the original FLoM client.
                 parameters.setServerNames(List.of());
             }
             socket.setSSLParameters(parameters);
@@ -118,8 +120,8 @@ final class TlsHandshake {
     private static FlomException failure(String server, IOException e, ServerTrust trust) {
         String why = Objects.requireNonNullElse(e.getMessage(), e.toString());
         if (trust.hasAccepted()) {
-            // The client accepted the server, so the server rejected the client. With TLS 1.3 this may also happen
-            // later, with the same code.
+            // The client accepted the server's certificate, so it was the server that aborted the handshake. With TLS
+            // 1.3 that rejection may instead surface at the first read, with the same return code.
             return new FlomException(
                     ReturnCode.SSL_READ_ERROR, "server " + server + " does not accept this client: " + why, e);
         }

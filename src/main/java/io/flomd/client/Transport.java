@@ -5,15 +5,15 @@ import java.io.Closeable;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Byte stream to and from a server. One thread reads, one at a time writes, and any thread can close it. */
+/** A byte stream to and from a server. One thread reads, one thread at a time writes, and any thread may close it. */
 interface Transport {
     /** Reads at least one byte; returns -1 at the end of the stream. */
     int read(byte[] buffer) throws IOException;
 
-    /** Writes all bytes, even if the thread is interrupted. It is still interrupted afterwards. */
+    /** Writes all bytes, even if the thread is interrupted. The interrupt status is preserved. */
     void write(byte[] bytes) throws IOException;
 
-    /** Ends the output, which the server takes for the end of the connection. */
+    /** Shuts down the output, which the server treats as a disconnect. */
     void endOutput() throws IOException;
 
     /** Closes both directions; a reading thread gets the end of the stream or an exception. */
@@ -30,7 +30,7 @@ interface Transport {
         try {
             part.close();
         } catch (IOException nothingToDo) {
-            // The descriptor is closed in any case.
+            // The file descriptor is released even if close() fails.
             return;
         }
     }

@@ -17,18 +17,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * Connection through a Unix domain socket.
+ * A connection through a Unix domain socket.
  *
- * <p>An interrupt closes a channel that blocks, and the lock would be lost. So this channel never blocks; threads wait
- * at a selector, which an interrupt only wakes.
+ * <p>An interrupt closes a blocking channel, which would release the connection's locks. The channel is therefore
+ * non-blocking, and threads wait on a selector, which an interrupt merely wakes.
  */
 record UnixTransport(SocketChannel channel, Selector readable, Path path) implements Transport {
     private static final long WAKE_MILLIS = 1000;
 
     /**
-     * Connects. The calling thread must not be interrupted.
+     * Opens a connection. The calling thread must not be interrupted.
      *
-     * @throws SocketTimeoutException if the server did not accept within the limit
+     * @throws SocketTimeoutException if the server does not accept the connection in time
      */
     static UnixTransport connect(Path path, Duration limit, ConnectAttempt connectAttempt) throws IOException {
         SocketChannel channel = connected(path, limit, connectAttempt);
@@ -57,7 +57,7 @@ record UnixTransport(SocketChannel channel, Selector readable, Path path) implem
                 throw e;
             }
         }
-        // The server's queue of new connections may be full. Only a blocking connect waits for a place in it.
+        // The server's accept backlog may be full. Only a blocking connect waits for room in it.
         return connectBlocking(path, limit, connectAttempt);
     }
 
@@ -89,7 +89,7 @@ record UnixTransport(SocketChannel channel, Selector readable, Path path) implem
             while (length == 0) {
                 readable.select();
                 readable.selectedKeys().clear();
-                // The selector would return at once while the thread is interrupted.
+                // Clear the interrupt status, or the selector would return immediately and this loop would spin.
                 Thread.interrupted();
                 length = channel.read(into);
             }
@@ -123,9 +123,9 @@ record UnixTransport(SocketChannel channel, Selector readable, Path path) implem
         }
     }
 
-    /** Waits until the channel is ready or the thread is interrupted; clears and returns the interrupt. */
+    /** Waits until the channel is ready or the thread is interrupted. Clears the interrupt status and returns it. */
     private static boolean select(Selector selector) throws IOException {
-        // Use a timeout, because the end of the channel does not wake a selector.
+        // Use a timeout, because closing the channel does not wake the selector.
         selector.select(WAKE_MILLIS);
         selector.selectedKeys().clear();
         return Thread.interrupted();

@@ -7,8 +7,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Servers that have not answered a request in time; they are asked only if there is no other. Notifies the observer
- * when no server is left, and when one answers again. Thread-safe.
+ * Tracks the servers that have failed to answer in time, so that they are tried last. It also tells the observer when
+ * an outage of all servers starts and ends. Thread-safe.
  */
 final class UnresponsiveServers {
     /** Maximum number of servers to remember. */
@@ -18,7 +18,7 @@ final class UnresponsiveServers {
 
     @GuardedBy("this")
     private final Set<String> servers = new LinkedHashSet<>();
-    /** Whether the observer knows that there is no server. */
+    /** Whether an outage has been reported to the observer and has not ended yet. */
     @GuardedBy("this")
     private boolean away;
 

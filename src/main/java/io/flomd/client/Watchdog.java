@@ -4,12 +4,16 @@ import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Time limit of a blocking operation. */
+/** Aborts a blocking operation that has no timeout of its own. Close the watchdog when the operation returns. */
 final class Watchdog implements AutoCloseable {
     private final AtomicBoolean isOver = new AtomicBoolean();
     private final Future<?> timer;
 
-    /** @param end ends the operation when the limit has passed */
+    /**
+     * Starts the timer.
+     *
+     * @param end aborts the operation when the timeout expires
+     */
     Watchdog(Duration limit, Runnable end) {
         timer = AsyncThreads.runAfter(Times.nanos(limit), () -> {
             if (isOver.compareAndSet(false, true)) {
@@ -18,7 +22,7 @@ final class Watchdog implements AutoCloseable {
         });
     }
 
-    /** Whether the limit has passed; only meaningful before {@link #close}. */
+    /** Whether the timeout has expired. Meaningful only before {@link #close}. */
     boolean hasExpired() {
         return isOver.get();
     }

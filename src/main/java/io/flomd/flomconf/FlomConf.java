@@ -20,19 +20,20 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A flom.conf file: sections with keys and values, in the syntax of GLib key files.
+ * A parsed flom.conf file: sections with keys and values, in the syntax of GLib key files.
  *
- * <p>Sections may be repeated; the last value of a key counts. Unlike in the original, no section is required. Comments
- * may hold any bytes.
+ * <p>Sections may be repeated, and the last value of a key counts. Unlike in FLoM, no section is required. Comments may
+ * contain any bytes.
  */
 public final class FlomConf {
     public static final int MAX_FILE_BYTES = 1_000_000;
 
     /**
-     * Value in the file.
+     * One key and its value.
      *
-     * @param value text without escapes and surrounding blanks; names of resources keep trailing blanks, as in FLoM
-     * @param line line number, from 1
+     * @param value the unescaped text without surrounding white space; resource names keep trailing spaces, as in
+     *     FLoM
+     * @param line the line number, starting at 1
      */
     public record Entry(String section, String key, String value, int line) {}
 
@@ -46,14 +47,14 @@ public final class FlomConf {
     }
 
     /**
-     * Reads a file.
+     * Reads and parses a file.
      *
-     * @throws FlomConfException if the file cannot be read, or as {@link #parse}
+     * @throws FlomConfException if the file cannot be read, or as for {@link #parse}
      */
     public static FlomConf read(Path file) throws FlomConfException {
         byte[] bytes;
         try (InputStream in = Files.newInputStream(file)) {
-            // The length of a device or pipe is unknown.
+            // Limit the read itself, because the path may be a device or a pipe of unknown length.
             bytes = in.readNBytes(MAX_FILE_BYTES + 1);
             if (bytes.length > MAX_FILE_BYTES) {
                 throw new FlomConfException(
@@ -104,7 +105,7 @@ public final class FlomConf {
         }
     }
 
-    /** Returns the section of the next line. */
+    /** Parses one line, and returns the section that is current after it. */
     private @Nullable String parseLine(String text, int line, @Nullable String section) throws FlomConfException {
         String stripped = text.stripLeading();
         if (stripped.isEmpty() || stripped.charAt(0) == '#') {
@@ -143,7 +144,7 @@ public final class FlomConf {
         return section;
     }
 
-    /** Returns null if an escape is invalid. */
+    /** Resolves the backslash escapes in a value. Returns null if one of them is invalid. */
     private static @Nullable String unescape(String value) {
         if (value.indexOf('\\') < 0) {
             return value;
@@ -180,12 +181,12 @@ public final class FlomConf {
         return source;
     }
 
-    /** In order of the file, with the last value of each key. */
+    /** Returns all entries in file order, with the last value of each key. */
     public List<Entry> entries() {
         return List.copyOf(entries.values());
     }
 
-    /** In order of the file. */
+    /** Returns the entries whose keys are unknown, in file order. */
     public List<Entry> unknownEntries() {
         List<Entry> unknown = new ArrayList<>();
         for (Entry entry : entries.values()) {
@@ -197,8 +198,8 @@ public final class FlomConf {
     }
 
     /**
-     * Returns the last unknown key that seems to be meant for a TLS file, because TLS may be off by mistake; null if
-     * there is none.
+     * Returns the last unknown key that looks like a misspelled TLS file setting, or null if there is none. Such a typo
+     * could disable TLS unnoticed.
      */
     public @Nullable Entry unknownTlsKey() {
         Entry found = null;
@@ -213,10 +214,10 @@ public final class FlomConf {
     }
 
     /**
-     * Warns about unknown keys, and about values with an accidental comment or trailing blanks, which are part of the
-     * value.
+     * Returns warnings about unknown keys, and about values that accidentally include a comment or invisible
+     * characters.
      *
-     * @param sections sections whose unknown keys are reported
+     * @param sections selects the sections whose unknown keys are reported
      */
     public List<String> warnings(Predicate<String> sections) {
         List<String> lines = new ArrayList<>();
@@ -242,22 +243,22 @@ public final class FlomConf {
         return key == FlomConfKey.RESOURCE_NAME ? InvisibleCharacterCheck.of(value) : null;
     }
 
-    /** Returns null if the key is missing. */
+    /** Returns the entry for the key, or null if the file does not set it. */
     public @Nullable Entry entry(FlomConfKey key) {
         return entries.get(id(key.section(), key.key()));
     }
 
-    /** Returns null if the key is missing or its value is empty. */
+    /** Returns the key's value, or null if it is missing or empty. */
     public @Nullable String text(FlomConfKey key) {
         Entry entry = entry(key);
         return entry == null || entry.value().isEmpty() ? null : entry.value();
     }
 
     /**
-     * Returns the value as a number, adjusted by the key's rule; null if the key is missing. Ignores text after a
-     * blank. The caller must check whether the number is allowed.
+     * Returns the key's value as a number, adjusted by the key's {@link FlomConfKey.NumberRule}, or null if it is
+     * missing. Text after a space is ignored. The caller must check whether the rule allows the number.
      *
-     * @throws FlomConfException if the value is not a decimal number of 32 bits
+     * @throws FlomConfException if the value is not a 32-bit decimal number
      */
     public @Nullable Integer integer(FlomConfKey key) throws FlomConfException {
         Entry entry = entry(key);
@@ -276,7 +277,7 @@ public final class FlomConf {
         }
     }
 
-    /** Returns null if the key is missing. Fails for other values than yes and no. */
+    /** Returns the key's boolean value, or null if it is missing. Throws if the value is neither yes nor no. */
     public @Nullable Boolean yesNo(FlomConfKey key) throws FlomConfException {
         Entry entry = entry(key);
         if (entry == null) {
@@ -289,7 +290,7 @@ public final class FlomConf {
         return value;
     }
 
-    /** Returns an empty list if the key is missing. */
+    /** Returns the semicolon-separated words of the key's value. The list is empty if the key is missing. */
     public List<String> list(FlomConfKey key) {
         List<String> words = new ArrayList<>();
         Entry entry = entry(key);

@@ -34,28 +34,30 @@ public enum FlomConfKey {
     TLS_PRIVATE_KEY("TLS", "TlsPrivateKey", Kind.TEXT),
     TLS_CA_CERTIFICATE("TLS", "TlsCaCertificate", Kind.TEXT),
     TLS_CHECK_PEER_ID("TLS", "TlsCheckPeerId", Kind.YES_NO),
-    /** Not in FLoM: whether the command warns about a set whose name looks like that of a single lock. */
+    /** A flomd extension: whether flom warns about a name that probably selects the wrong type of resource. */
     NAME_HINT("Resource", "NameHint", Kind.YES_NO),
-    /** Not in FLoM: URL of the service's HTTP API, for {@code flom --show}. */
+    /** A flomd extension: the URL of the service's HTTP API, for {@code flom --show}. */
     SHOW_URL("Monitor", "ShowUrl", Kind.TEXT),
-    /** Not in FLoM: what happens to the command when its lock is lost. */
+    /** A flomd extension: what happens to the command when its lock is lost. */
     ON_LOST("Monitor", "OnLost", Kind.TEXT),
-    /** Not in FLoM: which processes of the command receive signals. */
+    /** A flomd extension: which processes of the command receive signals. */
     KILL_MODE("Monitor", "KillMode", Kind.TEXT),
-    /** Not in FLoM: milliseconds between terminating the command and killing it. */
+    /** A flomd extension: the milliseconds between sending TERM and KILL to the command. */
     KILL_AFTER("Monitor", "KillAfter", NumberRule.NOT_NEGATIVE),
-    /** Not in FLoM: milliseconds for which a waiting request looks for another server after losing its own. */
+    /**
+     * A flomd extension: for how many milliseconds a waiting request tries to reconnect after its server has failed.
+     */
     RECONNECT_TIMEOUT("Network", "ReconnectTimeout", NumberRule.NOT_NEGATIVE),
-    /** Not in FLoM: milliseconds between two checks that the server is alive. */
+    /** A flomd extension: the milliseconds between heartbeats to the server. */
     HEARTBEAT("Network", "Heartbeat", NumberRule.NOT_NEGATIVE),
-    /** Not in FLoM: milliseconds for which a lock outlives the last heartbeat of its command. */
+    /** A flomd extension: the time to live of the command's lease, in milliseconds. */
     LEASE("Resource", "Lease", NumberRule.NOT_NEGATIVE);
 
     private static final FlomConfKey[] ALL = values();
 
     public enum Kind {
         TEXT,
-        /** 32 bits, with an optional sign. */
+        /** A 32-bit integer with an optional sign. */
         INTEGER,
         /** {@code yes}, {@code y}, {@code no} or {@code n}, in any case. */
         YES_NO,
@@ -99,21 +101,24 @@ public enum FlomConfKey {
         return numberRule;
     }
 
-    /** This key as FLoM prints it: {@code [Section]/Key}. */
+    /** Returns this key as FLoM prints it: {@code [Section]/Key}. */
     public String label() {
         return "[" + section + "]/" + key;
     }
 
-    /** Whether the section seems to be one of FLoM's, whose names are case-sensitive. */
+    /**
+     * Whether this is one of FLoM's section names, ignoring case and surrounding spaces so that misspelled ones match
+     * too.
+     */
     public static boolean isSection(String section) {
         return Arrays.stream(ALL).anyMatch(key -> key.section.equalsIgnoreCase(section.strip()));
     }
 
     /**
-     * Finds a missing TLS file, without which data would be sent unencrypted.
+     * Checks that the TLS settings are complete, because a missing file would silently disable encryption.
      *
      * @param isExpected whether TLS is expected even if no file is given
-     * @return null if all files are given, or if none is given and TLS is not expected
+     * @return the key of the first missing file; null if all files are given, or if none is and TLS is not expected
      */
     public static @Nullable FlomConfKey missingTlsFile(
             boolean isExpected,
@@ -130,7 +135,7 @@ public enum FlomConfKey {
         return caCertificate == null ? TLS_CA_CERTIFICATE : null;
     }
 
-    /** Returns null if FLoM has no such key. Names are case-sensitive. */
+    /** Returns the key with this section and name, or null if there is none. Names are case-sensitive. */
     public static @Nullable FlomConfKey of(String section, String key) {
         for (FlomConfKey candidate : ALL) {
             if (candidate.key.equals(key) && candidate.section.equals(section)) {
@@ -140,9 +145,12 @@ public enum FlomConfKey {
         return null;
     }
 
-    /** How FLoM adjusts a number before use: it ignores most signs and some zeros. */
+    /**
+     * How a configured number is adjusted and validated. FLoM drops the sign of most numbers, and replaces some zeros
+     * with 1.
+     */
     public enum NumberRule {
-        /** Used as it is; negative numbers have a special meaning. */
+        /** The number is used unchanged; negative values have a special meaning. */
         SIGNED("a decimal number"),
         /** The sign is ignored. */
         POSITIVE("a decimal number"),
@@ -166,7 +174,7 @@ public enum FlomConfKey {
             return allowed;
         }
 
-        /** Returns the number that FLoM uses, if {@link #allows} accepts it. */
+        /** Returns the number that FLoM would use for the written one. Check the result with {@link #allows}. */
         public int adjusted(int written) {
             return switch (this) {
                 case SIGNED, NOT_NEGATIVE -> written;

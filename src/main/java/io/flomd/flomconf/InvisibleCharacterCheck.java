@@ -11,12 +11,15 @@ public final class InvisibleCharacterCheck {
 
     private InvisibleCharacterCheck() {}
 
-    /** Returns what was found, as text after "with"; null if there is nothing. */
+    /**
+     * Describes the invisible characters in the name, as a phrase that can follow "with" in a warning. Returns null if
+     * there are none.
+     */
     public static @Nullable String of(String name) {
         if (!name.equals(name.stripTrailing())) {
             return "blanks at its end, which make another name of it";
         }
-        // Most names are ASCII, and the normalizer loads its tables slowly.
+        // Check for ASCII first, because the normalizer is slow to load its tables.
         return isAscii(name) || Normalizer.isNormalized(name, Normalizer.Form.NFC)
                 ? null
                 : "accents apart from their letters, as macOS saves them, which make another name of it";

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */
 public final class HttpCall {
-    /** Maximum number of bytes that are read of an error. */
+    /** The maximum number of bytes that are read from the body of an error response. */
     private static final int MAX_ERROR_BYTES = 8192;
 
     private final HttpURLConnection connection;
@@ -31,7 +31,7 @@ public final class HttpCall {
             return status == HttpURLConnection.HTTP_OK;
         }
 
-        /** Reads the body of an error. The problem is empty if the body cannot be read. */
+        /** Parses the body of an error response. The result is empty if the body cannot be read. */
         public Problem problem() {
             try {
                 return Problem.of(new String(body.readNBytes(MAX_ERROR_BYTES), StandardCharsets.UTF_8));
@@ -41,7 +41,11 @@ public final class HttpCall {
         }
     }
 
-    /** Prepares a request. A direct one bypasses the proxies that Java is configured with. */
+    /**
+     * Prepares a request.
+     *
+     * @param isDirect whether to bypass any proxy that the JVM is configured to use
+     */
     public HttpCall(String method, URL url, boolean isDirect) throws IOException {
         connection = (HttpURLConnection) (isDirect ? url.openConnection(Proxy.NO_PROXY) : url.openConnection());
         connection.setRequestMethod(method);
@@ -61,7 +65,7 @@ public final class HttpCall {
         return this;
     }
 
-    /** Sets how an HTTPS server is verified; null leaves that to the settings of Java. */
+    /** Sets the SSL context that verifies an HTTPS server. With null, the JVM's default is used. */
     public HttpCall tls(@Nullable SSLContext tls) {
         if (tls != null && connection instanceof HttpsURLConnection secure) {
             secure.setSSLSocketFactory(tls.getSocketFactory());

@@ -19,17 +19,17 @@ public record JsonObject(Map<String, @Nullable Object> members) {
         return value instanceof String || value instanceof BigDecimal ? value.toString() : "";
     }
 
-    /** Returns 0 if the member is absent. */
+    /** Returns a numeric member, or 0 if it is absent. */
     public long number(String name) {
         return members.get(name) instanceof BigDecimal number ? number.longValue() : 0;
     }
 
-    /** Returns an empty object if the member is absent. */
+    /** Returns a member that is an object, or an empty object if it is absent. */
     public JsonObject object(String name) {
         return members.get(name) instanceof JsonObject object ? object : new JsonObject(Map.of());
     }
 
-    /** Returns the objects of an array; none if the member is absent. */
+    /** Returns the objects in an array member. The list is empty if the member is absent. */
     public List<JsonObject> objects(String name) {
         List<JsonObject> objects = new ArrayList<>();
         if (members.get(name) instanceof List<?> elements) {

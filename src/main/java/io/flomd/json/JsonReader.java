@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JsonReader {
     static final int MAX_DEPTH = 32;
-    /** Maximum number of characters of a value that is read whole. */
+    /** The maximum number of characters of a value that is read into memory as a whole. */
     static final int MAX_VALUE_LENGTH = 1 << 20;
 
     private static final int END = -1;
@@ -69,7 +69,10 @@ public final class JsonReader {
         isAtFirstMember = true;
     }
 
-    /** Moves to the next member of the innermost object or array. Leaves that and returns false if there is none. */
+    /**
+     * Moves to the next member of the innermost object or array. If there is none, consumes the closing bracket and
+     * returns false.
+     */
     public boolean hasNext() throws IOException {
         limit = position + MAX_VALUE_LENGTH;
         return advance();

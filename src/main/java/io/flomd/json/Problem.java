@@ -11,7 +11,10 @@ import java.io.IOException;
  * @param detail message for users, not escaped; empty if there is none
  */
 public record Problem(String type, String detail) {
-    /** Reads a JSON problem. Plain text is taken as the message, and the HTML page of a proxy is dropped. */
+    /**
+     * Parses the body as a JSON problem. Other plain text becomes the message, and HTML, such as a proxy's error page,
+     * is discarded.
+     */
     public static Problem of(String body) {
         String text = body.strip();
         try {

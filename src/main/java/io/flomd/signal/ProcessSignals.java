@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Uses reflection because javac always warns about this class, and the build treats warnings as errors.
  */
 public final class ProcessSignals implements InvocationHandler {
-    /** Receives signals, each on a new thread. */
+    /** Handles signals. Each signal is delivered on a new thread. */
     @FunctionalInterface
     public interface Receiver {
         /**
@@ -30,11 +30,12 @@ public final class ProcessSignals implements InvocationHandler {
     }
 
     /**
-     * Starts to receive a signal. If this process was started with the signal ignored, as by nohup, it stays ignored.
+     * Installs a handler for a signal. If this process was started with the signal ignored, as under nohup, it stays
+     * ignored.
      *
-     * @param name name of the signal, without {@code SIG}
-     * @param receiver replaces earlier receivers
-     * @return false if the system or the JVM reserves this signal
+     * @param name the signal's name without {@code SIG}
+     * @param receiver replaces any earlier receiver of this signal
+     * @return false if the operating system or the JVM reserves this signal
      */
     public static boolean receive(String name, Receiver receiver) {
         try {

@@ -1,4 +1,9 @@
-/** Signals that this process receives, for the service and the command. */
+/**
+ * Handles POSIX signals for the service and the {@code flom} command.
+ *
+ * <p>The JDK has no public API for signals, so {@code ProcessSignals}, the only class, calls {@code sun.misc.Signal} by
+ * reflection.
+ */
 @NullMarked
 package io.flomd.signal;
 

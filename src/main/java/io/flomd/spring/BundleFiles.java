@@ -10,11 +10,18 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 import org.springframework.core.io.ResourceLoader;
 
-/** Finds the PEM files of an SSL bundle. The client reads them for each connection, so they may be replaced. */
+/**
+ * Resolves a Spring SSL bundle to the paths of its PEM files. The client reads the files again for each connection, so
+ * certificates can be rotated.
+ */
 final class BundleFiles {
     private BundleFiles() {}
 
-    /** @throws IllegalArgumentException if the bundle does not exist or does not consist of files */
+    /**
+     * Returns TLS settings that use the bundle's files and verify the host name.
+     *
+     * @throws IllegalArgumentException if the bundle does not exist or does not consist of files
+     */
     static ClientTls tls(String bundle, Environment environment, ResourceLoader loader) {
         String prefix = "spring.ssl.bundle.pem." + bundle;
         PemSslBundleProperties pem = Binder.get(environment)

@@ -13,8 +13,8 @@ import org.springframework.beans.factory.support.MergedBeanDefinitionPostProcess
 import org.springframework.beans.factory.support.RootBeanDefinition;
 
 /**
- * Closes the application's clients after all other beans, so that jobs keep their locks until they end. Spring destroys
- * post-processors of the bean factory last.
+ * Closes the application's clients after all other beans are destroyed, so that running jobs keep their locks until
+ * they finish. It is a {@link BeanFactoryPostProcessor} only because Spring destroys those last.
  */
 final class ClientCloser implements BeanFactoryPostProcessor, MergedBeanDefinitionPostProcessor, DisposableBean {
     private static final Logger LOG = LoggerFactory.getLogger(ClientCloser.class);
@@ -25,7 +25,7 @@ final class ClientCloser implements BeanFactoryPostProcessor, MergedBeanDefiniti
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {}
 
-    /** Prevents Spring from closing a client earlier. */
+    /** Removes the inferred destroy method of each client, so that Spring does not close it earlier. */
     @Override
     public void postProcessMergedBeanDefinition(RootBeanDefinition definition, Class<?> type, String name) {
         if (type == FlomClient.class) {
@@ -43,7 +43,7 @@ final class ClientCloser implements BeanFactoryPostProcessor, MergedBeanDefiniti
         return bean;
     }
 
-    /** Closes each client, even if a listener of another one fails. */
+    /** Closes every client, even if a loss listener of one of them throws. */
     @Override
     public void destroy() {
         RunningJobs running = jobs;

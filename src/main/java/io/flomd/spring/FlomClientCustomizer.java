@@ -2,8 +2,16 @@ package io.flomd.spring;
 
 import io.flomd.client.ClientSettings;
 
-/** Changes client settings that have no property below {@code flom.client}, before the client is created. */
+/**
+ * A callback that customizes the auto-configured client before it is created. Declare a bean of this type to change
+ * settings that have no {@code flom.client} property.
+ *
+ * <pre>{@code
+ * FlomClientCustomizer customizer = settings -> settings.maxIdleConnections(4);
+ * }</pre>
+ */
 @FunctionalInterface
 public interface FlomClientCustomizer {
+    /** Changes the settings, to which the {@code flom.client} properties have already been applied. */
     void customize(ClientSettings.Builder settings);
 }

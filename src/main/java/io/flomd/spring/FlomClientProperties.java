@@ -11,15 +11,17 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.convert.DurationUnit;
 
 /**
- * Settings of the application's client.
+ * The {@code flom.client} properties, which configure the application's client.
  *
- * <p>Without Spring Boot's annotation, because the compiler would add these properties to the service's metadata.
+ * <p>This record is not annotated with {@code ConfigurationProperties}, because the annotation processor would add its
+ * properties to the metadata of the flomd service.
  *
- * @param server Host of the server, or several separated by commas, each with an optional port; or multicast:GROUP, or
- *     the path of a Unix domain socket.
- * @param lease Time for which locks outlive the last heartbeat of this application, so that they survive the failure of
- *     a node. The server's default minimum is 1s.
- * @param tryTimeout Timeout of calls that do not wait for a lock, if no server answers. They then throw an exception.
+ * @param server Host of the server, or several separated by commas, each with an optional port; or multicast:GROUP,
+ *     or the path of a Unix domain socket.
+ * @param lease Time for which locks outlive the last heartbeat of this application, so that they survive the
+ *     failure of a node. The server's default minimum is 1s.
+ * @param tryTimeout Timeout of calls that do not wait for a lock, if no server answers. They then throw an
+ *     exception.
  * @param connectTimeout Timeout of a connection attempt to one address of the server.
  * @param answerTimeout Timeout of the first answer to a call that may wait for a lock.
  * @param reconnectTimeout Time for which a call that waits for a lock searches for another server after its own has
@@ -57,7 +59,7 @@ public record FlomClientProperties(
 
     private static final String MULTICAST = "multicast:";
     private static final int MAX_PORT = 0xFFFF;
-    /** A name, an IPv4 address, or an IPv6 address, which has at least two colons. */
+    /** Matches a host name, an IPv4 address, or an IPv6 address (which has at least two colons). */
     private static final Pattern HOST =
             Pattern.compile("[^\\s/:]+|[0-9a-fA-F]*:[0-9a-fA-F]*:[0-9a-fA-F:.]*(%[^\\s/:]+)?");
 
@@ -69,12 +71,12 @@ public record FlomClientProperties(
     }
 
     /**
-     * Creates settings with the default timeouts.
+     * Creates properties with the default timeouts.
      *
-     * @deprecated replaced by the constructor that also takes the timeouts
+     * @deprecated use the constructor that also takes the timeouts
      */
     @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // its annotation is in a library that programs do not have
+    @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency to applications
     public FlomClientProperties(
             String server,
             Duration lease,
@@ -111,7 +113,11 @@ public record FlomClientProperties(
      */
     public record Shedlock(@DefaultValue("configured") JobEnd atMost) {}
 
-    /** @throws IllegalArgumentException if {@code flom.client.server} is invalid */
+    /**
+     * Parses {@code flom.client.server}.
+     *
+     * @throws IllegalArgumentException if its value is invalid
+     */
     ServerAddress address() {
         if (server.isBlank()) {
             throw new IllegalArgumentException(PREFIX + ".server is empty, and must name a host");

@@ -13,10 +13,11 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 
 /**
- * Reports to Spring Boot 4 whether the application can acquire locks. The counterpart for Spring Boot 3.5 is in
- * {@code src/build/spring-boot-3}.
+ * Auto-configures a health indicator for Spring Boot 4 that reports whether the application can acquire locks. The
+ * starter has a separate one for Spring Boot 3.5.
  *
- * <p>Internal: public only for Spring Boot. Applications may name this class to exclude it or to order their own.
+ * <p>Internal: public only for Spring Boot. Applications may refer to this class to exclude it or to order their own
+ * auto-configurations.
  */
 @AutoConfiguration(after = FlomClientAutoConfiguration.class)
 @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
@@ -28,8 +29,8 @@ public class FlomHealthAutoConfiguration {
         ServerCheck check = new ServerCheck(clients);
         return new AbstractHealthIndicator() {
             /**
-             * Omits the exception, because Spring Boot would log its stack trace at each check. {@link ServerLog} logs
-             * the reason.
+             * Reports a failure as text rather than as an exception, because Spring Boot would log the stack trace on
+             * every check. {@link ServerLog} logs the outage once.
              */
             @Override
             protected void doHealthCheck(Health.Builder builder) {

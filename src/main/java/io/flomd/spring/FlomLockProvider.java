@@ -14,10 +14,10 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 
 /**
- * Locks of a flomd server for ShedLock. If a process dies, its locks are free when its lease has expired, even if
- * {@code lockAtMostFor} is longer. Thread-safe.
+ * A ShedLock provider that is backed by flomd. The starter auto-configures one if ShedLock is on the class path.
  *
- * <p>The job {@code report} locks the resource {@code /shedlock/report}.
+ * <p>A job named {@code report} locks the resource {@code /shedlock/report}. If a process dies, its locks are released
+ * when its lease expires, even if {@code lockAtMostFor} is longer. Thread-safe.
  */
 public final class FlomLockProvider implements ExtensibleLockProvider {
     private static final String PARENT = "shedlock";
@@ -25,12 +25,21 @@ public final class FlomLockProvider implements ExtensibleLockProvider {
     private final ObservedClient client;
     private final JobEnd atMost;
 
-    /** @param client with a {@linkplain io.flomd.client.ClientSettings.Builder#lease lease} */
+    /**
+     * Creates a provider whose locks expire after {@code lockAtMostFor}.
+     *
+     * @param client a client with a {@linkplain io.flomd.client.ClientSettings.Builder#lease lease}
+     */
     public FlomLockProvider(FlomClient client) {
         this(client, JobEnd.CONFIGURED);
     }
 
-    /** @param client with a {@linkplain io.flomd.client.ClientSettings.Builder#lease lease} */
+    /**
+     * Creates a provider.
+     *
+     * @param client a client with a {@linkplain io.flomd.client.ClientSettings.Builder#lease lease}
+     * @param atMost whether {@code lockAtMostFor} applies
+     */
     public FlomLockProvider(FlomClient client, JobEnd atMost) {
         this(new ObservedClient(client), atMost);
     }
@@ -74,7 +83,7 @@ public final class FlomLockProvider implements ExtensibleLockProvider {
             this.atMost = atMost;
         }
 
-        /** Ignores the loss of the lock, because an exception here would hide that of the job. */
+        /** Releases the lock without reporting a loss, because an exception here would hide the job's own exception. */
         @Override
         protected void doUnlock() {
             lock.releaseQuietly();

@@ -5,25 +5,26 @@ import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
- * Locks of a flomd server as a {@link LockRegistry} of Spring Integration.
+ * A Spring Integration {@link LockRegistry} that is backed by flomd. The starter auto-configures one if Spring
+ * Integration is on the class path.
  *
- * <p>A lock without a time to live lasts until it is released or its process ends. The registry stores nothing for free
- * locks, and different keys never share a lock. Thread-safe.
+ * <p>A lock without a time to live is held until it is unlocked or its process exits. Locks are reentrant. The registry
+ * stores nothing for unused keys, and different keys never share a lock. Thread-safe.
  */
 public final class FlomLockRegistry extends KeyLockRegistry<DistributedLock> {
     /**
      * Creates a registry that shares its locks with all registries of the same name.
      *
-     * @param client must have a {@linkplain io.flomd.client.ClientSettings.Builder#lease lease} if locks have a time to
-     *     live
-     * @param name one to about a hundred characters
+     * @param client needs a {@linkplain io.flomd.client.ClientSettings.Builder#lease lease} if locks are to have a
+     *     time to live
+     * @param name the name of the registry, from one to about a hundred characters
      */
     public FlomLockRegistry(FlomClient client, String name) {
         this(client, name, false);
     }
 
     /**
-     * Like {@link #FlomLockRegistry(FlomClient, String)}, with a choice for lost locks.
+     * Like {@link #FlomLockRegistry(FlomClient, String)}, but can interrupt the holder of a lost lock.
      *
      * @param interruptsOnLoss whether to interrupt a thread when it loses a lock
      */

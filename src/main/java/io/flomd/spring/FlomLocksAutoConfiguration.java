@@ -10,20 +10,22 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
 
 /**
- * Enables {@link Locked} methods.
+ * Auto-configures the support for {@link Locked} methods.
  *
- * <p>Internal: public only for Spring Boot. Applications may name this class to exclude it or to order their own.
+ * <p>Internal: public only for Spring Boot. Applications may refer to this class to exclude it or to order their own
+ * auto-configurations.
  */
 @AutoConfiguration(
         after = FlomClientAutoConfiguration.class,
-        // LockedStartAdvisor must follow the advisor for transactions, of Spring Boot 3.5 or 4.
+        // LockedStartAdvisor must be registered after the transaction advisor, whose package differs between Spring
+        // Boot 3.5 and 4.
         afterName = {
             "org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration",
             "org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration"
         })
 @Import(LockedProxies.class)
 public class FlomLocksAutoConfiguration {
-    /** Static, because Spring creates advisors before other beans. */
+    /** The method is static, because Spring creates advisors before ordinary beans. */
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static LockedAdvisor flomLockedAdvisor(ConfigurableBeanFactory beans) {
@@ -37,7 +39,10 @@ public class FlomLocksAutoConfiguration {
         return new LockedStartAdvisor(advisor.methods);
     }
 
-    /** Returns an interface, because Spring reads the types of all methods, also without the library. */
+    /**
+     * The return type is a plain interface, because Spring loads the return types of all bean methods even if spring-tx
+     * is absent.
+     */
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     @ConditionalOnClass(name = "org.springframework.transaction.ConfigurableTransactionManager")

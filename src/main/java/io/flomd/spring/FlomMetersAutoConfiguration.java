@@ -12,9 +12,11 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 
 /**
- * The meter {@code flom.client.lease.left}: time for which the application's locks are safe if no server answers.
+ * Auto-configures the gauge {@code flom.client.lease.left}, which shows how much longer the application's locks remain
+ * valid if no server answers.
  *
- * <p>Internal: public only for Spring Boot. Applications may name this class to exclude it or to order their own.
+ * <p>Internal: public only for Spring Boot. Applications may refer to this class to exclude it or to order their own
+ * auto-configurations.
  */
 @AutoConfiguration(after = FlomClientAutoConfiguration.class)
 @ConditionalOnClass(MeterBinder.class)

@@ -21,9 +21,10 @@ import org.springframework.integration.support.leader.LockRegistryLeaderInitiato
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
- * Lock registry and leader election for Spring Integration.
+ * Auto-configures the lock registry and leader election for Spring Integration.
  *
- * <p>Internal: public only for Spring Boot. Applications may name this class to exclude it or to order their own.
+ * <p>Internal: public only for Spring Boot. Applications may refer to this class to exclude it or to order their own
+ * auto-configurations.
  */
 @AutoConfiguration(after = FlomClientAutoConfiguration.class)
 @ConditionalOnClass(LockRegistry.class)

@@ -9,9 +9,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandi
 import org.springframework.context.annotation.Bean;
 
 /**
- * Lock provider for ShedLock.
+ * Auto-configures the lock provider for ShedLock.
  *
- * <p>Internal: public only for Spring Boot. Applications may name this class to exclude it or to order their own.
+ * <p>Internal: public only for Spring Boot. Applications may refer to this class to exclude it or to order their own
+ * auto-configurations.
  */
 @AutoConfiguration(after = FlomClientAutoConfiguration.class)
 @ConditionalOnClass(LockProvider.class)

@@ -1,9 +1,9 @@
 package io.flomd.spring;
 
-/** When the lock of a running ShedLock job ends. */
+/** Determines whether the lock of a ShedLock job can expire while the job is still running. */
 public enum JobEnd {
-    /** After {@code lockAtMostFor}. */
+    /** The lock expires after {@code lockAtMostFor}, even if the job is still running. */
     CONFIGURED,
-    /** When the job ends; {@code lockAtMostFor} is ignored. */
+    /** The lock is held until the job finishes or the application's lease expires. {@code lockAtMostFor} is ignored. */
     LEASE
 }

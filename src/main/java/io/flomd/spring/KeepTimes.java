@@ -7,15 +7,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Keep times of a thread's calls that have ended. The server cannot apply them to the thread while one of its
- * transactions holds the lock, or a path above it. Not thread-safe.
+ * The minimum hold times ({@link Locked#keepFor}) of a thread's completed calls.
+ *
+ * <p>While a transaction of the thread still holds the lock, or a path above it, further calls reuse that lock and
+ * never reach the server. The client must therefore enforce these times itself. Not thread-safe.
  */
 final class KeepTimes {
     private record Kept(FlomClient client, LockRequest request, long endNanos) {}
 
     private final List<Kept> kept = new ArrayList<>(0);
 
-    /** Adds the keep time of the request, if it has one. */
+    /** Records the minimum hold time of the request, if it has one. */
     void add(FlomClient client, LockRequest request, long beginNanos) {
         if (request.keepMillis() > 0) {
             long nanos = Duration.ofMillis(request.keepMillis()).toNanos();
@@ -23,7 +25,10 @@ final class KeepTimes {
         }
     }
 
-    /** Returns the time until no keep time blocks any of these requests for one lock; zero if none does. */
+    /**
+     * Returns how long the recorded minimum hold times still block any of these single-lock requests; zero if none
+     * does.
+     */
     Duration remaining(FlomClient client, List<LockRequest> parts) {
         long now = System.nanoTime();
         kept.removeIf(one -> one.endNanos - now <= 0);

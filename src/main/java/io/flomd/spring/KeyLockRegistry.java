@@ -10,13 +10,18 @@ import java.util.concurrent.locks.Lock;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
 
-/** Registry for all versions of Spring Integration. */
+/**
+ * The base class of the lock registries. It contains what is common to all supported versions of Spring Integration.
+ */
 abstract class KeyLockRegistry<L extends Lock> implements RenewableLockRegistry<L>, ExpirableLockRegistry<L> {
     private static final String PARENT = "spring";
 
     final ObservedClient client;
     final boolean interruptsOnLoss;
-    /** What each thread has locked and not yet unlocked, even if it is lost. Not static, so that it is freed here. */
+    /**
+     * The locks that each thread has locked and not yet unlocked, including lost ones. Not static, so that they are
+     * garbage collected with the registry.
+     */
     @SuppressWarnings("ThreadLocalUsage")
     final ThreadLocal<Map<ResourceName, RegistryLock.Hold>> holds = ThreadLocal.withInitial(HashMap::new);
 
@@ -26,11 +31,15 @@ abstract class KeyLockRegistry<L extends Lock> implements RenewableLockRegistry<
         this.client = client;
         this.name = name;
         this.interruptsOnLoss = interruptsOnLoss;
-        // Rejects a name that is too long now, instead of at the first lock.
+        // Validate the length of the registry's name now, instead of at the first lock.
         resource("key");
     }
 
-    /** @throws IllegalArgumentException if the key is not a non-empty {@link String} */
+    /**
+     * Returns the resource for a key: {@code /spring/REGISTRY/KEY}.
+     *
+     * @throws IllegalArgumentException if the key is not a non-empty {@link String}
+     */
     ResourceName resource(Object key) {
         if (!(key instanceof String text)) {
             throw new IllegalArgumentException("the key of a lock is a String, and not "

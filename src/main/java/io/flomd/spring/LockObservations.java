@@ -7,10 +7,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records the observations {@code flom.client.wait} and {@code flom.client.hold}. An exception of an observation
- * handler must not prevent a lock.
+ * Records the Micrometer observations {@code flom.client.wait} and {@code flom.client.hold}. Exceptions from
+ * observation handlers are swallowed, because they must not prevent locking.
  *
- * @param kind what the locks are for, such as {@code registry}
+ * @param kind the feature that uses the locks, such as {@code registry}
  */
 record LockObservations(ObservationRegistry registry, String kind) {
     static final LockObservations NONE = new LockObservations(ObservationRegistry.NOOP, "none");
@@ -18,9 +18,9 @@ record LockObservations(ObservationRegistry registry, String kind) {
     private static final Logger LOG = LoggerFactory.getLogger(LockObservations.class);
 
     /**
-     * Adds the resource to traces only, because meters cannot have that many tag values.
+     * Starts an observation. The resource name goes only to traces, because its cardinality is too high for meters.
      *
-     * @param phase {@code wait} before the lock is requested, {@code hold} when it was granted
+     * @param phase {@code wait} before the lock is requested, or {@code hold} once it is granted
      */
     Observation begin(String phase, LockRequest request) {
         try {
@@ -35,7 +35,11 @@ record LockObservations(ObservationRegistry registry, String kind) {
         }
     }
 
-    /** @param outcome one word */
+    /**
+     * Stops an observation.
+     *
+     * @param outcome the value of its {@code outcome} tag
+     */
     static void end(Observation observation, String outcome) {
         try {
             observation.lowCardinalityKeyValue("outcome", outcome).stop();

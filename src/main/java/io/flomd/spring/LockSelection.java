@@ -17,21 +17,27 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets the locks for one call of a {@link Locked} method. The call shares the locks of its thread that cover its names,
- * and acquires the others {@linkplain LockRequest#beside beside} them, so the thread never waits for itself.
+ * Obtains the locks for one call of a {@link Locked} method.
  *
- * <p>A keep time applies to the names of its own method only. When the method has ended, it blocks calls of the same
- * thread as it blocks other clients, unless a running call covers them.
+ * <p>A thread must never wait for itself. The call therefore reuses those locks of its thread that already cover its
+ * names, and acquires the remaining names {@linkplain LockRequest#beside beside} the thread's other locks.
+ *
+ * <p>A minimum hold time ({@link Locked#keepFor}) applies only to the names of the method that declares it. After that
+ * method has returned, it blocks further calls of the same thread just as it blocks other clients, unless they are
+ * nested in a running call that covers their names.
  */
 final class LockSelection {
-    /** Maximum number of locks that a request can name beside it. */
+    /**
+     * The maximum number of held locks that {@link LockRequest#beside} may name. It must equal the server's limit,
+     * which is not part of the starter.
+     */
     static final int MAX_BESIDE = 64;
 
     private final ThreadLocks thread;
     private final ObservedClient client;
     private final LockedMethod method;
     private final LockRequest request;
-    /** Locks of the thread that cover parts of the request. */
+    /** The locks that the call will use: existing locks of the thread, and any that are acquired for it. */
     private final List<SharedLock> used = new ArrayList<>(2);
 
     LockSelection(ThreadLocks thread, ObservedClient client, LockedMethod method, LockRequest request) {
@@ -50,7 +56,8 @@ final class LockSelection {
         Duration wait = Duration.ofMillis(request.waitLimitMillis());
         Duration kept = thread.keepTimes.remaining(client.client, outsideCalls);
         if (kept.compareTo(wait) > 0) {
-            // The server refuses this with the holder, unless an operator has ended the keep time.
+            // The wait would time out anyway. Let the server refuse it, so that the exception names the holder and an
+            // operator's revocation of the lock is respected.
             return acquire(request.notWaiting(), false);
         } else if (!kept.isZero()) {
             wait = wait.minus(awaitKeepTime(kept));
@@ -77,8 +84,8 @@ final class LockSelection {
     }
 
     /**
-     * Waits until the keep time is over, or until a lock is lost that hides it from the server. Returns how long that
-     * took.
+     * Waits until the minimum hold time has passed, or until one of the thread's overlapping locks is lost, after which
+     * the server enforces the time. Returns how long it waited.
      */
     private Duration awaitKeepTime(Duration kept) throws InterruptedException {
         long begin = System.nanoTime();
@@ -105,7 +112,10 @@ final class LockSelection {
         return lock != null && lock.call != null;
     }
 
-    /** Gives each call in a transaction its own hold time, as it would have without the transaction. */
+    /**
+     * Extends locks that only a transaction still holds, so that each call gets its full hold time as it would outside
+     * a transaction.
+     */
     private void extendHoldTimes() {
         for (SharedLock lock : used) {
             if (lock.call == null && lock.isLimited && request.holdMillis() > 0) {
@@ -123,11 +133,16 @@ final class LockSelection {
                     + " locks that block it, and at most " + MAX_BESIDE + " are allowed; lock it before them");
         }
         LockRequest beside = missing.beside(own.toArray(HeldLock[]::new));
-        // An older server ignores "beside". Only a request that may wait then reports that the thread blocks itself.
+        // Old servers ignore "beside". Let an upgrade wait briefly, so that it fails as a deadlock there instead of
+        // looking like a busy lock.
         return acquire(isUpgrade && !beside.mayWait() ? beside.waitingAtMost(Duration.ofMillis(1)) : beside, isUpgrade);
     }
 
-    /** @param reportsDeadlock whether a deadlock is an exception even for a method that may be skipped */
+    /**
+     * Acquires the request and returns all locks of the call, or null if the method must be skipped.
+     *
+     * @param reportsDeadlock whether a deadlock is thrown even if the method may be skipped
+     */
     private @Nullable List<SharedLock> acquire(LockRequest asked, boolean reportsDeadlock) throws InterruptedException {
         try {
             used.add(add(client.acquire(asked), asked));
@@ -148,8 +163,9 @@ final class LockSelection {
     }
 
     /**
-     * Reports the loss of a running call's locks that block the request. If one of several locks is lost, the server
-     * keeps the others until that call has ended.
+     * Handles compound locks of the thread that are partly lost and conflict with the request. The server keeps their
+     * remaining parts until they are released, so the request would wait forever. If a running call uses such a lock,
+     * its loss is thrown; otherwise it is released.
      */
     private void requireNoRemnant(LockRequest asked) {
         for (SharedLock lock : thread.locks) {
@@ -169,8 +185,9 @@ final class LockSelection {
     }
 
     /**
-     * Returns the thread's locks on the names of the request, above and below them. Naming them lets the request pass
-     * the waiters that they block. If they are too many, returns only those that block the request itself.
+     * Returns the thread's locks on the request's names and on paths above and below them. Naming these in the request
+     * lets it overtake other waiters that they block. If there are too many, only those that conflict with the request
+     * are returned.
      */
     private List<HeldLock> ownLocks(LockRequest asked) {
         List<LockRequest> parts = asked.parts();
@@ -186,7 +203,10 @@ final class LockSelection {
                 : own.stream().filter(held -> blocks(held, asked)).toList();
     }
 
-    /** Keeps the names of the request, which locks of the thread cover, and no more than these names if possible. */
+    /**
+     * Applies the minimum hold time when the thread's existing locks already cover the request. If those locks are
+     * broader than the request, a separate lock is acquired if possible, so that only the requested names stay blocked.
+     */
     private void keepCoveredNames() throws InterruptedException {
         Duration time = Duration.ofMillis(request.keepMillis());
         boolean isExact = used.stream()
@@ -196,7 +216,8 @@ final class LockSelection {
                                         part.resource().equals(held.resource()) && part.mode() == held.mode())));
         SharedLock keeper = isExact ? null : tryAcquireKeeper();
         if (keeper == null) {
-            // An earlier call may have kept the names, so that the server refuses them.
+            // The server refuses the separate lock if an earlier call already keeps these names. In that case do not
+            // keep the broader locks as well.
             if (isExact
                     || thread.keepTimes
                             .remaining(client.client, request.parts())
@@ -204,7 +225,8 @@ final class LockSelection {
                 used.forEach(lock -> lock.held().keepFor(time));
             }
         } else if (used.stream().allMatch(LockSelection::isOfCall)) {
-            // Further nested calls can extend the keep time only while the lock is held.
+            // Hold the lock until the enclosing call returns, so that further nested calls can extend its minimum hold
+            // time.
             used.stream()
                     .map(lock -> Objects.requireNonNull(lock.call))
                     .max(Comparator.comparingInt(call -> call.depth))
@@ -215,7 +237,10 @@ final class LockSelection {
         }
     }
 
-    /** Returns a further lock that only carries the keep time; null if the server does not grant it at once. */
+    /**
+     * Acquires an additional lock whose only purpose is to carry the minimum hold time. Returns null if it is not
+     * granted immediately.
+     */
     private @Nullable SharedLock tryAcquireKeeper() throws InterruptedException {
         List<HeldLock> own = ownLocks(request);
         if (own.size() > MAX_BESIDE) {
@@ -227,7 +252,7 @@ final class LockSelection {
         try {
             return add(client.acquire(asked), asked);
         } catch (LockNotAcquiredException e) {
-            // An older server knows no lock beside another.
+            // The names are busy, or the server is too old to support "beside".
             return null;
         }
     }
@@ -240,7 +265,7 @@ final class LockSelection {
         return asked.parts().stream().anyMatch(part -> blocks(held.resource(), held.mode(), part));
     }
 
-    /** Whether a lock with this name and mode blocks the request for one lock. */
+    /** Whether a lock with this name and mode conflicts with the given single-lock request. */
     static boolean blocks(ResourceName name, LockMode mode, LockRequest part) {
         return overlap(name, part.resource()) && !mode.isCompatibleWith(part.mode());
     }

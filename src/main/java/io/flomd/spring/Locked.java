@@ -10,89 +10,114 @@ import org.springframework.aot.hint.annotation.Reflective;
 import org.springframework.core.annotation.AliasFor;
 
 /**
- * Runs a method while its thread holds a lock. The lock is acquired before the method's transaction and released after
- * it. If the method runs in its caller's transaction, the lock is released when that one ends, so that the next holder
- * sees its changes. A transaction that has done work under a lost lock is rolled back.
+ * Runs a method of a Spring bean while holding a distributed lock.
  *
- * <p>Like {@code @Transactional}, this works only for calls from other beans. A call uses the locks that its thread
- * already holds, and never waits for them.
+ * <pre>
+ * &#64;Locked(value = "/orders/#{#id}", waitFor = "5s")
+ * &#64;Transactional
+ * public void ship(long id) {
+ *     // runs in only one application instance at a time for each order
+ * }
+ * </pre>
+ *
+ * <p>The lock is acquired before the method's transaction begins, and released after it completes. If the method joins
+ * its caller's transaction, the lock is held until that transaction completes, so that the next holder sees the
+ * committed changes. A transaction is rolled back if a lock under which it has worked is lost.
+ *
+ * <p>Locks are reentrant: a nested call reuses the locks that its thread already holds. As with {@code Transactional},
+ * only calls through the bean's proxy are intercepted, so a call from within the same bean is not locked.
+ * {@link LockedScope} gives the method access to its fencing token.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 @Reflective
 public @interface Locked {
-    /** Reaction to a lock that is not granted in time. */
+    /** What happens if the lock is not acquired in time. */
     enum OnBusy {
         /** Throws a {@link io.flomd.client.LockNotAcquiredException}, which names the holder. */
         THROW,
         /**
-         * Skips the method. Its caller gets null, or an empty {@link java.util.Optional} if that is the return type.
+         * Skips the method. The caller gets null, or an empty {@link java.util.Optional} if that is the return type.
          */
         SKIP
     }
 
     /**
-     * Reaction to the loss of the lock while the method runs. In both cases the caller gets a
-     * {@link io.flomd.client.LockLostException} after the method has ended.
+     * What happens if the lock is lost while the method runs. In both cases, the caller gets a
+     * {@link io.flomd.client.LockLostException} after the method has returned.
      */
     enum OnLost {
-        /** Interrupts the thread. */
+        /** Interrupts the thread that runs the method. */
         INTERRUPT,
-        /** Lets the method run to its end. */
+        /** Lets the method finish undisturbed. */
         REPORT
     }
 
     /**
-     * Name of the lock, for example {@code /orders/#{#id}}. Expressions in {@code #{…}} can use the method's
-     * parameters, beans, and {@code #root} as in {@code @Cacheable}. The value of an expression is part of one path
-     * level, even if it contains slashes. {@code ${…}} inserts properties.
+     * The name of the lock, for example {@code /orders/#{#id}}.
+     *
+     * <p>SpEL expressions in <code>#{…}</code> can refer to the method's parameters, to beans, and to {@code #root} as
+     * in Spring's cache annotations. The value of an expression never adds a path level, even if it contains slashes.
+     * Property placeholders (<code>${…}</code>) are resolved too.
      */
     String value();
 
     /**
-     * Names of further locks, in the same form. The method runs when the thread holds all. Names that are equal count
-     * once, as in a transfer between accounts {@code #{#from}} and {@code #{#to}}.
+     * The names of further locks, in the same format as {@link #value}. The method runs when the thread holds all of
+     * them. Duplicate names count once, so a transfer between two accounts also works if both are the same.
      */
     String[] and() default {};
 
+    /** The lock mode. The default is exclusive; use {@link LockMode#PR} for readers that may run concurrently. */
     LockMode mode() default LockMode.EX;
 
-    /** Name of the {@link io.flomd.client.FlomClient} bean; empty for the only or primary one. */
+    /** The name of the {@link io.flomd.client.FlomClient} bean to use. By default, the only or primary one is used. */
     String client() default "";
 
-    /** Maximum wait, for example {@code 10s}. The default is 10 seconds, or no wait with {@link OnBusy#SKIP}. */
+    /**
+     * How long to wait for the lock, for example {@code 10s}. The default is 10 seconds, or zero with
+     * {@link OnBusy#SKIP}.
+     */
     String waitFor() default "";
 
-    /** Maximum hold time, after which the lock ends even if the method still runs; empty for no limit. */
+    /**
+     * The maximum hold time, after which the lock expires even if the method is still running. By default there is no
+     * limit.
+     */
     String holdFor() default "";
 
     /**
-     * Minimum time until another client gets the lock, even if the method ends earlier. This keeps a host with a late
-     * clock from running a scheduled job again.
+     * The minimum hold time: no other client gets the lock for this long, even if the method returns earlier. This
+     * keeps a host whose clock is behind from running a scheduled job a second time. By default there is none.
      */
     String keepFor() default "";
 
-    /** Priority of a waiting call, 0 to 9; higher ones get the lock first. */
+    /** The priority of a waiting call, from 0 to 9. Calls with a higher priority get the lock first. */
     int priority() default 0;
 
-    /** Group of calls of which only the latest one waits: it ends the wait of the others. Empty for none. */
+    /**
+     * The name of a group in which only the newest call waits. A new call replaces the older calls of its group that
+     * wait for the same lock. By default there is no group.
+     */
     @AliasFor("replacing")
     String group() default "";
 
     /**
-     * Group of calls of which only the latest one waits.
+     * An alias for {@link #group}.
      *
-     * @deprecated replaced by {@link #group}
+     * @deprecated use {@link #group}
      */
     @Deprecated
     @AliasFor("group")
     String replacing() default "";
 
-    /** Reason that others see while they wait for the lock; empty for none. */
+    /** A reason that is shown to other clients that wait for the lock. By default there is none. */
     String reason() default "";
 
+    /** What happens if the lock is not acquired within {@link #waitFor}. */
     OnBusy onBusy() default OnBusy.THROW;
 
+    /** What happens if the lock is lost while the method runs. */
     OnLost onLost() default OnLost.INTERRUPT;
 }

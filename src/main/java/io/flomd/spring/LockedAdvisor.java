@@ -8,18 +8,23 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.Ordered;
 
-/** Finds {@link Locked} methods when their beans are created, so that an invalid annotation stops the start. */
+/**
+ * Applies {@link LockedInterceptor} to {@link Locked} methods. Annotations are validated when their beans are created,
+ * so an invalid one fails the startup.
+ */
 final class LockedAdvisor extends StaticMethodMatcherPointcutAdvisor implements SmartInitializingSingleton {
     private static final long serialVersionUID = 1L;
     /**
-     * The lock surrounds the transaction, which has the lowest precedence, so that the next holder sees committed
-     * changes.
+     * Runs before the transaction advisor, so that the lock surrounds the transaction and the next holder sees
+     * committed changes.
      */
     private static final int ORDER = Ordered.LOWEST_PRECEDENCE - 100;
 
     final transient LockedMethods methods;
     private final transient ConfigurableBeanFactory beans;
-    /** Null until a {@link Locked} method is found, because the interceptor loads the client's classes. */
+    /**
+     * Created only when a {@link Locked} method is found, because loading the client's classes slows down the startup.
+     */
     private transient volatile @Nullable LockedInterceptor interceptor;
 
     LockedAdvisor(ConfigurableBeanFactory beans) {
@@ -30,8 +35,10 @@ final class LockedAdvisor extends StaticMethodMatcherPointcutAdvisor implements 
     }
 
     /**
-     * @throws IllegalArgumentException if any method of the class has an invalid annotation. Checked here, because
-     *     CGLIB would hide an exception that is thrown while it creates the proxy
+     * Returns whether the method is locked, and validates all annotations of its class. This is done here, because
+     * CGLIB would hide an exception that is thrown while it creates the proxy.
+     *
+     * @throws IllegalArgumentException if any method of the class has an invalid annotation
      */
     @Override
     public boolean matches(Method method, Class<?> target) {
@@ -52,7 +59,7 @@ final class LockedAdvisor extends StaticMethodMatcherPointcutAdvisor implements 
         return made;
     }
 
-    /** Creates the clients now, so that invalid settings stop the start instead of the first call. */
+    /** Creates the clients eagerly, so that invalid settings fail the startup instead of the first call. */
     @Override
     public void afterSingletonsInstantiated() {
         LockedInterceptor made = interceptor;

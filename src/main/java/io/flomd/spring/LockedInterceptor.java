@@ -14,7 +14,27 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.util.ClassUtils;
 
-/** Runs {@link Locked} methods while their thread holds the lock. Thread-safe. */
+/**
+ * Runs {@link Locked} methods while their thread holds the lock.
+ *
+ * <p>Each call takes four steps:
+ *
+ * <ol>
+ *   <li>{@link LockedMethod} evaluates the annotation's names against the arguments, which gives the lock request.
+ *   <li>{@link LockSelection} reuses locks that the thread already holds, and acquires the missing ones.
+ *   <li>The method runs as a {@link ThreadLocks.Call}. If it returns a future, the interceptor waits for it.
+ *   <li>The call is closed, which releases each lock that no outer call or open transaction still uses.
+ * </ol>
+ *
+ * <p>A lock must outlive the transaction that writes under it, or the next holder would read stale data. This
+ * interceptor therefore runs outside Spring's transaction interceptor. From there it cannot see which transaction the
+ * method really runs in, because propagation may suspend the caller's. {@link LockedStartAdvisor} runs inside and
+ * records that. {@link TransactionWatch} later reports the commit, and {@link ThreadLocks} has the rules for when to
+ * release.
+ *
+ * <p>spring-tx is optional, so its classes may be touched only if {@link #HAS_TRANSACTIONS} is true. The interceptor is
+ * thread-safe, because all state of a call is confined to its thread.
+ */
 final class LockedInterceptor implements MethodInterceptor {
     static final String TRANSACTIONS = "org.springframework.transaction.support.TransactionSynchronization";
     private static final boolean HAS_TRANSACTIONS =
@@ -29,7 +49,7 @@ final class LockedInterceptor implements MethodInterceptor {
         this.beans = beans;
     }
 
-    /** Returns the client that the method names, or the only one. */
+    /** Returns the client that the method's annotation names, or the default client. */
     ObservedClient client(LockedMethod method) {
         return clients.computeIfAbsent(
                 method.client, name -> beans.getBean(ObservedClients.class).ofJobs("method", name));
@@ -64,7 +84,7 @@ final class LockedInterceptor implements MethodInterceptor {
     }
 
     /**
-     * Returns null if the method must be skipped.
+     * Obtains the locks of the call. Returns null if the method must be skipped.
      *
      * @throws CancellationException if the thread is interrupted, because most methods do not declare
      *     {@link InterruptedException}
@@ -82,7 +102,8 @@ final class LockedInterceptor implements MethodInterceptor {
     }
 
     /**
-     * Returns the result when its work has ended. Waits even if the thread is interrupted, because the work goes on.
+     * Returns the method's result. If that is a future, waits for it first, ignoring interrupts, because its work needs
+     * the lock until it completes.
      */
     private static @Nullable Object awaitEnd(@Nullable Object result) {
         Object work = result instanceof CompletionStage<?> stage ? stage.toCompletableFuture() : result;
@@ -93,7 +114,7 @@ final class LockedInterceptor implements MethodInterceptor {
             } catch (InterruptedException e) {
                 wasInterrupted = true;
             } catch (ExecutionException | CancellationException e) {
-                // The caller gets the same future with its failure.
+                // The caller receives the failure through the returned future.
                 break;
             }
         }

@@ -30,12 +30,12 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ClassUtils;
 
-/** Validated values of {@link Locked} on a method. */
+/** The parsed and validated {@link Locked} annotation of one method. */
 final class LockedMethod {
     private static final Duration DEFAULT_WAIT = Duration.ofSeconds(10);
     private static final DefaultParameterNameDiscoverer PARAMETER_NAMES = new DefaultParameterNameDiscoverer();
 
-    /** Types of results whose work may continue after the method has returned, besides futures and reactive types. */
+    /** Return types, other than futures and reactive types, whose work may continue after the method has returned. */
     private static final List<String> LATE_RESULTS = List.of(
             "java.util.concurrent.Callable",
             "java.util.concurrent.Flow$Publisher",
@@ -48,7 +48,7 @@ final class LockedMethod {
             "org.springframework.web.servlet.mvc.method.annotation.ResponseBodyEmitter",
             "org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody");
 
-    /** Types of results that only carry another result. */
+    /** Return types that merely wrap another value, whose type must be checked as well. */
     private static final List<String> WRAPPERS = List.of(
             "java.util.Optional",
             "java.util.concurrent.CompletionStage",
@@ -73,8 +73,10 @@ final class LockedMethod {
     private final @Nullable Duration keep;
 
     /**
-     * @param beans resolves <code>${…}</code> and {@code @bean}
-     * @throws IllegalArgumentException if the annotation has an invalid value or a lock cannot protect the method
+     * Parses and validates the annotation.
+     *
+     * @param beans resolves property placeholders and bean references
+     * @throws IllegalArgumentException if the annotation has an invalid value, or a lock cannot protect the method
      */
     LockedMethod(Method method, Locked locked, ConfigurableBeanFactory beans) {
         this.beans = beans;
@@ -90,7 +92,7 @@ final class LockedMethod {
             this.keep = duration("keepFor", locked.keepFor());
             checkCall();
             checkResult(method.getReturnType());
-            // Creates a request now, because invalid values or an invalid constant name would fail at each call.
+            // Build a sample request now, so that invalid values fail at startup instead of at each call.
             List<ResourceName> resources = new ArrayList<>();
             addName(locked.value(), resources);
             for (String other : locked.and()) {
@@ -102,7 +104,12 @@ final class LockedMethod {
         }
     }
 
-    /** @param resources gets the name, or any other if it depends on the call */
+    /**
+     * Parses the template of one lock name.
+     *
+     * @param resources receives the name for the sample request, or a placeholder if the name depends on the
+     *     arguments
+     */
     private void addName(String template, List<ResourceName> resources) {
         String text = resolve(template);
         LockedName name = new LockedName(text);
@@ -122,7 +129,10 @@ final class LockedMethod {
         }
     }
 
-    /** Rejects a parameter without braces, because it would be plain text, and all calls would share one lock. */
+    /**
+     * Rejects a name such as {@code /orders/#id}. Without braces the parameter is literal text, so all calls would
+     * share one lock.
+     */
     private void checkBraces(String constant) {
         String[] parameters = constant.contains("#") ? PARAMETER_NAMES.getParameterNames(method) : null;
         for (String parameter : parameters == null ? new String[0] : parameters) {
@@ -162,7 +172,7 @@ final class LockedMethod {
         }
     }
 
-    /** Whether this is a Kotlin function that may return before its work has ended. */
+    /** Whether this is a Kotlin suspend function, which may return before its work is done. */
     private boolean isSuspending() {
         Class<?>[] parameters = method.getParameterTypes();
         return parameters.length > 0
@@ -176,7 +186,10 @@ final class LockedMethod {
                         && ClassUtils.resolveClassName(name, loader).isAssignableFrom(type));
     }
 
-    /** Whether an executor runs the method and waits for the future that it returns. */
+    /**
+     * Whether the method or its class is annotated with {@link Async}, so that an executor's thread runs it and may
+     * block.
+     */
     private boolean isAsync() {
         return AnnotatedElementUtils.hasAnnotation(method, Async.class)
                 || AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class);
@@ -239,7 +252,9 @@ final class LockedMethod {
         return hold == null ? request : request.holdFor(hold);
     }
 
-    /** Returns a request that only keeps these locks, which other locks of the thread cover. */
+    /**
+     * Returns a request that only applies the minimum hold time to names that the thread's other locks already cover.
+     */
     LockRequest requestToKeep(List<ResourceName> resources) {
         return locks(resources).notWaiting();
     }
@@ -256,7 +271,7 @@ final class LockedMethod {
         return keep == null ? request : request.keepFor(keep);
     }
 
-    /** Value of {@code #root} in the name of a lock, as in the names of caches. */
+    /** The value of {@code #root} in a lock name. It has the same properties as in Spring's cache annotations. */
     record Call(Method method, @Nullable Object target, List<@Nullable Object> args) {
         public String methodName() {
             return method.getName();

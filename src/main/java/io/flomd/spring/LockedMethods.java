@@ -17,8 +17,9 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Finds the {@link Locked} methods of the application. Contains no lambda, because a JVM's first one takes milliseconds
- * at each start. Thread-safe.
+ * Finds and caches the {@link Locked} methods of the application. Thread-safe.
+ *
+ * <p>This class runs at every startup and avoids lambdas, because the first one in a JVM takes several milliseconds.
  */
 final class LockedMethods implements ClassFilter {
     private static final String SPRING = "org.springframework.";
@@ -41,7 +42,7 @@ final class LockedMethods implements ClassFilter {
     }
 
     /**
-     * Returns null if the method has no annotation.
+     * Returns the parsed annotation of the method, or null if it has none.
      *
      * @throws IllegalArgumentException if the annotation is invalid
      */

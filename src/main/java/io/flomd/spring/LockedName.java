@@ -25,7 +25,10 @@ import org.springframework.expression.spel.support.StandardEvaluationContext;
 import org.springframework.expression.spel.support.StandardTypeConverter;
 import org.springframework.util.ObjectUtils;
 
-/** Name of a lock with expressions. A slash in an expression's value does not begin a new path level. */
+/**
+ * The template of a lock name, which may contain SpEL expressions. A slash in the value of an expression does not start
+ * a new path level.
+ */
 final class LockedName {
     private static final SpelExpressionParser PARSER = new SpelExpressionParser();
     private static final TemplateParserContext BRACES = new TemplateParserContext();
@@ -68,7 +71,11 @@ final class LockedName {
         return evaluate(new StandardEvaluationContext());
     }
 
-    /** @throws IllegalArgumentException if an expression fails or has no value */
+    /**
+     * Evaluates the template for one call.
+     *
+     * @throws IllegalArgumentException if an expression fails, or its value is null or empty
+     */
     ResourceName evaluate(EvaluationContext context) {
         boolean isPath = template.startsWith("/");
         List<String> levels = new ArrayList<>(List.of(""));
@@ -80,7 +87,7 @@ final class LockedName {
             levels.set(last, levels.get(last) + pieces.get(0));
             levels.addAll(pieces.subList(1, pieces.size()));
         }
-        // The text before the first slash is empty.
+        // A path starts with a slash, so drop the empty first level.
         return isPath ? TextName.path(levels.subList(1, levels.size())) : TextName.of(levels.get(0));
     }
 
@@ -101,8 +108,8 @@ final class LockedName {
     }
 
     /**
-     * Converts values in a lock's name to text. Rejects objects without their own {@code toString()}, because each
-     * would get a different lock.
+     * Converts the values of expressions to text. It rejects objects that do not override {@code toString()}, because
+     * each instance would get a different lock.
      */
     private static final class Conversion extends DefaultConversionService {
         Conversion() {
@@ -123,7 +130,10 @@ final class LockedName {
             return converted;
         }
 
-        /** Sorts a {@code Set.of} or {@code Map.of}, whose order, and so the lock, would differ in each JVM. */
+        /**
+         * Sorts the result of {@code Set.of} or {@code Map.of}. Their iteration order differs between JVMs, and so
+         * would the lock name.
+         */
         private static @Nullable Object inOneOrder(@Nullable Object source) {
             boolean isRandom =
                     source != null && source.getClass().getName().startsWith("java.util.ImmutableCollections$");

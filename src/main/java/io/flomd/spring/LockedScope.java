@@ -5,17 +5,22 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Locks that the current thread holds for {@link Locked} methods, until the methods and their callers' transactions
- * have ended.
+ * Gives a {@link Locked} method, and the code that it calls, access to the current thread's lock.
+ *
+ * <pre>{@code
+ * repository.save(order, LockedScope.token().orElseThrow());
+ * }</pre>
+ *
+ * <p>The lock stays accessible after the method has returned, for as long as the caller's transaction holds it.
  */
 public final class LockedScope {
     private LockedScope() {}
 
     /**
-     * Returns the fencing token of the innermost lock, to be sent to the protected store. Of several locks, returns the
-     * greatest token.
+     * Returns the fencing token of the innermost locked call. Send it with each write, so that the protected store can
+     * reject a holder that has lost its lock. If the call has several locks, this is the greatest token.
      *
-     * @throws IllegalStateException if this thread holds no lock of a {@link Locked} method
+     * @throws IllegalStateException if the current thread holds no lock of a {@link Locked} method
      */
     public static OptionalLong token() {
         return innermost().stream()
@@ -24,9 +29,10 @@ public final class LockedScope {
     }
 
     /**
-     * Returns false if the innermost lock is known to be lost.
+     * Returns false if a lock of the innermost locked call is known to be lost. Long-running methods can check this
+     * between steps.
      *
-     * @throws IllegalStateException if this thread holds no lock of a {@link Locked} method
+     * @throws IllegalStateException if the current thread holds no lock of a {@link Locked} method
      */
     public static boolean isHeld() {
         return innermost().stream().allMatch(lock -> lock.held().isHeld());

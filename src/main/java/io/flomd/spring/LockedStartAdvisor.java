@@ -7,9 +7,11 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.StaticMethodMatcherPointcutAdvisor;
 
 /**
- * Notes in which transactions a {@link Locked} method starts. This advice runs within that of {@code @Transactional},
- * because both have the lowest precedence and this one is registered later. In the other order it would see the
- * caller's transaction, which then holds the lock longer than necessary.
+ * Records the transactions in which a {@link Locked} method starts, after Spring has applied their propagation.
+ *
+ * <p>This advice runs inside the transaction advice, because both have the lowest precedence and this one is registered
+ * later. In the opposite order it would see a transaction that is about to be suspended, and the lock would be held
+ * longer than necessary.
  */
 final class LockedStartAdvisor extends StaticMethodMatcherPointcutAdvisor {
     private static final long serialVersionUID = 1L;

@@ -10,9 +10,12 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 
-/** Listens to the application's transaction managers, to prevent commits that {@link ThreadLocks} forbids. */
+/**
+ * Adds a listener to the application's transaction managers, which prevents a commit after a lock was lost.
+ * {@link ThreadLocks} has the exact rules.
+ */
 final class LockedTransactions implements BeanPostProcessor {
-    /** Number of the managers whose transactions belong to threads. */
+    /** The number of transaction managers that bind transactions to threads, which excludes reactive ones. */
     private final AtomicInteger managers = new AtomicInteger();
 
     @Override
@@ -41,7 +44,10 @@ final class LockedTransactions implements BeanPostProcessor {
             this.isOfThreads = isOfThreads;
         }
 
-        /** With one manager, a thread can write only in its current transaction, which needs no watch in advance. */
+        /**
+         * Tracks each transaction from its start if there are several managers. With only one, a thread can write only
+         * in its current transaction, which can be looked up later.
+         */
         @Override
         public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
             if (failure == null && isOfThreads && managers.get() > 1 && transaction.isNewTransaction()) {
@@ -49,7 +55,10 @@ final class LockedTransactions implements BeanPostProcessor {
             }
         }
 
-        /** Runs after all synchronizations, which may still have called locked methods. A savepoint commits nothing. */
+        /**
+         * Checks the locks after all synchronizations have run, because those may call locked methods too. Releasing a
+         * savepoint commits nothing, so it is not checked.
+         */
         @Override
         public void beforeCommit(TransactionExecution transaction) {
             if (transaction.isNewTransaction()) {

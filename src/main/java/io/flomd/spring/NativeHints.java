@@ -8,8 +8,8 @@ import org.springframework.boot.autoconfigure.ssl.PemSslBundleProperties;
 import org.springframework.boot.context.properties.bind.BindableRuntimeHintsRegistrar;
 
 /**
- * Lists what the starter finds by reflection, because a native image contains nothing else. {@link Locked} lists the
- * methods, and the client library uses no reflection.
+ * Registers the reflection hints that the starter needs in a GraalVM native image. {@link Locked} registers the
+ * annotated methods itself, and the client library uses no reflection.
  */
 final class NativeHints implements RuntimeHintsRegistrar {
     @Override
@@ -18,7 +18,8 @@ final class NativeHints implements RuntimeHintsRegistrar {
                 .registerHints(hints);
         hints.reflection()
                 .registerType(LockedMethod.Call.class, MemberCategory.INVOKE_PUBLIC_METHODS)
-                // Without it, an image would take the library for absent, and release locks before the commit.
+                // Without this hint, a native image would consider spring-tx absent and release locks before the
+                // commit.
                 .registerTypeIfPresent(loader, LockedInterceptor.TRANSACTIONS);
     }
 }

@@ -20,12 +20,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Acquires locks, and observes how long the application waits for them and holds them. Thread-safe. */
+/**
+ * Wraps a {@link FlomClient} for the Spring integrations. It records wait and hold times, logs lost locks, and
+ * registers running jobs for a graceful shutdown. Thread-safe.
+ */
 final class ObservedClient {
     private static final Logger LOG = LoggerFactory.getLogger(ObservedClient.class);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
 
-    /** Failures that may end when a server is available again. */
+    /** Return codes that indicate a server outage, so that a later retry may succeed. */
     private static final Set<ReturnCode> OUTAGES = EnumSet.of(
             ReturnCode.NETWORK_TIMEOUT,
             ReturnCode.CONNECTION_CLOSED,
@@ -36,7 +39,7 @@ final class ObservedClient {
             ReturnCode.SEND_ERROR,
             ReturnCode.SOCKET_ERROR);
 
-    /** The last loss that was logged. All locks of a lost lease share one loss. */
+    /** The loss that was logged last. All locks of a lost lease share one instance, so it is logged only once. */
     private static final AtomicReference<@Nullable LockLoss> LOGGED = new AtomicReference<>();
 
     final FlomClient client;
@@ -48,7 +51,11 @@ final class ObservedClient {
         this(client, LockObservations.NONE, null);
     }
 
-    /** @param jobs null if the locks do not delay the shutdown */
+    /**
+     * Creates a wrapper.
+     *
+     * @param jobs null if held locks do not delay the application's shutdown
+     */
     ObservedClient(FlomClient client, LockObservations observations, @Nullable RunningJobs jobs) {
         this.client = client;
         this.observations = observations;
@@ -106,7 +113,8 @@ final class ObservedClient {
     }
 
     /**
-     * Removes the stack traces of all but the first exception of an outage, because schedulers log one for each job.
+     * Strips the stack trace from all but the first exception of an outage, because schedulers would log one for every
+     * job.
      */
     private void noteFailure(FlomException failure) {
         boolean wasOutage = isOutage;
@@ -118,7 +126,7 @@ final class ObservedClient {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // equal details may describe different losses
+    @SuppressWarnings("ReferenceEquality") // two distinct losses may be equal
     private static void logLoss(LockRequest request, LockLoss loss) {
         if (LOGGED.getAndSet(loss) != loss) {
             LOG.warn(
@@ -158,12 +166,12 @@ final class ObservedClient {
         }
     }
 
-    /** Acquires a lock without a time limit, even while there is no server. */
+    /** Acquires a lock and keeps retrying during a server outage, without a timeout. */
     ObservedLock acquirePatiently(LockRequest request) throws InterruptedException {
         return acquirePatiently(request, true);
     }
 
-    /** Like {@link #acquirePatiently}, but an interrupt does not end the wait. */
+    /** Like {@link #acquirePatiently}, but keeps waiting if the thread is interrupted. */
     ObservedLock acquirePatientlyUninterruptibly(LockRequest request) {
         try {
             return acquirePatiently(request, false);
@@ -185,7 +193,7 @@ final class ObservedClient {
                         LOG.warn(
                                 "The lock on resource '{}' waits for a server: {}", request.resource(), e.getMessage());
                     }
-                    // Clears the interrupt, because an interrupted thread would not pause.
+                    // Clear the interrupt status, because parkNanos would otherwise return immediately.
                     wasInterrupted |= !interruptible && Thread.interrupted();
                     LockSupport.parkNanos(this, RETRY_PAUSE.toNanos());
                 }

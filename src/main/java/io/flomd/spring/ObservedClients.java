@@ -4,16 +4,16 @@ import io.flomd.client.FlomClient;
 import io.micrometer.observation.ObservationRegistry;
 import org.springframework.beans.factory.BeanFactory;
 
-/** Creates clients for the features of the starter, such as the lock registry. */
+/** Creates an {@link ObservedClient} for each feature of the starter, such as the lock registry. */
 record ObservedClients(BeanFactory beans, RunningJobs jobs) {
     ObservedClient of(String user) {
         return new ObservedClient(beans.getBean(FlomClient.class), observations(user), null);
     }
 
     /**
-     * Like {@link #of}, for jobs that delay the shutdown of the application.
+     * Like {@link #of}, but the application's shutdown waits until the client's locks are released.
      *
-     * @param name client bean; empty for the only or primary one
+     * @param name the name of the client bean; empty for the only or primary one
      */
     ObservedClient ofJobs(String user, String name) {
         FlomClient client = name.isEmpty() ? beans.getBean(FlomClient.class) : beans.getBean(name, FlomClient.class);

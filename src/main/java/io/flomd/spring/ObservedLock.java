@@ -33,7 +33,11 @@ final class ObservedLock {
         return lock;
     }
 
-    /** @throws LockLostException if the lock is lost, or no server confirms it after this host slept */
+    /**
+     * Checks that the lock is still held.
+     *
+     * @throws LockLostException if it is lost, or no server confirms it after this host has slept
+     */
     void requireHeld() {
         if (!lock.isHeld()) {
             throw new LockLostException(
@@ -41,7 +45,9 @@ final class ObservedLock {
         }
     }
 
-    /** Interrupts the holder when the lock is lost, until {@link #endInterrupts}. */
+    /**
+     * Arranges for the holding thread to be interrupted if the lock is lost, until {@link #endInterrupts} is called.
+     */
     void interruptHolderOnLoss() {
         boolean isFirst;
         synchronized (this) {
@@ -62,8 +68,8 @@ final class ObservedLock {
     }
 
     /**
-     * Stops interrupting the holder, which must be the current thread. The release reports a loss itself, and a late
-     * interrupt would hit unrelated work.
+     * Stops interrupting the holder, and clears any interrupt that a loss has caused. It must be called by the holding
+     * thread. The release reports the loss anyway, and a late interrupt would hit unrelated work.
      */
     synchronized void endInterrupts() {
         interruptsHolder = false;

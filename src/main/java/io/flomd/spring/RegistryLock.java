@@ -13,10 +13,10 @@ import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lock for a key. All objects for the same key represent the same lock.
+ * The lock of a registry for one key. All instances for the same key represent the same lock.
  *
- * <p>Reentrant by thread. A thread that locks again after losing the lock learns of the loss once: {@code tryLock}
- * returns false, and {@code lock} throws a {@link ConcurrentModificationException}. The next call acquires the lock
+ * <p>The lock is reentrant. If a thread locks again after losing the lock, it is told once: {@code tryLock} returns
+ * false, and {@code lock} throws a {@link ConcurrentModificationException}. The call after that acquires the lock
  * again.
  */
 class RegistryLock implements Lock {
@@ -24,14 +24,14 @@ class RegistryLock implements Lock {
     private final ObservedClient client;
     private final LockRequest request;
 
-    /** Result of an attempt to lock again. */
+    /** The result of checking whether the current thread already holds the lock. */
     private enum Reentry {
         FIRST,
         AGAIN,
         LOST
     }
 
-    /** Lock that a thread holds. Not thread-safe. */
+    /** One thread's hold on the lock, with its reentrancy count. Not thread-safe. */
     static final class Hold {
         private final ObservedLock lock;
         private final @Nullable Duration ttl;
@@ -56,7 +56,7 @@ class RegistryLock implements Lock {
             }
         }
 
-        /** Returns false if the lock was lost. */
+        /** Releases the lock. Returns false if it had been lost. */
         boolean release() {
             try {
                 lock.release();
@@ -78,7 +78,7 @@ class RegistryLock implements Lock {
         lock(null);
     }
 
-    /** Like {@link #lock()}, but the lock ends after this time; null for no limit. */
+    /** Like {@link #lock()}, but the lock expires after the time to live, unless that is null. */
     public void lock(@Nullable Duration ttl) {
         if (!lockAgainOrThrow(ttl)) {
             hold(client.acquirePatientlyUninterruptibly(requestWith(ttl)), ttl);
@@ -107,7 +107,7 @@ class RegistryLock implements Lock {
         return tryLock(Duration.ofNanos(unit.toNanos(time)), null);
     }
 
-    /** Like {@link #tryLock(long, TimeUnit)}, but the lock ends after the time to live; null for no limit. */
+    /** Like {@link #tryLock(long, TimeUnit)}, but the lock expires after the time to live, unless that is null. */
     public boolean tryLock(Duration waitTime, @Nullable Duration ttl) throws InterruptedException {
         throwIfInterrupted();
         return switch (lockAgain(ttl)) {
@@ -132,7 +132,8 @@ class RegistryLock implements Lock {
         if (hold == null) {
             return Reentry.FIRST;
         } else if (hold.lossIsKnown) {
-            // The thread has learned of the loss. A server that did not answer then may still count the lock as held.
+            // The thread has already been told of the loss. Release the old lock, because a server that was merely
+            // unreachable may still consider it held.
             hold.release();
             return Reentry.FIRST;
         } else if (!hold.lock.held().isHeld()) {
@@ -167,7 +168,7 @@ class RegistryLock implements Lock {
         }
     }
 
-    /** Returns what this thread has locked. */
+    /** Returns the current thread's hold, and throws if it has none. */
     private Hold hold() {
         Hold hold = registry.holds.get().get(request.resource());
         if (hold == null) {
@@ -177,7 +178,10 @@ class RegistryLock implements Lock {
     }
 
     /**
-     * @throws IllegalStateException if this thread does not hold the lock, like other registries of Spring Integration
+     * Undoes one lock call, and releases the lock after the last one. The exceptions are those of Spring Integration's
+     * other registries.
+     *
+     * @throws IllegalStateException if the current thread does not hold the lock
      * @throws ConcurrentModificationException if the lock was lost
      */
     @Override
@@ -200,8 +204,10 @@ class RegistryLock implements Lock {
     }
 
     /**
-     * @param ttl time from now; null for the original time to live
-     * @throws IllegalStateException if this thread does not hold the lock
+     * Extends the current thread's lock.
+     *
+     * @param ttl the time from now, or null for the original time to live
+     * @throws IllegalStateException if the current thread does not hold the lock
      */
     void renew(@Nullable Duration ttl) {
         Hold hold = hold();

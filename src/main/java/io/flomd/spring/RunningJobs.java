@@ -14,9 +14,9 @@ import java.util.function.Supplier;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Delays the application's shutdown until its locked methods and jobs have ended, within Spring's timeout. Some
- * executors do not wait for their tasks, for example those with virtual threads. A job counts from the moment when it
- * asks for its lock. Thread-safe.
+ * Delays the application's shutdown until its locked methods and ShedLock jobs have finished, up to Spring's shutdown
+ * timeout. This is needed because some executors, such as those with virtual threads, do not wait for their tasks. A
+ * job counts as running from the moment it requests its lock. Thread-safe.
  */
 final class RunningJobs implements SmartLifecycle {
     /** Spring first stops schedulers, listeners and web servers, which have higher phases. */
@@ -25,18 +25,18 @@ final class RunningJobs implements SmartLifecycle {
     private enum Stage {
         WAITING,
         RUNNING,
-        /** The job got its lock when the application was stopping, so it has not had the whole timeout. */
+        /** The job got its lock during the shutdown, so {@link RunningJobs#awaitLateJobs} gives it additional time. */
         RUNNING_LATE
     }
 
-    /** A job of the thread that has created it. */
+    /** One locked method call or ShedLock job. It belongs to the thread that created it. */
     static final class Job {
         private final Thread thread = Thread.currentThread();
         private final CompletableFuture<Void> end = new CompletableFuture<>();
         private Stage stage = Stage.WAITING;
     }
 
-    /** Weak, because a program may let a ShedLock lock expire without unlocking it. */
+    /** The references are weak, because an application may let a ShedLock lock expire without ever unlocking it. */
     private final Set<Job> jobs = Collections.newSetFromMap(new WeakHashMap<>());
 
     private final Supplier<Duration> timeout;
@@ -44,13 +44,17 @@ final class RunningJobs implements SmartLifecycle {
     private boolean isStopping;
     private boolean isClosing;
 
-    /** @param timeout how long {@link #awaitLateJobs} waits */
+    /**
+     * Creates an empty registry of jobs.
+     *
+     * @param timeout supplies how long {@link #awaitLateJobs} waits
+     */
     RunningJobs(Supplier<Duration> timeout) {
         this.timeout = timeout;
     }
 
     /**
-     * Adds a job of the current thread that asks for its lock.
+     * Registers a job of the current thread that is about to request its lock.
      *
      * @throws CancellationException if the clients are about to close
      */
@@ -62,7 +66,7 @@ final class RunningJobs implements SmartLifecycle {
     }
 
     /**
-     * Starts the job, which ends when its lock is released or lost.
+     * Marks the job as running until its lock is released or lost.
      *
      * @throws CancellationException if the clients are about to close
      */
@@ -82,7 +86,10 @@ final class RunningJobs implements SmartLifecycle {
         job.end.complete(null);
     }
 
-    /** A job that runs may take further locks, because it could not finish otherwise. */
+    /**
+     * Refuses new jobs once the clients are about to close. A thread that already runs a job may still acquire locks,
+     * so that it can finish.
+     */
     private void requireOpen() {
         Thread thread = Thread.currentThread();
         if (isClosing && jobs.stream().noneMatch(job -> job.thread == thread && job.stage != Stage.WAITING)) {
@@ -108,7 +115,7 @@ final class RunningJobs implements SmartLifecycle {
         CompletableFuture<Void> unused = endOf(job -> true).thenRun(callback);
     }
 
-    /** Refuses new jobs, and waits for those that have started during the shutdown. Blocks. */
+    /** Refuses new jobs, and blocks until those that started during the shutdown have finished. */
     void awaitLateJobs() {
         CompletableFuture<Void> end;
         synchronized (this) {
@@ -127,7 +134,10 @@ final class RunningJobs implements SmartLifecycle {
         }
     }
 
-    /** Leaves out the current thread, whose job may have closed the application. */
+    /**
+     * Returns a future that completes when the matching jobs have finished. Jobs of the current thread are excluded,
+     * because one of them may be what is closing the application.
+     */
     private synchronized CompletableFuture<Void> endOf(Predicate<Job> filter) {
         return CompletableFuture.allOf(jobs.stream()
                 .filter(job -> job.thread != Thread.currentThread() && filter.test(job))

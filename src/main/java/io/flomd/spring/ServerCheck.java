@@ -5,12 +5,16 @@ import java.util.stream.Collectors;
 import org.springframework.beans.factory.ObjectProvider;
 
 /**
- * Checks whether the application's clients can acquire locks.
+ * The health check: verifies that each of the application's clients can reach a server.
  *
- * @param clients created at the first check
+ * @param clients the lazy client beans, which the first check creates
  */
 record ServerCheck(ObjectProvider<FlomClient> clients) {
-    /** @throws io.flomd.client.FlomException if a client has no lease */
+    /**
+     * Connects each client and returns the addresses of their servers.
+     *
+     * @throws io.flomd.client.FlomException if a client cannot connect or open its lease
+     */
     String servers() {
         return clients.orderedStream()
                 .peek(FlomClient::connect)

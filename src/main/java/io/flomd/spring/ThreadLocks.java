@@ -11,19 +11,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how long a thread holds the locks of {@link Locked} methods, and which transactions may commit. All rules for
- * that are here:
+ * Decides how long a thread holds the locks of {@link Locked} methods, and which of its transactions may commit. These
+ * are all the rules:
  *
  * <ol>
  *   <li>A <i>call</i> uses the locks that cover its names. {@link LockSelection} finds or acquires them.
- *   <li>A <i>transaction</i> uses the locks of each call whose method has run in it. A transaction that is suspended
- *       while the method runs does not use them.
- *   <li>A lock is released when its last call and its last transaction have ended. A lost lock is released with its
- *       last call, because none of its transactions can commit.
+ *   <li>A <i>transaction</i> uses the locks of each call whose method has run in it. A transaction that is
+ *       suspended while the method runs does not use them.
+ *   <li>A lock is released when the last call and the last transaction that use it have completed. A lost lock is
+ *       released with its last call, because none of its transactions can commit.
  *   <li>A transaction commits only while its own locks and those of all running calls are held.
  * </ol>
  *
- * <p>Not thread-safe: each thread has its own instance. Uses no class of spring-tx, which is optional.
+ * <p>Each thread has its own instance, so the class is not thread-safe. It must not use spring-tx, which is optional.
  */
 final class ThreadLocks {
     private static final ThreadLocal<@Nullable ThreadLocks> OF_THREAD = new ThreadLocal<>();
@@ -37,7 +37,7 @@ final class ThreadLocks {
 
     private ThreadLocks() {}
 
-    /** A lock with its users. */
+    /** A held lock, with the call and the number of transactions that use it. */
     static final class SharedLock {
         final ObservedLock observed;
         /** Whether the lock has a maximum hold time. */
@@ -64,7 +64,7 @@ final class ThreadLocks {
     final class Call implements AutoCloseable {
         final int depth = calls.size();
         private final List<SharedLock> used;
-        /** Locks that no outer call uses. */
+        /** The locks that this call is responsible for releasing, because no outer call uses them. */
         private final List<SharedLock> owned = new ArrayList<>(2);
         /** Transactions of the caller that were suspended while the method ran. */
         private final List<Transaction> suspended = new ArrayList<>(0);
@@ -92,14 +92,20 @@ final class ThreadLocks {
             owned.add(lock);
         }
 
-        /** Records the transactions in which the method itself begins, after Spring has applied its propagation. */
+        /**
+         * Attaches the call's locks to the transactions that are active when the method starts, after Spring has
+         * applied the propagation.
+         */
         void onMethodStart(List<Transaction> active) {
             suspended.clear();
             ofCaller.stream().filter(one -> !active.contains(one)).forEach(suspended::add);
             active.forEach(transaction -> transaction.use(used));
         }
 
-        /** Records the transactions that go on after the method, which may have begun one without ending it. */
+        /**
+         * Attaches the call's locks to the transactions that are active when the method returns, because it may have
+         * begun one and left it open.
+         */
         void onReturn(List<Transaction> active) {
             for (Transaction transaction : active) {
                 if (!suspended.contains(transaction)) {
@@ -108,7 +114,12 @@ final class ThreadLocks {
             }
         }
 
-        /** @throws LockLostException if a lock was lost that no outer call uses, and so would report */
+        /**
+         * Completes the call and releases the locks that nothing else uses.
+         *
+         * @throws LockLostException if a lock that this call owns was lost. Outer calls report the loss of their
+         *     own locks
+         */
         @Override
         public void close() {
             calls.remove(this);
@@ -142,13 +153,17 @@ final class ThreadLocks {
             }
         }
 
-        /** @throws LockLostException if the transaction must not commit */
+        /**
+         * Checks the locks before a commit.
+         *
+         * @throws LockLostException if one is lost, so that the transaction must not commit
+         */
         void requireHeld() {
             used.forEach(lock -> lock.observed.requireHeld());
             requireHeldByCalls();
         }
 
-        /** Releases the locks that have no other user. */
+        /** Completes the transaction and releases the locks that no call or other transaction uses. */
         void end() {
             RuntimeException failure = null;
             for (SharedLock lock : used) {
@@ -156,7 +171,8 @@ final class ThreadLocks {
                 try {
                     lock.thread.releaseIfUnused(lock);
                 } catch (RuntimeException e) {
-                    // ObservedClient has logged a loss, and requireHeld() prevents a commit without the lock.
+                    // Ignore a loss here: ObservedClient has logged it, and requireHeld() has already checked the
+                    // commit.
                     failure = e instanceof LockLostException ? failure : first(failure, e);
                 }
                 lock.thread.removeIfEmpty();
@@ -168,13 +184,20 @@ final class ThreadLocks {
         }
     }
 
-    /** Returns the locks of the current thread, or a new instance that becomes them with its first call. */
+    /**
+     * Returns the current thread's instance. If it has none, returns a new one, which {@link #begin} binds to the
+     * thread.
+     */
     static ThreadLocks ofThread() {
         ThreadLocks known = OF_THREAD.get();
         return known == null ? new ThreadLocks() : known;
     }
 
-    /** @throws LockLostException if a running call of the current thread has lost a lock */
+    /**
+     * Checks the locks of all running calls of the current thread.
+     *
+     * @throws LockLostException if one of them is lost
+     */
     static void requireHeldByCalls() {
         ThreadLocks thread = OF_THREAD.get();
         if (thread != null) {
@@ -189,9 +212,9 @@ final class ThreadLocks {
     }
 
     /**
-     * Begins a call.
+     * Registers a call whose locks have been obtained.
      *
-     * @param ofCaller transactions in which the caller works
+     * @param ofCaller the transactions that are active in the caller
      */
     Call begin(
             FlomClient client,
@@ -213,7 +236,7 @@ final class ThreadLocks {
         return call;
     }
 
-    /** Whether a running call has asked for all that this request for one lock asks for. */
+    /** Whether a running call has already requested a name and mode that cover this single-lock request. */
     boolean isWithinCall(FlomClient client, LockRequest part) {
         return calls.stream()
                 .filter(call -> call.client == client)

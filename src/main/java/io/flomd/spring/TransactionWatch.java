@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Reports the commit and the end of one Spring transaction to {@link ThreadLocks}. */
+/** Reports the commit and the completion of one Spring transaction to {@link ThreadLocks}. */
 final class TransactionWatch implements TransactionSynchronization {
-    /** Transactions that are watched since their beginning, outermost first. */
+    /** The current thread's transactions that {@link #onBegin} has registered, outermost first. */
     private static final ThreadLocal<@Nullable List<TransactionWatch>> OPEN = new ThreadLocal<>();
 
     private final Transaction transaction = new Transaction();
@@ -20,8 +20,9 @@ final class TransactionWatch implements TransactionSynchronization {
     private TransactionWatch() {}
 
     /**
-     * Watches the transaction that has just begun. A transaction of another manager will suspend its synchronizations,
-     * but not its resources, so these tell whether a method can still write in it.
+     * Starts to track the transaction that has just begun, and records its bound resources. A nested transaction of
+     * another manager suspends this one's synchronizations but not its resources, so the resources show whether the
+     * thread can still write in it.
      */
     static void onBegin() {
         TransactionWatch begun = current(true);
@@ -59,7 +60,11 @@ final class TransactionWatch implements TransactionSynchronization {
         return active;
     }
 
-    /** @throws io.flomd.client.LockLostException if the current transaction must not commit */
+    /**
+     * Checks the locks before the current transaction commits.
+     *
+     * @throws io.flomd.client.LockLostException if one is lost
+     */
     static void requireHeld() {
         TransactionWatch current = current(false);
         if (current == null) {
@@ -92,7 +97,7 @@ final class TransactionWatch implements TransactionSynchronization {
     }
 
     /**
-     * Checks the locks also for a transaction manager that is no bean, which {@link LockedTransactions} cannot know.
+     * Checks the locks here as well, because {@link LockedTransactions} misses transaction managers that are not beans.
      */
     @Override
     public void beforeCommit(boolean readOnly) {

@@ -1,12 +1,15 @@
 /**
- * Locks for Spring applications: lock registry and leader election of Spring Integration, ShedLock, and an annotation
- * for methods.
+ * The Spring Boot starter, which auto-configures a client and provides the {@link Locked} annotation, a lock registry
+ * and leader election for Spring Integration, and a lock provider for ShedLock. These classes ship in
+ * {@code flomd-spring-boot-starter}, not in the service.
  *
- * <p>The supported types are {@link Locked}, {@link LockedScope}, {@link FlomLockRegistry}, {@link FlomLockProvider},
- * {@link JobEnd}, {@link FlomClientProperties}, {@link FlomClientCustomizer} and {@link FlomConnectionDetails}. The
- * auto-configurations are internal.
+ * <p>Start with {@link Locked}, and configure the client with {@link FlomClientProperties}. The other supported types
+ * are {@link LockedScope}, {@link FlomLockRegistry}, {@link FlomLockProvider}, {@link JobEnd},
+ * {@link FlomClientCustomizer} and {@link FlomConnectionDetails}. The auto-configurations are internal.
  *
- * <p>The library {@code flomd-spring-boot-starter}, not the service, contains these classes.
+ * <p>For maintainers: each optional library has its own auto-configuration, and all features acquire their locks
+ * through {@code ObservedClient}. {@code LockedInterceptor} explains how an annotated call runs, and
+ * {@code ThreadLocks} has the rules for nested calls and transactions.
  */
 @NullMarked
 package io.flomd.spring;

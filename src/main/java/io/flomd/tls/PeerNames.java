@@ -13,15 +13,15 @@ import javax.naming.ldap.Rdn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names of the owner of a certificate.
+ * The names that a certificate gives its subject.
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  *
- * @param commonName first CN of the subject, which FLoM compares with a machine id; null if there is none
- * @param alternativeNames host names, addresses, mail addresses and URIs among the subject alternative names
+ * @param commonName the first CN of the subject, which FLoM compares with a machine id; null if there is none
+ * @param alternativeNames the host names, IP addresses, mail addresses and URIs among the subject alternative names
  */
 public record PeerNames(@Nullable String commonName, List<String> alternativeNames) {
-    /** Types of GeneralName (RFC 5280) that are texts. */
+    /** The GeneralName types (RFC 5280) that have a text form: mail address, DNS name, URI and IP address. */
     private static final List<Integer> TEXTS = List.of(1, 2, 6, 7);
 
     public PeerNames {
@@ -42,7 +42,7 @@ public record PeerNames(@Nullable String commonName, List<String> alternativeNam
 
     private static @Nullable String commonName(X509Certificate certificate) {
         try {
-            // In the order of the certificate, which is the reverse of the written form.
+            // getRdns() returns the parts in the certificate's order, which is the reverse of the written form.
             for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
                 // A part may have several attributes, as in CN=host+OU=place.
                 Attribute commonName = part.toAttributes().get("CN");

@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads certificates and keys from PEM files. Like OpenSSL, ignores text around the blocks. */
 final class PemFile {
-    /** Far more than a chain needs. Protects the heap if the path names another file. */
+    /**
+     * The size limit of a PEM file. It is far above any real chain, and protects the heap if the path names the wrong
+     * file.
+     */
     static final int MAX_BYTES = 1_048_576;
 
     private static final String BEGIN = "-----BEGIN ";
@@ -35,14 +38,14 @@ final class PemFile {
     private static final Set<String> CERTIFICATE = Set.of("CERTIFICATE", "X509 CERTIFICATE", "TRUSTED CERTIFICATE");
     private static final List<String> KEY_KINDS = List.of("RSA", "EC", "Ed25519", "Ed448");
 
-    /** Block of PEM with its kind, such as {@code CERTIFICATE}. */
+    /** A PEM block with its label, such as {@code CERTIFICATE}. */
     private record Block(String kind, String body) {}
 
     private PemFile() {}
 
     /**
-     * Returns the blocks of the text. Rejects a block without an end, because the file may be incomplete and lack an
-     * authority.
+     * Returns the PEM blocks in the text. A block without an END line is rejected, because the file may be only partly
+     * written.
      */
     private static List<Block> blocks(Path file, Role role, String text) throws TlsFileException {
         List<Block> blocks = new ArrayList<>();
@@ -136,7 +139,7 @@ final class PemFile {
         }
     }
 
-    /** Returns the key, or null if it has another algorithm. */
+    /** Decodes a PKCS#8 key. Returns null if it is not a key of this algorithm. */
     private static @Nullable PrivateKey generate(String algorithm, byte[] pkcs8) throws NoSuchAlgorithmException {
         try {
             return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
@@ -166,19 +169,19 @@ final class PemFile {
     }
 
     /**
-     * Converts keys of older formats to PKCS#8, which Java reads. It adds the name of the algorithm (RFC 5208, RFC
-     * 5915, RFC 8017).
+     * Converts PKCS#1 and SEC 1 keys to PKCS#8, the format that Java reads, by wrapping them with an algorithm
+     * identifier (RFC 5208, RFC 5915, RFC 8017).
      */
     static final class Pkcs8 {
         private static final int SEQUENCE = 0x30;
         private static final int OCTET_STRING = 0x04;
         private static final int PARAMETERS = 0xA0;
         private static final byte[] VERSION_0 = {0x02, 0x01, 0x00};
-        /** 1.2.840.113549.1.1.1 with its parameter NULL. */
+        /** The DER encoding of the OID rsaEncryption (1.2.840.113549.1.1.1), followed by its NULL parameter. */
         private static final byte[] RSA = {
             0x06, 0x09, 0x2A, (byte) 0x86, 0x48, (byte) 0x86, (byte) 0xF7, 0x0D, 1, 1, 1, 5, 0
         };
-        /** 1.2.840.10045.2.1. */
+        /** The DER encoding of the OID id-ecPublicKey (1.2.840.10045.2.1). */
         private static final byte[] EC = {0x06, 0x07, 0x2A, (byte) 0x86, 0x48, (byte) 0xCE, 0x3D, 0x02, 0x01};
 
         private Pkcs8() {}
@@ -187,7 +190,7 @@ final class PemFile {
             return element(SEQUENCE, VERSION_0, element(SEQUENCE, RSA), element(OCTET_STRING, key));
         }
 
-        /** Converts a key of an elliptic curve, which must name its curve. */
+        /** Converts an elliptic curve key in SEC 1 format, which must name its curve. */
         static byte[] ofSec1(byte[] key) {
             return element(SEQUENCE, VERSION_0, element(SEQUENCE, EC, curve(key)), element(OCTET_STRING, key));
         }
@@ -209,7 +212,7 @@ final class PemFile {
             throw new IllegalArgumentException("it does not name its curve");
         }
 
-        /** Returns the start and end of the content of the element at this offset. */
+        /** Returns the start and end offsets of the content of the DER element at this offset. */
         private static int[] content(byte[] der, int at) {
             if (at + 2 > der.length) {
                 throw new IllegalArgumentException("it is cut");

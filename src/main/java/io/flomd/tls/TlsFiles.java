@@ -3,10 +3,10 @@ package io.flomd.tls;
 import java.nio.file.Path;
 
 /**
- * PEM files that a peer needs for TLS.
+ * The PEM files that a client or server needs for mutual TLS.
  *
- * @param certificate certificate of this peer, followed by any intermediate ones
- * @param privateKey key of the certificate, in PKCS#8, PKCS#1 or SEC 1, without a pass phrase
- * @param caCertificate authorities whose certificates are accepted from peers
+ * @param certificate its own certificate, followed by any intermediate certificates
+ * @param privateKey the certificate's unencrypted private key, in PKCS#8, PKCS#1 or SEC 1 format
+ * @param caCertificate the certificate authorities that it trusts to issue the certificates of its peers
  */
 public record TlsFiles(Path certificate, Path privateKey, Path caCertificate) {}

@@ -21,7 +21,7 @@ import javax.net.ssl.TrustManagerFactory;
  * @param authorities authorities whose certificates are accepted from peers
  */
 public record TlsIdentity(List<X509Certificate> chain, PrivateKey key, List<X509Certificate> authorities) {
-    /** Supported versions. Older ones are broken. */
+    /** The supported TLS versions. Older versions are insecure. */
     public static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
 
     private static final char[] NO_PASS_PHRASE = {};
@@ -72,7 +72,7 @@ public record TlsIdentity(List<X509Certificate> chain, PrivateKey key, List<X509
         return PeerNames.of(chain.get(0));
     }
 
-    /** Returns when the first certificate of the chain expires. */
+    /** Returns the earliest expiry time of any certificate in the chain. */
     public Instant expiry() {
         return chain.stream()
                 .map(certificate -> certificate.getNotAfter().toInstant())
@@ -107,8 +107,8 @@ public record TlsIdentity(List<X509Certificate> chain, PrivateKey key, List<X509
     }
 
     /**
-     * Creates a store of a type that does not encrypt keys with thousands of rounds. It is never written, and every
-     * client connection creates one.
+     * Creates an in-memory key store. The type is JKS, because PKCS12 encrypts keys with thousands of iterations, which
+     * would slow down every client connection.
      */
     private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance("JKS");
