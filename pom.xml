@@ -22,16 +22,20 @@
     </license>
   </licenses>
 
+  <!-- Without these, the project would inherit the addresses of Spring Boot. -->
+  <url>${flomd.url}</url>
   <scm>
-    <url>https://github.com/flomd/flomd</url>
-    <connection>scm:git:https://github.com/flomd/flomd.git</connection>
+    <url>${flomd.url}</url>
   </scm>
-  <url>https://github.com/flomd/flomd</url>
 
   <properties>
     <java.version>17</java.version>
     <!-- The time that is written into everything that is built, so that equal source gives equal bytes; a release sets it. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+    <!-- Placeholders for what Maven Central and Debian require. Whoever publishes flomd sets them: see src/docs/development/releasing.md. -->
+    <flomd.url>https://example.com/flomd</flomd.url>
+    <flomd.maintainer.name>Unnamed maintainer</flomd.maintainer.name>
+    <flomd.maintainer.email>maintainer@example.com</flomd.maintainer.email>
     <!-- The commit that is built, for source without .git: -Dflomd.commit=… -->
     <flomd.commit>unknown</flomd.commit>
     <!-- The newest 4.2 release whose native transports are on Maven Central. -->
@@ -64,18 +68,10 @@
     <!-- Each test is short: the second compiler would take more of the processor than it saves. With one compiler Java keeps room for 48 MB of compiled code, and
          all tests in one process need more. Large pages, which only Linux has, save a twentieth of the time. Long runs do without this: -Dflomd.test.jvm= -->
     <flomd.test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</flomd.test.jvm>
-    <!-- Tests that need root or Debian packages carry the JUnit tag "system" and run with -Psystem only. -->
     <flomd.unit.skip>false</flomd.unit.skip>
+    <!-- Tests tagged "slow" run with -Pthorough. Tests tagged "system" need root or Debian packages, and run with -Psystem. -->
     <flomd.test.groups/>
-    <flomd.test.excludedGroups>system</flomd.test.excludedGroups>
-    <!-- Left to .ci/run and to the profile "thorough": they run other tests once more under other conditions, measure, run the commands of the
-         pages, or start, break and end whole services and clusters. One that is named by -Dtest or -Dit.test always runs. -->
-    <flomd.test.later>
-      **/ClusterRecoveryTest.*, **/DamagedNodeTest.*, **/ImmediateCommitAppenderTest.*, **/EndedConnectionsTest.*, **/IoUringTest.*, **/LateSeedsTest.*, **/MemberClocksTest.*,
-      **/MembershipManagerTest.*, **/PlantedBugsTest.*, **/RemovedNodeTest.*, **/SettingEndsTest.*, **/StaleConnectionMonitorTest.*,
-      **/TableHeapTest.*, **/ValueFormsTest.*, **/BrokenServerIT.*, **/DocsIT.*, **/FewDescriptorsIT.*, **/FlomArchiveIT.*, **/FlomdScriptsIT.*, **/KilledFlomIT.*, **/KilledNodeIT.*,
-      **/RefusedNodeIT.*, **/StartedServerIT.*, **/StopSignalsIT.*, **/UnreadOutputIT.*
-    </flomd.test.later>
+    <flomd.test.excludedGroups>system | slow</flomd.test.excludedGroups>
     <!-- Random tests run so few of their seeds: every fourth. -->
     <flomd.test.seeds.divisor>4</flomd.test.seeds.divisor>
   </properties>
@@ -317,10 +313,6 @@
           <skip>${flomd.unit.skip}</skip>
           <groups>${flomd.test.groups}</groups>
           <excludedGroups>${flomd.test.excludedGroups}</excludedGroups>
-          <excludes>
-            <exclude>**/*$*</exclude>
-            <exclude>${flomd.test.later}</exclude>
-          </excludes>
           <!-- Tests wait for sockets, disks and elections half of their time: four at a time use two processors. -->
           <forkCount>4</forkCount>
           <!-- Mixes the packages, because all processes would otherwise wait for elections at the same time. -->
@@ -356,10 +348,6 @@
           </systemPropertyVariables>
           <groups>${flomd.test.groups}</groups>
           <excludedGroups>${flomd.test.excludedGroups}</excludedGroups>
-          <excludes>
-            <exclude>**/*$*</exclude>
-            <exclude>${flomd.test.later}</exclude>
-          </excludes>
           <!-- Each waits for processes of its own a good part of its time. -->
           <forkCount>3</forkCount>
           <argLine>${flomd.test.jvm}</argLine>
@@ -945,8 +933,32 @@
       <!-- All tests that need a JDK and Maven only, and all their seeds. -->
       <id>thorough</id>
       <properties>
-        <flomd.test.later/>
+        <flomd.test.excludedGroups>system</flomd.test.excludedGroups>
         <flomd.test.seeds.divisor>1</flomd.test.seeds.divisor>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A test that is selected with -Dtest runs even if it is slow. -->
+      <id>selected-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <flomd.test.excludedGroups>system</flomd.test.excludedGroups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A test that is selected with -Dit.test runs even if it is slow. -->
+      <id>selected-integration-test</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <flomd.test.excludedGroups>system</flomd.test.excludedGroups>
       </properties>
     </profile>
     <profile>
