@@ -18,5 +18,10 @@ enum Action {
     /** Prints the version, the list of signals, or both. */
     DESCRIBE,
     UNIQUE_ID,
-    DEBUG_FEATURE
+    DEBUG_FEATURE;
+
+    /** Whether the action acquires a lock. */
+    boolean acquiresLock() {
+        return this == RUN || this == TAKE;
+    }
 }

@@ -30,7 +30,7 @@ final class CancelOnShutdown extends Thread implements AutoCloseable {
             return null;
         }
         if (launcher != null) {
-            launcher.endInOrder();
+            launcher.runShutdownHooks();
         }
         CancelOnShutdown hook = new CancelOnShutdown();
         Runtime.getRuntime().addShutdownHook(hook);

@@ -63,7 +63,7 @@ record ChildCommand(List<String> words, @Nullable String element, Map<String, St
     }
 
     /** Whether this is one of the environment variables that describe a lock, possibly that of an outer flom. */
-    static boolean isOfLock(String variable) {
+    static boolean isLockVariable(String variable) {
         if (!variable.startsWith("FLOM_")) {
             return false;
         }
@@ -81,7 +81,7 @@ record ChildCommand(List<String> words, @Nullable String element, Map<String, St
         ProcessBuilder builder = new ProcessBuilder(plain ? words : throughShell());
         StandardStreams.passOn(builder);
         Map<String, String> environment = builder.environment();
-        environment.keySet().removeIf(ChildCommand::isOfLock);
+        environment.keySet().removeIf(ChildCommand::isLockVariable);
         environment.putAll(variables);
         return new SpawnedCommand(builder.start());
     }
@@ -149,17 +149,17 @@ record ChildCommand(List<String> words, @Nullable String element, Map<String, St
         requireExecutable(words.get(0));
         StringBuilder script = new StringBuilder();
         for (Map.Entry<String, String> variable : variables.entrySet()) {
-            spell(script, variable.getKey(), variable.getValue());
+            appendAssignment(script, variable.getKey(), variable.getValue());
         }
         StringBuilder exec = new StringBuilder("exec");
         for (int i = 0; i < words.size(); i++) {
-            spell(script, "w" + i, words.get(i));
+            appendAssignment(script, "w" + i, words.get(i));
             exec.append(" \"$w").append(i).append('"');
         }
         return List.of("/bin/sh", "-c", script.append(exec).toString());
     }
 
-    private static void spell(StringBuilder script, String variable, String value) {
+    private static void appendAssignment(StringBuilder script, String variable, String value) {
         script.append(variable).append("=$(printf '");
         for (byte b : value.getBytes(StandardCharsets.UTF_8)) {
             String octal = Integer.toOctalString(b & 0xFF);

@@ -1,5 +1,6 @@
 package io.flomd.cli;
 
+import io.flomd.client.ClientObserver;
 import io.flomd.client.ClientSettings;
 import io.flomd.client.DiscoverySettings;
 import io.flomd.client.FlomClient;
@@ -24,8 +25,8 @@ record ClientFactory(CommandSettings settings, CommandContext context, long pid,
      *
      * @param program the program name that other clients see, or null if the client acquires no lock
      */
-    FlomClient open(@Nullable String program, CommandTrace trace) {
-        return new FlomClient(clientSettings(program), trace);
+    FlomClient open(@Nullable String program, ClientObserver observer) {
+        return new FlomClient(clientSettings(program), observer);
     }
 
     /** Returns the {@code user@host} prefix with which this user's processes appear in the server's listings. */

@@ -58,13 +58,13 @@ final class CommandLine {
                 parseShort(word);
             }
         }
-        if (next < args.length && !args[next].isEmpty() && isPrintedDash(args[next].charAt(0))) {
+        if (next < args.length && !args[next].isEmpty() && isTypographicDash(args[next].charAt(0))) {
             throw failure("Unknown option " + args[next] + "; type its dash again, it is not that of the keyboard");
         }
     }
 
     /** Whether the character is a dash that word processors substitute for a hyphen. */
-    private static boolean isPrintedDash(char character) {
+    private static boolean isTypographicDash(char character) {
         return character != '-' && Character.getType(character) == Character.DASH_PUNCTUATION;
     }
 
@@ -77,7 +77,7 @@ final class CommandLine {
         }
         if (!(option instanceof Option.Flag)) {
             add(option, spelling, equals < 0 ? nextWord(option, spelling) : word.substring(equals + 1));
-        } else if (equals < 0 || option.isOfFlom) {
+        } else if (equals < 0 || option.isInOriginal) {
             // FLoM ignores the value of a flag, as in --version=1.
             add(option, spelling, null);
         } else {

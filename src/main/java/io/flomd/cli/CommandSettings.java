@@ -113,7 +113,7 @@ final class CommandSettings {
     int keepaliveProbes = 6;
     int reconnectTimeoutMillis = 120_000;
     /** Whether to keep retrying for {@link #reconnectTimeoutMillis} if no server is reachable at first. */
-    boolean looksForServer = true;
+    boolean retriesConnection = true;
 
     int heartbeatMillis = 20_000;
 
@@ -243,6 +243,17 @@ final class CommandSettings {
 
     /** Checks combinations of settings, chooses the default socket, and assigns modes and quantities to the names. */
     void complete(String defaultSocket, Output output) throws CommandFailure {
+        checkServerSettings();
+        resolveServer(defaultSocket, output);
+        if (action.acquiresLock()) {
+            locks = new NamedLocks(this, output).resolve();
+        }
+        if (verbose) {
+            warnOfIgnoredOptions(output);
+        }
+    }
+
+    private void checkServerSettings() throws CommandFailure {
         if (socketName != null && (unicastAddress != null || multicastAddress != null)) {
             throw CommandFailure.error(
                     "ERROR: flom can not be configured for local (UNIX socket) and network (TCP-UDP/IP) communication"
@@ -254,6 +265,9 @@ final class CommandSettings {
                     "ERROR: TLS check peer id can not be specified without full TLS configuration.",
                     "Configuration is not valid, cannot go on!");
         }
+        }
+
+    private void resolveServer(String defaultSocket, Output output) throws CommandFailure {
         if (socketName == null && unicastAddress == null && multicastAddress == null) {
             socketName = defaultSocket;
         }
@@ -267,13 +281,13 @@ final class CommandSettings {
             unicastAddress = alone.host();
             unicastPort = alone.port();
         }
-        if (action == Action.RUN || action == Action.TAKE) {
-            locks = new NamedLocks(this, output).resolve();
         }
-        if (verbose && lockMode != LockMode.EX && isSupportedByNoName(Options.LOCK_MODE)) {
+
+    private void warnOfIgnoredOptions(Output output) {
+        if (lockMode != LockMode.EX && isSupportedByNoName(Options.LOCK_MODE)) {
             warn(output, "support only exclusive lock mode; specified value (" + lockMode.code() + ")");
         }
-        if (verbose && resourceQuantity != 1 && isSupportedByNoName(Options.RESOURCE_QUANTITY)) {
+        if (resourceQuantity != 1 && isSupportedByNoName(Options.RESOURCE_QUANTITY)) {
             warn(output, "does not support quantity lock option; specified value (" + resourceQuantity + ")");
         }
     }

@@ -34,7 +34,7 @@ final class CommandTrace implements ClientObserver {
     private final boolean progress;
     private final Output output;
     private final @Nullable OutputStream file;
-    private volatile boolean hasServerResponded;
+    
 
     CommandTrace(CommandSettings settings, CommandContext context) {
         String word = context.environment().get("FLOM_TRACE_MASK");
@@ -129,16 +129,6 @@ final class CommandTrace implements ClientObserver {
     }
 
     @Override
-    public void onClosedByServer(String server) {
-        hasServerResponded = true;
-    }
-
-    /** Whether any server has sent a message or closed a connection. Such a server is running, and may have holders. */
-    boolean hasServerResponded() {
-        return hasServerResponded;
-    }
-
-    @Override
     public void onDiscoveryStart(InetSocketAddress target) {
         if ((mask & CLIENT) == 0) {
             return;
@@ -209,7 +199,7 @@ final class CommandTrace implements ClientObserver {
 
     @Override
     public void onReceived(Object message) {
-        hasServerResponded = true;
+        
         if (seesMessages()) {
             trace(MESSAGES, "flom_msg_deserialize: deserialized message is |" + message + "|");
         }

@@ -99,6 +99,6 @@ record DetachedLock(FlomClient client, CommandSettings settings, CommandContext 
         }
         context.output()
                 .err("flom: the lock is not there any more: its time was over, or it was released or taken away");
-        return ExitStatus.NOT_THERE;
+        return ExitStatus.LOCK_GONE;
     }
 }

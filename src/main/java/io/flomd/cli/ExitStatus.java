@@ -5,11 +5,11 @@ final class ExitStatus {
     static final int OK = 0;
     static final int DEBUG_FEATURE_FAILED = 1;
     /** The lock to release no longer exists. */
-    static final int NOT_THERE = 1;
+    static final int LOCK_GONE = 1;
     /** A newer request of the same group replaced this one. */
     static final int REPLACED = 94;
     /** The command's time limit expired. */
-    static final int TIME_OVER = 95;
+    static final int HOLD_EXPIRED = 95;
     /** The resource does not exist, and the request could neither create it nor wait for it. */
     static final int REQUESTER_CANNOT_WAIT = 96;
 

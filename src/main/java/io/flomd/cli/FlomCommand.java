@@ -228,18 +228,16 @@ public final class FlomCommand {
                     .because("name a lock and a command, as in: flom -r /backup -- ./backup. See flom --help");
         }
         printNameHints(settings);
-        try (CancelOnShutdown cancellation =
-                        settings.leaseMillis == 0 ? null : CancelOnShutdown.begin(context, launcher);
-                FlomClient client = clients(settings).open(programOf(words), trace)) {
-            HeldLock lock = acquireIfPossible(new LockRequester(client, settings, context, trace), settings, trace);
+        UnlockedFallback fallback = settings.withoutServer == WithoutServer.RUN ? new UnlockedFallback(settings, output, trace) : null;
+        try (CancelOnShutdown cancellation = settings.leaseMillis == 0 ? null : CancelOnShutdown.begin(context, launcher);
+                FlomClient client = clients(settings).open(programOf(words), fallback == null ? trace : fallback)) {
+            LockRequester requester = new LockRequester(client, settings, context, trace);
+            HeldLock lock = fallback == null ? requester.acquire() : fallback.acquireIfPossible(requester);
             if (cancellation != null) {
                 cancellation.end();
             }
-            if (lock != null && lock.warning() != null) {
-                output.err("flom: " + lock.warning());
-            }
-            if (settings.verbose && lock != null && lock.element() != null) {
-                output.out("Locked element is '" + EscapedText.of(String.join(" ", lock.elements())) + "'");
+            if (lock != null) {
+                printGrant(lock, settings);
             }
             int status =
                     new LockedCommandRunner(lock, settings, context, launcher, trace, mark).run(words, wordsBefore);
@@ -248,39 +246,13 @@ public final class FlomCommand {
         }
     }
 
-    /**
-     * Acquires the lock. Returns null if no server is reachable and {@code --without-server=run} lets the command run
-     * without it.
-     */
-    private @Nullable HeldLock acquireIfPossible(LockRequester requester, CommandSettings settings, CommandTrace trace)
-            throws CommandFailure, InterruptedException {
-        try {
-            return requester.acquire();
-        } catch (CommandFailure failure) {
-            if (settings.withoutServer == WithoutServer.FAIL || !failure.isNoServer()) {
-                throw failure;
-            }
-            String obstacle = obstacleToRunningUnlocked(settings, trace);
-            if (obstacle != null) {
-                output.err("flom: --without-server=run does not apply, because " + obstacle);
-                throw failure;
-            }
-            output.err(failure.cause() + "; running the command without a lock");
-            return null;
+    private void printGrant(HeldLock lock, CommandSettings settings) {
+        if (lock.warning() != null) {
+            output.err("flom: " + lock.warning());
         }
-    }
-
-    private static @Nullable String obstacleToRunningUnlocked(CommandSettings settings, CommandTrace trace) {
-        if (trace.hasServerResponded()) {
-            return "a server has responded, and another client may hold the lock";
+        if (settings.verbose && lock.element() != null) {
+            output.out("Locked element is '" + EscapedText.of(String.join(" ", lock.elements())) + "'");
         }
-        for (NamedLocks.Lock lock : settings.locks) {
-            boolean hasElements = !lock.name().type().hasModes() && lock.name().type() != ResourceType.NUMERIC;
-            if (hasElements && lock.element() == null) {
-                return "only a server can assign an element of '" + lock.name() + "'";
-            }
-        }
-        return null;
     }
 
     private ClientFactory clients(CommandSettings settings) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class HostToken {
     private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9_-]{43}");
     private static final int MAX_BYTES = 64;
-    private static final Set<PosixFilePermission> OF_ITS_USER =
+    private static final Set<PosixFilePermission> OWNER_ONLY =
             Set.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
 
     private HostToken() {}
@@ -37,7 +37,7 @@ final class HostToken {
         for (Path folder : folders(context)) {
             Path file = folder.resolve("token-" + port);
             try {
-                if (isOf(listener, context.login(), file)) {
+                if (isPrivateFileOf(listener, context.login(), file)) {
                     return read(file);
                 }
             } catch (IOException | UnsupportedOperationException notForThisUser) {
@@ -66,13 +66,13 @@ final class HostToken {
      *
      * @param listener the id of the user who listens on the port; if null, the file must belong to the current user
      */
-    private static boolean isOf(@Nullable Integer listener, String login, Path file) throws IOException {
+    private static boolean isPrivateFileOf(@Nullable Integer listener, String login, Path file) throws IOException {
         PosixFileAttributes attributes =
                 Files.readAttributes(file, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
         boolean isOfUser = listener == null
                 ? attributes.owner().getName().equals(login)
                 : listener.equals(Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS));
-        return isOfUser && attributes.isRegularFile() && OF_ITS_USER.containsAll(attributes.permissions());
+        return isOfUser && attributes.isRegularFile() && OWNER_ONLY.containsAll(attributes.permissions());
     }
 
     private static @Nullable String read(Path file) throws IOException {

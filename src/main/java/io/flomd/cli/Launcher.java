@@ -55,7 +55,7 @@ final class Launcher implements Runnable, StartedCommand {
     private @Nullable ProcessTree tree;
 
     private boolean terminatesOnLoss;
-    private boolean endsInOrder;
+    private boolean runsShutdownHooks;
     private boolean lost;
     private boolean started;
     private boolean unable;
@@ -145,8 +145,8 @@ final class Launcher implements Runnable, StartedCommand {
     /**
      * Makes this JVM run its shutdown hooks, instead of halting, if the script dies before it has started the command.
      */
-    synchronized void endInOrder() {
-        endsInOrder = true;
+    synchronized void runShutdownHooks() {
+        runsShutdownHooks = true;
     }
 
     /** Returns the process id of the script, which users see as flom. */
@@ -187,11 +187,11 @@ final class Launcher implements Runnable, StartedCommand {
             throws InterruptedException, IOException {
         send("shift " + wordsBefore, StandardCharsets.US_ASCII);
         if (element != null) {
-            send("element " + onLines(element), StandardCharsets.UTF_8);
+            send("element " + encodeLines(element), StandardCharsets.UTF_8);
         }
         send("words-end", StandardCharsets.US_ASCII);
         for (Map.Entry<String, String> variable : variables.entrySet()) {
-            send("set " + variable.getKey() + " " + onLines(variable.getValue()), StandardCharsets.UTF_8);
+            send("set " + variable.getKey() + " " + encodeLines(variable.getValue()), StandardCharsets.UTF_8);
         }
         for (String difference : LauncherEnvironment.differences(script)) {
             send(difference, StandardCharsets.ISO_8859_1);
@@ -217,7 +217,7 @@ final class Launcher implements Runnable, StartedCommand {
     /**
      * Encodes a value for the line protocol: each line break starts a continuation line with the prefix {@code more}.
      */
-    static String onLines(String value) {
+    static String encodeLines(String value) {
         return value.replace("\n", "\nmore ");
     }
 
@@ -331,8 +331,8 @@ final class Launcher implements Runnable, StartedCommand {
     }
 
     private synchronized void onEnd(int last, int before) {
-        boolean lastIsOfTheSignal = before >= 0 && !isExit(state, last) && (last == 127 || isExit(state, before));
-        status = lastIsOfTheSignal ? before : last;
+        boolean lastIsFromSignal = before >= 0 && !isExit(state, last) && (last == 127 || isExit(state, before));
+        status = lastIsFromSignal ? before : last;
         signalled = status > SIGNALLED && !state.isEmpty() && !isExit(state, status);
         notifyAll();
     }
@@ -357,7 +357,7 @@ final class Launcher implements Runnable, StartedCommand {
         ProcessTree lostTree;
         boolean inOrder;
         synchronized (this) {
-            inOrder = endsInOrder;
+            inOrder = runsShutdownHooks;
             if (status >= 0) {
                 return;
             }

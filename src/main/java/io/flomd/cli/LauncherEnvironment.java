@@ -47,9 +47,9 @@ final class LauncherEnvironment {
             boolean differs = !variable.getValue().equals(actual.get(name));
             // The script's own variables are lower case. It may have overwritten one of this name, so always restore
             // it.
-            boolean mayBeOfTheScript = name.equals(name.toLowerCase(Locale.ROOT));
-            if (!isOurs(name) && (differs || mayBeOfTheScript)) {
-                lines.add("keep " + Launcher.onLines(name + "=" + variable.getValue()));
+            boolean mayBeScriptVariable = name.equals(name.toLowerCase(Locale.ROOT));
+            if (!isOurs(name) && (differs || mayBeScriptVariable)) {
+                lines.add("keep " + Launcher.encodeLines(name + "=" + variable.getValue()));
             }
         }
         for (String name : actual.keySet()) {
@@ -61,7 +61,7 @@ final class LauncherEnvironment {
     }
 
     private static boolean isOurs(String name) {
-        return OWN.contains(name) || name.equals(ProcessTree.MARK_VARIABLE) || ChildCommand.isOfLock(name);
+        return OWN.contains(name) || name.equals(ProcessTree.MARK_VARIABLE) || ChildCommand.isLockVariable(name);
     }
 
     private static Map<String, String> variables(byte[] environment) {

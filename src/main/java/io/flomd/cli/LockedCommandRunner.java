@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>This JVM is killed. The launcher script, or else a {@link KillWatcher}, terminates the command.
  * </ul>
  *
- * <p>The command's exit races with the first two. The monitor decides the race: once {@link #ended} is set, nothing is
+ * <p>The command's exit races with the first two. The monitor decides the race: once {@link #hasExited} is set, nothing is
  * terminated, and once a terminator has started, flom reports its own status instead of the command's.
  *
  * <p>Messages about termination are printed on other threads, because stderr may be a full pipe. This class is on the
@@ -52,9 +52,9 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
     private @Nullable ProcessTree tree;
     private @Nullable Terminator terminator;
     private @Nullable Thread message;
-    private boolean ended;
+    private boolean hasExited;
     private volatile boolean lossReported;
-    private volatile boolean timeOver;
+    private volatile boolean isHoldExpired;
 
     /**
      * Creates a runner.
@@ -132,15 +132,18 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
         if (!terminated && signals.hasForwarded() && !started.awaitEnd()) {
             printSurvivors();
         }
-        int terminatedStatus = timeOver ? ExitStatus.TIME_OVER : settings.status(ExitCase.LOST);
-        return terminated || hasLostLease() ? terminatedStatus : status;
+        if (terminated || hasFinishedUnprotected()) {
+            return isHoldExpired ? ExitStatus.HOLD_EXPIRED : settings.status(ExitCase.LOST);
+        }
+        return status;
     }
 
     /**
-     * Whether the lock of a lease is lost, although the command was not terminated. After a suspension of the host, the
-     * command can end before this process notices the loss.
+     * Whether the command counts as failed although it exited before flom could terminate it. This happens if the
+     * lease expires while the process or its host is suspended. {@link HeldLock#isHeld} decides whether the lock is
+     * lost; this method only decides whether that affects the exit status.
      */
-    private boolean hasLostLease() {
+    private boolean hasFinishedUnprotected() {
         return lock != null && settings.leaseMillis > 0 && settings.terminatesOnLoss() && !lock.isHeld();
     }
 
@@ -188,13 +191,13 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
 
     @Override
     public synchronized void accept(LockLoss loss) {
-        lossReported |= !ended && tree != null;
+        lossReported |= !hasExited && tree != null;
         terminate("flom: the lock on resource '" + settings.resourceName() + "' is lost: " + loss.detail() + "; "
                 + (settings.terminatesOnLoss() ? "terminating the command" : "the command goes on without it"));
     }
 
-    private synchronized void onTimeOver() {
-        timeOver = terminate("flom: resource '" + settings.resourceName()
+    private synchronized void onHoldExpired() {
+        isHoldExpired = terminate("flom: resource '" + settings.resourceName()
                 + "': the time of --hold is over; terminating the command");
     }
 
@@ -204,7 +207,7 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
      */
     private synchronized boolean terminate(String why) {
         ProcessTree known = tree;
-        if (ended || known == null || terminator != null) {
+        if (hasExited || known == null || terminator != null) {
             return false;
         }
         if (settings.terminatesOnLoss()) {
@@ -246,7 +249,7 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
             } catch (InterruptedException theCommandHasEnded) {
                 return;
             }
-            onTimeOver();
+            onHoldExpired();
         }
     }
 
@@ -259,7 +262,7 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
         Terminator started;
         Thread printed;
         synchronized (this) {
-            ended = true;
+            hasExited = true;
             started = terminator;
             printed = message;
         }

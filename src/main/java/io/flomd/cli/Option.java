@@ -61,7 +61,7 @@ abstract sealed class Option {
     final char letter;
     final OptionGroup group;
     /** Whether the original FLoM command has this option. Such options keep FLoM's lenient parsing and its messages. */
-    final boolean isOfFlom;
+    final boolean isInOriginal;
 
     final Argument argument;
     final Syntax syntax;
@@ -81,7 +81,7 @@ abstract sealed class Option {
         this.name = builder.name;
         this.letter = builder.letter;
         this.group = builder.group;
-        this.isOfFlom = builder.isOfFlom;
+        this.isInOriginal = builder.isInOriginal;
         this.argument = argument;
         this.syntax = builder.syntax;
         this.summary = summary;
@@ -181,7 +181,7 @@ abstract sealed class Option {
     static final class Builder {
         private final OptionGroup group;
         private final String name;
-        private final boolean isOfFlom;
+        private final boolean isInOriginal;
         private char letter = NO_LETTER;
         private Syntax syntax = Syntax.REQUIRED;
         private String defaultValue = "";
@@ -190,10 +190,10 @@ abstract sealed class Option {
         private List<Action> actions;
         private String formerName = "";
 
-        Builder(OptionGroup group, String name, boolean isOfFlom) {
+        Builder(OptionGroup group, String name, boolean isInOriginal) {
             this.group = group;
             this.name = name;
-            this.isOfFlom = isOfFlom;
+            this.isInOriginal = isInOriginal;
             this.actions = group.actions();
         }
 

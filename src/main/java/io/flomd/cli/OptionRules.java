@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OptionRules {
     /** Options that apply to a whole request, although people might write them after each name. */
-    private static final List<Option> OF_WHOLE_REQUEST = List.of(
+    private static final List<Option> REQUEST_WIDE = List.of(
             Options.RESOURCE_CREATE,
             Options.RESOURCE_IDLE_LIFESPAN,
             Options.RESOURCE_TIMEOUT,
@@ -125,7 +125,7 @@ final class OptionRules {
     }
 
     private static void checkWholeRequest(CommandLine line) throws CommandFailure {
-        for (Option option : OF_WHOLE_REQUEST) {
+        for (Option option : REQUEST_WIDE) {
             if (new HashSet<>(line.texts(option)).size() > 1) {
                 throw refusal(option + " applies to all locks of a request, but has several values; give it once");
             }

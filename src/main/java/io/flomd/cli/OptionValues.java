@@ -39,10 +39,9 @@ final class OptionValues extends SettingValues {
         settings.withoutServer = choice(Options.WITHOUT_SERVER, settings.withoutServer);
         settings.underKey = line.text(Options.UNDER);
         // Scripts with --daemon-lifespan=0 expect an immediate failure if there is no server.
-        settings.looksForServer =
+        settings.retriesConnection =
                 !Integer.valueOf(0).equals(line.number(Options.DAEMON_LIFESPAN)) || line.has(Options.RECONNECT_TIMEOUT);
-        boolean acquires = settings.action == Action.RUN || settings.action == Action.TAKE;
-        if (acquires && (settings.leaseMillis > 0 || hasAny(NEEDING_LEASE))) {
+        if (settings.action.acquiresLock() && (settings.leaseMillis > 0 || hasAny(NEEDING_LEASE))) {
             new LeaseOptions(settings, line).apply();
         }
         warn();
@@ -67,7 +66,7 @@ final class OptionValues extends SettingValues {
                 if (doubt != null) {
                     output.err("Warning: the name is '" + EscapedText.of(value) + "', with " + doubt);
                 }
-            } else if (value != null && option.argument == Option.Argument.TIME && !option.isOfFlom) {
+            } else if (value != null && option.argument == Option.Argument.TIME && !option.isInOriginal) {
                 warnIfBare(given.spelling(), value, output);
             }
         }
@@ -106,7 +105,7 @@ final class OptionValues extends SettingValues {
             String needed = switch (exitCase) {
                 case NO_SERVER -> "";
                 case BUSY, REPLACED ->
-                    settings.action == Action.RUN || settings.action == Action.TAKE ? "" : "a command or --take";
+                    settings.action.acquiresLock() ? "" : "a command or --take";
                 case LOST -> settings.action == Action.RUN ? "" : "a command";
                 case HELD, KEPT, FREE ->
                     settings.action == Action.SHOW && showsOnce ? "" : "--show NAME without --watch";

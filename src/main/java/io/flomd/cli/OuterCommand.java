@@ -32,8 +32,8 @@ final class OuterCommand {
         try {
             String process = Long.toString(flom);
             String parent = ProcessTree.parent(flom);
-            while (parent != null && !ProcessTree.isOf(mark, parent)) {
-                if (parent.equals(INIT) || hasGoneOn(parent, process)) {
+            while (parent != null && !ProcessTree.isMarkOf(mark, parent)) {
+                if (parent.equals(INIT) || hasStartedAnotherChild(parent, process)) {
                     return null;
                 }
                 process = parent;
@@ -45,7 +45,7 @@ final class OuterCommand {
         }
     }
 
-    private static boolean hasGoneOn(String parent, String process) throws IOException {
+    private static boolean hasStartedAnotherChild(String parent, String process) throws IOException {
         Path list = Path.of("/proc", parent, "task", parent, "children");
         // The kernel lists the children in the order in which they were started.
         List<String> children =

@@ -51,7 +51,7 @@ final class ProcessTree {
     }
 
     /** Whether the innermost mark in the given value was created by the flom process with this id. */
-    static boolean isOf(String mark, String flom) {
+    static boolean isMarkOf(String mark, String flom) {
         return mark.startsWith(flom + ".", mark.lastIndexOf(TaskName.SEPARATOR) + 1);
     }
 

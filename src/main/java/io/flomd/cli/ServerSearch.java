@@ -36,13 +36,8 @@ final class ServerSearch {
         int limit = limitMillis();
         FlomException why = missing;
         if (mayStartServer() && (!hasStarted || leftOf(limit) > 0)) {
-            if (hasStarted) {
-                // A server that is shutting down may still accept connections.
-                pause(limit);
-            }
-            hasStarted = true;
             try {
-                new ServerStarter(settings, context).start(client, missing);
+                startServer(missing, limit);
                 return;
             } catch (FlomException e) {
                 if (settings.socketName != null) {
@@ -54,26 +49,40 @@ final class ServerSearch {
         }
         if (!hasPrinted && limit > 0) {
             hasPrinted = true;
-            String resource = acquires() ? "resource '" + settings.resourceName() + "': " : "";
-            String message = EscapedText.of(String.valueOf(why.getMessage()));
-            context.output()
-                    .err("flom: " + (message.startsWith(resource) ? "" : resource) + message
-                            + "; looking for a server for " + TimeWithUnit.of(limit));
+            printSearch(why, limit);
         }
-        while (leftOf(limit) > 0) {
-            pause(limit);
+        awaitServer(why, limit);
+    }
+
+    private void startServer(FlomException missing, int limitMillis) throws InterruptedException {
+        if (hasStarted) {
+            // A server that is shutting down may still accept connections.
+            pause(limitMillis);
+        }
+        hasStarted = true;
+        new ServerStarter(settings, context).start(client, missing);
+    }
+
+    private void printSearch(FlomException why, int limitMillis) {
+        String resource = settings.action.acquiresLock() ? "resource '" + settings.resourceName() + "': " : "";
+        String message = EscapedText.of(String.valueOf(why.getMessage()));
+        context.output().err("flom: " + (message.startsWith(resource) ? "" : resource) + message
+                        + "; looking for a server for " + TimeWithUnit.of(limitMillis));
+    }
+
+    /** Retries until the client is connected. Throws the most recent failure if the time runs out. */
+    private void awaitServer(FlomException firstFailure, int limitMillis) throws InterruptedException {
+        FlomException failure = firstFailure;
+        while (leftOf(limitMillis) > 0) {
+            pause(limitMillis);
             try {
                 client.connect();
                 return;
             } catch (ServerUnavailableException stillNone) {
-                why = stillNone;
+                failure = stillNone;
             }
         }
-        throw why;
-    }
-
-    private boolean acquires() {
-        return settings.action == Action.RUN || settings.action == Action.TAKE;
+        throw failure;
     }
 
     /**
@@ -81,13 +90,13 @@ final class ServerSearch {
      * server would not know the lock.
      */
     private boolean mayStartServer() {
-        return settings.daemonLifespanMillis != 0 && acquires();
+        return settings.daemonLifespanMillis != 0 && settings.action.acquiresLock();
     }
 
     private int limitMillis() {
         // A server that flom started on a socket is not restarted by anything, so do not wait for it.
-        boolean isOwnServer = settings.socketName != null && settings.daemonLifespanMillis != 0 && !acquires();
-        if (!settings.looksForServer || isOwnServer) {
+        boolean isOwnServer = settings.socketName != null && settings.daemonLifespanMillis != 0 && !settings.action.acquiresLock();
+        if (!settings.retriesConnection || isOwnServer) {
             return 0;
         }
         int timeout = settings.resourceTimeoutMillis;

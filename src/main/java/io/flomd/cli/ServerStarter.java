@@ -50,7 +50,7 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
      * Matches environment variables that the new server must not inherit. They are meant for other services, such as a
      * Spring application, and would override its configuration or make it notify systemd.
      */
-    private static final Pattern OF_OTHERS = Pattern.compile("(FLOM|SPRING|SERVER|MANAGEMENT|LOGGING)_|NOTIFY_SOCKET$");
+    private static final Pattern FOREIGN_VARIABLES = Pattern.compile("(FLOM|SPRING|SERVER|MANAGEMENT|LOGGING)_|NOTIFY_SOCKET$");
 
     private static final int MAX_PORT = 65_535;
     private static final int START_LIMIT_SECONDS = 60;
@@ -80,16 +80,7 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
                             + " where flomd.jar is",
                     null);
         }
-        if (settings.socketName == null && settings.unicastAddress != null && !isOfThisHost(settings.unicastAddress)) {
-            throw failure("address " + settings.unicastAddress + " is not of this host", null);
-        }
-        int port = settings.unicastAddress == null ? settings.multicastPort : settings.unicastPort;
-        if (settings.socketName == null && (port < 1 || port > MAX_PORT)) {
-            throw failure("port " + port + " is not between 1 and " + MAX_PORT, null);
-        }
-        if (settings.socketName != null && !hasDirectory(settings.socketName)) {
-            throw failure("the directory of socket " + settings.socketName + " does not exist", null);
-        }
+        checkAddress();
         try (FileChannel channel = FileChannel.open(
                         file("starting"),
                         Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS),
@@ -107,6 +98,23 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
             awaitServer(client, jar);
         } catch (IOException e) {
             throw failure(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** Throws if a server on this host cannot listen at the configured address. */
+    private void checkAddress() {
+        if (settings.socketName != null) {
+            if (!hasDirectory(settings.socketName)) {
+                throw failure("the directory of socket " + settings.socketName + " does not exist", null);
+            }
+            return;
+        }
+        if (settings.unicastAddress != null && !isLocalHost(settings.unicastAddress)) {
+            throw failure("address " + settings.unicastAddress + " is not of this host", null);
+        }
+        int port = settings.unicastAddress == null ? settings.multicastPort : settings.unicastPort;
+        if (port < 1 || port > MAX_PORT) {
+            throw failure("port " + port + " is not between 1 and " + MAX_PORT, null);
         }
     }
 
@@ -191,7 +199,7 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
         words.add(jar.toString());
         words.addAll(arguments());
         ProcessBuilder builder = new ProcessBuilder(words).directory(new File("/"));
-        builder.environment().keySet().removeIf(name -> OF_OTHERS.matcher(name).lookingAt());
+        builder.environment().keySet().removeIf(name -> FOREIGN_VARIABLES.matcher(name).lookingAt());
         ProcessBuilder.Redirect log = ProcessBuilder.Redirect.DISCARD;
         if (settings.daemonTraceFile != null) {
             File file = Path.of(settings.daemonTraceFile).toFile();
@@ -274,7 +282,7 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
         return directory != null && directory.isDirectory();
     }
 
-    static boolean isOfThisHost(String host) {
+    static boolean isLocalHost(String host) {
         try {
             InetAddress address = InetAddress.getByName(host);
             return address.isAnyLocalAddress()

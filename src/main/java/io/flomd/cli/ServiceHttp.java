@@ -161,7 +161,7 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
             String token = given;
             SSLContext tls;
             try {
-                InetAddress here = given == null && asOperator ? service.ofThisHost() : null;
+                InetAddress here = given == null && asOperator ? service.localAddress() : null;
                 token = here == null ? given : HostToken.of(here, service.port(), context);
                 tls = tls(service);
                 // Bypass any proxy when using the local token file, so that the token never leaves this host.
@@ -189,7 +189,7 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
     private @Nullable SSLContext tls(ServiceUrl service) throws CommandFailure, IOException {
         // Verify the certificate if the user supplied the token. It may be meant for a remote service, to which a local
         // address is forwarded.
-        boolean isHere = service.text().startsWith("https:") && givenToken() == null && service.ofThisHost() != null;
+        boolean isHere = service.text().startsWith("https:") && givenToken() == null && service.localAddress() != null;
         return isHere ? HostTls.anyCertificate() : null;
     }
 
@@ -205,7 +205,7 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
                 urls.add("http://" + LOOPBACK + ":" + port);
             }
             for (String host : hosts()) {
-                if (ServerStarter.isOfThisHost(host)) {
+                if (ServerStarter.isLocalHost(host)) {
                     // By default the service's HTTP listens only on loopback.
                     urls.add(atDefaultPort(LOOPBACK));
                 }

@@ -60,9 +60,9 @@ record ServiceUrl(String text) {
     }
 
     @Nullable
-    InetAddress ofThisHost() throws MalformedURLException, UnknownHostException {
+    InetAddress localAddress() throws MalformedURLException, UnknownHostException {
         String host = parsed().getHost();
-        return ServerStarter.isOfThisHost(host) ? InetAddress.getByName(host) : null;
+        return ServerStarter.isLocalHost(host) ? InetAddress.getByName(host) : null;
     }
 
     /**

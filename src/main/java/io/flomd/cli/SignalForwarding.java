@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * twice. The script detects this case with its <em>guard</em>, a helper process that only such signals reach.
  */
 final class SignalForwarding implements ProcessSignals.Receiver {
-    private static final List<String> BY_THE_SCRIPT = List.of("HUP", "INT", "QUIT", "USR1", "USR2", "ALRM", "TERM");
-    private static final List<String> BY_THE_JVM = List.of("HUP", "INT", "TERM");
-    private static final List<String> OF_THE_TERMINAL = List.of("INT", "QUIT");
-    private static final List<String> ENDING = List.of("HUP", "INT", "QUIT", "TERM");
+    private static final List<String> HANDLED_BY_SCRIPT = List.of("HUP", "INT", "QUIT", "USR1", "USR2", "ALRM", "TERM");
+    private static final List<String> HANDLED_BY_JVM = List.of("HUP", "INT", "TERM");
+    private static final List<String> SENT_BY_TERMINAL = List.of("INT", "QUIT");
+    private static final List<String> TERMINATING = List.of("HUP", "INT", "QUIT", "TERM");
     private static final List<String> NEVER_IGNORED = List.of("KILL", "STOP");
     /** How long to wait for the script's guard process to report that it received the same signal. */
     private static final int GUARD_MILLIS = 200;
@@ -55,7 +55,7 @@ final class SignalForwarding implements ProcessSignals.Receiver {
     }
 
     static SignalForwarding begin(Collection<Integer> ignored, Output output, @Nullable Launcher launcher) {
-        List<String> names = launcher == null ? BY_THE_JVM : BY_THE_SCRIPT;
+        List<String> names = launcher == null ? HANDLED_BY_JVM : HANDLED_BY_SCRIPT;
         SignalForwarding forwarding = new SignalForwarding(
                 ignored, names, launcher == null ? ProcessHandle.current().pid() : launcher.script(), launcher != null);
         if (launcher == null) {
@@ -105,13 +105,13 @@ final class SignalForwarding implements ProcessSignals.Receiver {
         }
         ProcessTree tree;
         synchronized (this) {
-            forwarded |= ENDING.contains(name);
+            forwarded |= TERMINATING.contains(name);
             tree = target;
             if (tree == null) {
                 early.add(name);
                 return;
             }
-            if (isGuarded && !OF_THE_TERMINAL.contains(name)) {
+            if (isGuarded && !SENT_BY_TERMINAL.contains(name)) {
                 if (undecided.add(name)) {
                     new Decision(name, tree).begin();
                 }
@@ -166,6 +166,6 @@ final class SignalForwarding implements ProcessSignals.Receiver {
      * many programs abort without cleaning up after a second interrupt.
      */
     private void send(String name, ProcessTree tree) {
-        tree.signal(name, OF_THE_TERMINAL.contains(name) ? ProcessTree.foregroundGroup(flom) : null);
+        tree.signal(name, SENT_BY_TERMINAL.contains(name) ? ProcessTree.foregroundGroup(flom) : null);
     }
 }

@@ -19,18 +19,18 @@ final class StandardStreams {
     static void passOn(ProcessBuilder builder) {
         builder.inheritIO();
         File nowhere = new File("/dev/null");
-        if (isOfTheJvm(0)) {
+        if (isJvmFile(0)) {
             builder.redirectInput(nowhere);
         }
-        if (isOfTheJvm(1)) {
+        if (isJvmFile(1)) {
             builder.redirectOutput(ProcessBuilder.Redirect.DISCARD);
         }
-        if (isOfTheJvm(2)) {
+        if (isJvmFile(2)) {
             builder.redirectError(ProcessBuilder.Redirect.DISCARD);
         }
     }
 
-    private static boolean isOfTheJvm(int number) {
+    private static boolean isJvmFile(int number) {
         try {
             Path file = Files.readSymbolicLink(Path.of("/proc/self/fd/" + number));
             return file.startsWith(Path.of(System.getProperty("java.home")).toRealPath())

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 final class ConnectAttempt {
     private final Set<String> avoided;
     private final long remainingNanos;
-    private final Set<String> last;
-    /** Whether the attempt has moved on to the servers in {@link #last}. Used only by the connecting thread. */
-    private boolean usesLast;
+    private final Set<String> lastResort;
+    /** Whether the attempt has moved on to the servers in {@link #lastResort}. Used only by the connecting thread. */
+    private boolean usesLastResort;
 
     private final ChangeSignal changes = new ChangeSignal();
     /** The socket that is being connected. It is closed if the attempt is abandoned. */
     @GuardedBy("this")
-    private @Nullable Closeable part;
+    private @Nullable Closeable socket;
 
     @GuardedBy("this")
     private @Nullable Connection connection;
@@ -35,9 +35,9 @@ final class ConnectAttempt {
         this(Set.of(), Set.of(), Times.MAX_NANOS);
     }
 
-    private ConnectAttempt(Set<String> avoided, Set<String> last, long remainingNanos) {
+    private ConnectAttempt(Set<String> avoided, Set<String> lastResort, long remainingNanos) {
         this.avoided = Set.copyOf(avoided);
-        this.last = last;
+        this.lastResort = lastResort;
         this.remainingNanos = remainingNanos;
     }
 
@@ -45,11 +45,11 @@ final class ConnectAttempt {
      * Starts an attempt.
      *
      * @param avoided servers that must not be used, named as by {@link Transport#server}
-     * @param last servers that are tried only if no other one is reachable
+     * @param lastResort servers that are tried only if no other one is reachable
      * @param remainingNanos the remaining time of the request, which is divided among the servers
      */
-    static ConnectAttempt start(Connector connector, Set<String> avoided, Set<String> last, long remainingNanos) {
-        ConnectAttempt connectAttempt = new ConnectAttempt(avoided, last, remainingNanos);
+    static ConnectAttempt start(Connector connector, Set<String> avoided, Set<String> lastResort, long remainingNanos) {
+        ConnectAttempt connectAttempt = new ConnectAttempt(avoided, lastResort, remainingNanos);
         DaemonThread.start("flom-connector", () -> connectAttempt.open(connector));
         return connectAttempt;
     }
@@ -64,7 +64,7 @@ final class ConnectAttempt {
         }
         boolean wanted;
         synchronized (this) {
-            part = null;
+            socket = null;
             connection = made;
             failure = thrown;
             wanted = !abandoned;
@@ -112,7 +112,7 @@ final class ConnectAttempt {
     }
 
     boolean avoids(String server) {
-        return avoided.contains(server) || last.contains(server) != usesLast;
+        return avoided.contains(server) || lastResort.contains(server) != usesLastResort;
     }
 
     /** Returns the time that the request had left when the attempt started, at most {@link Times#MAX_NANOS}. */
@@ -121,9 +121,9 @@ final class ConnectAttempt {
     }
 
     /** Moves on to the servers that are tried only as a last resort. Returns false if there are none. */
-    boolean switchToLast() {
-        usesLast = !last.isEmpty();
-        return usesLast;
+    boolean switchToLastResort() {
+        usesLastResort = !lastResort.isEmpty();
+        return usesLastResort;
     }
 
     /**
@@ -131,14 +131,14 @@ final class ConnectAttempt {
      *
      * @throws IOException if the attempt is already abandoned
      */
-    void closeOnAbandon(Closeable newPart) throws IOException {
+    void closeOnAbandon(Closeable newSocket) throws IOException {
         synchronized (this) {
             if (!abandoned) {
-                part = newPart;
+                socket = newSocket;
                 return;
             }
         }
-        newPart.close();
+        newSocket.close();
         throw new IOException("the connection attempt was abandoned");
     }
 
@@ -150,8 +150,8 @@ final class ConnectAttempt {
             abandoned = true;
             unwanted = connection;
             connection = null;
-            unfinished = part;
-            part = null;
+            unfinished = socket;
+            socket = null;
         }
         changes.announce();
         if (unfinished != null) {

@@ -6,15 +6,24 @@ import io.flomd.wire.ReturnCode;
  * Describes how a connection ended.
  *
  * @param code the return code for requests that were waiting for an answer
- * @param isSentAway whether the server is shutting down and accepts no more requests
+ * @param isDraining whether the server is shutting down and accepts no more requests
  */
-record ConnectionEnd(LockLoss.Kind kind, ReturnCode code, String detail, boolean isSentAway) {
+record ConnectionEnd(LockLoss.Kind kind, ReturnCode code, String detail, boolean isDraining) {
     ConnectionEnd(LockLoss.Kind kind, ReturnCode code, String detail) {
         this(kind, code, detail, false);
     }
 
+    /** Describes a connection that is useless because its server is shutting down. */
+    static ConnectionEnd draining(String server) {
+        return new ConnectionEnd(
+                LockLoss.Kind.CLOSED_BY_SERVER,
+                ReturnCode.RECV_ERROR,
+                "server " + server + " is shutting down and accepts no more requests",
+                true);
+    }
+
     /** Whether the peer does not speak the FLoM protocol, so that retrying is pointless. */
-    boolean isForeign() {
+    boolean isProtocolError() {
         return kind == LockLoss.Kind.PROTOCOL_ERROR;
     }
 

@@ -23,7 +23,7 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
     private final ResourceName resource;
     private final ClientSettings settings;
     /** Whether the connection is reserved for this lock, so that closing it releases no other lock. */
-    private final boolean isAlone;
+    private final boolean isDedicated;
     /** Completes when a compound request loses one of its locks. Null for a plain request. */
     private final @Nullable CompletableFuture<FlomMessage.Ping> partLost;
 
@@ -31,12 +31,12 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
     private volatile @Nullable HeldLock holder;
 
     ConnectionLockHandle(
-            Connection connection, ConnectionPool pool, LockRequest request, boolean isAlone, ClientSettings settings) {
+            Connection connection, ConnectionPool pool, LockRequest request, boolean isDedicated, ClientSettings settings) {
         this.connection = connection;
         this.pool = pool;
         this.request = request;
         this.resource = request.resource();
-        this.isAlone = isAlone;
+        this.isDedicated = isDedicated;
         this.partLost = request.isCompound() ? connection.partLost() : null;
         this.settings = settings;
     }
@@ -71,7 +71,7 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
             partLost.thenAccept(notice -> lock.onLoss(lossOf(notice)));
         }
         connection.onEnd(this);
-        if (!isAlone) {
+        if (!isDedicated) {
             pool.granted(connection);
         }
     }
@@ -98,11 +98,11 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
         }
         // Reuse a dedicated connection only if no lock was lost. After a loss, the server may treat this release as an
         // error and close the connection.
-        if (isAlone && (partLost == null || !partLost.isDone())) {
+        if (isDedicated && (partLost == null || !partLost.isDone())) {
             pool.granted(connection);
         }
         if (pool.released(connection, resource)) {
-            connection.closeInOrder(settings.closeTimeout());
+            connection.closeGracefully(settings.closeTimeout());
         }
     }
 
@@ -122,7 +122,7 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
                 .toList();
         OptionAttributes options =
                 new OptionAttributes(0, null, null, null, 0, new CompoundAttributes(parts, List.of(), true));
-        ConnectionRequest asked = connection.askAside(
+        ConnectionRequest asked = connection.query(
                 new FlomMessage.LockRequest(
                         null,
                         parts.get(0).name(),

@@ -45,13 +45,13 @@ final class ConnectionPool {
 
     private final int maxIdle;
     private final int maxLocks;
-    private final UnresponsiveServers silent;
+    private final UnresponsiveServers unresponsive;
     /** Connections without a pending request, least recently used first. They may hold locks. */
     @GuardedBy("this")
     private final ArrayDeque<Connection> ready = new ArrayDeque<>();
     /** Resources that each connection holds or requests. */
     @GuardedBy("this")
-    private final Map<Connection, NavigableSet<ResourceName>> carried = new HashMap<>();
+    private final Map<Connection, NavigableSet<ResourceName>> resourcesByConnection = new HashMap<>();
     /** Connections on which the server refuses further requests until one of their locks is released. */
     @GuardedBy("this")
     private final Set<Connection> full = new HashSet<>();
@@ -63,10 +63,10 @@ final class ConnectionPool {
      * Creates an empty pool.
      *
      * @param maxIdle the maximum number of connections without locks; 0 disables reuse and sharing
-     * @param silent servers whose connections are not reused
+     * @param unresponsive servers whose connections are not reused
      */
-    ConnectionPool(int maxIdle, int maxLocks, UnresponsiveServers silent) {
-        this.silent = silent;
+    ConnectionPool(int maxIdle, int maxLocks, UnresponsiveServers unresponsive) {
+        this.unresponsive = unresponsive;
         this.maxIdle = maxIdle;
         this.maxLocks = maxLocks;
     }
@@ -74,15 +74,15 @@ final class ConnectionPool {
     /**
      * Reserves an open connection for this request. Returns null if none is suitable.
      *
-     * @param isAlone whether the request needs a connection without other locks
+     * @param isDedicated whether the request needs a connection without other locks
      */
-    synchronized @Nullable Connection take(LockRequest request, boolean isAlone) {
+    synchronized @Nullable Connection take(LockRequest request, boolean isDedicated) {
         for (Iterator<Connection> all = ready.descendingIterator(); all.hasNext(); ) {
             Connection connection = all.next();
             boolean mayServe = connection.end() == null && !full.contains(connection);
             if (mayServe
-                    && !silent.contains(connection.server())
-                    && (isAlone ? names(connection).isEmpty() : fits(request, names(connection)))) {
+                    && !unresponsive.contains(connection.server())
+                    && (isDedicated ? names(connection).isEmpty() : canShare(request, names(connection)))) {
                 all.remove();
                 names(connection).add(request.resource());
                 return connection;
@@ -93,17 +93,17 @@ final class ConnectionPool {
 
     @GuardedBy("this")
     private NavigableSet<ResourceName> names(Connection connection) {
-        NavigableSet<ResourceName> names = carried.get(connection);
+        NavigableSet<ResourceName> names = resourcesByConnection.get(connection);
         return names == null ? new TreeSet<>() : names;
     }
 
     /** Whether the request may use a connection that already holds these resources. */
-    private boolean fits(LockRequest request, NavigableSet<ResourceName> names) {
+    private boolean canShare(LockRequest request, NavigableSet<ResourceName> names) {
         if (names.isEmpty()) {
             return true;
         }
         boolean isShort = request.resource().bytesAsText().length() <= MAX_SHARED_NAME_BYTES;
-        return isShort && names.size() < maxLocks && !needsOwnConnection(request) && !meets(names, request.resource());
+        return isShort && names.size() < maxLocks && !needsOwnConnection(request) && !overlaps(names, request.resource());
     }
 
     /**
@@ -121,7 +121,7 @@ final class ConnectionPool {
      * Whether the set contains this name, an ancestor of it, or a descendant of it. A connection that requested such a
      * name could block itself.
      */
-    private static boolean meets(NavigableSet<ResourceName> names, ResourceName name) {
+    private static boolean overlaps(NavigableSet<ResourceName> names, ResourceName name) {
         if (names.contains(name)) {
             return true;
         }
@@ -142,12 +142,12 @@ final class ConnectionPool {
      * Adds a new connection as idle. One is kept even if {@code maxIdle} is 0. Returns false if the pool has enough
      * idle connections or is closed.
      */
-    synchronized boolean putFresh(Connection connection) {
+    synchronized boolean addIdle(Connection connection) {
         if (idle() >= Math.max(1, maxIdle) || !begin(connection, null)) {
             return false;
         }
         // If the connection has already failed, its listener has just removed it again.
-        if (carried.containsKey(connection)) {
+        if (resourcesByConnection.containsKey(connection)) {
             ready.addLast(connection);
         }
         return true;
@@ -162,27 +162,27 @@ final class ConnectionPool {
             return false;
         }
         Set<ResourceName> first = name == null ? Set.of() : Set.of(name);
-        carried.put(connection, new TreeSet<>(first));
+        resourcesByConnection.put(connection, new TreeSet<>(first));
         connection.onEnd(end -> remove(connection));
         return true;
     }
 
     private synchronized void remove(Connection connection) {
         ready.remove(connection);
-        carried.remove(connection);
+        resourcesByConnection.remove(connection);
         full.remove(connection);
     }
 
     /** Records that the server accepts no further requests on this connection until a lock is released. */
-    synchronized void filled(Connection connection) {
-        if (carried.containsKey(connection)) {
+    synchronized void markFull(Connection connection) {
+        if (resourcesByConnection.containsKey(connection)) {
             full.add(connection);
         }
     }
 
     /** Makes the connection available for the next request, after the pending one was granted. */
     synchronized void granted(Connection connection) {
-        if (maxIdle > 0 && connection.isFlomd() && carried.containsKey(connection)) {
+        if (maxIdle > 0 && connection.isFlomd() && resourcesByConnection.containsKey(connection)) {
             ready.addLast(connection);
         }
     }
@@ -208,7 +208,7 @@ final class ConnectionPool {
      */
     @GuardedBy("this")
     private boolean forget(Connection connection, ResourceName name, boolean isReady) {
-        NavigableSet<ResourceName> names = carried.get(connection);
+        NavigableSet<ResourceName> names = resourcesByConnection.get(connection);
         if (names == null) {
             // The connection has already failed, or another thread is closing it.
             return false;
@@ -225,9 +225,9 @@ final class ConnectionPool {
     }
 
     /** Whether any connection holds or requests this resource, an ancestor of it, or a descendant of it. */
-    synchronized boolean carries(ResourceName name) {
+    synchronized boolean holdsOrRequests(ResourceName name) {
         // Skip closed connections, which stay in the map until their listener has run.
-        return carried.entrySet().stream().anyMatch(one -> !one.getKey().isOver() && meets(one.getValue(), name));
+        return resourcesByConnection.entrySet().stream().anyMatch(one -> !one.getKey().isOver() && overlaps(one.getValue(), name));
     }
 
     /** Whether the connection carries more than one lock or request. */
@@ -249,25 +249,25 @@ final class ConnectionPool {
             }
         }
         ready.removeAll(idle);
-        carried.keySet().removeAll(idle);
+        resourcesByConnection.keySet().removeAll(idle);
         return idle;
     }
 
     synchronized List<Connection> inUse() {
-        return carried.entrySet().stream()
+        return resourcesByConnection.entrySet().stream()
                 .filter(one -> !one.getValue().isEmpty())
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
     synchronized List<Connection> connections() {
-        return new ArrayList<>(carried.keySet());
+        return new ArrayList<>(resourcesByConnection.keySet());
     }
 
     synchronized List<Connection> drain() {
         List<Connection> all = connections();
         ready.clear();
-        carried.clear();
+        resourcesByConnection.clear();
         full.clear();
         return all;
     }

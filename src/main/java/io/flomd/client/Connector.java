@@ -20,7 +20,7 @@ final class Connector {
     static final int MAX_SOCKET_PATH_BYTES = 107;
 
     /** An open transport, and the number of server addresses that were candidates for it. */
-    record Reached(Transport transport, int places) {}
+    record Reached(Transport transport, int addressCount) {}
 
     private final ClientSettings settings;
     private final ClientObserver observer;
@@ -30,7 +30,7 @@ final class Connector {
     /** The cluster node and the address of the last successful connection. Both are tried first next time. */
     private volatile int lastNode;
 
-    private volatile String lastPlace = "";
+    private volatile String lastAddress = "";
 
     Connector(ClientSettings settings, ClientObserver observer) {
         this.settings = settings;
@@ -51,7 +51,7 @@ final class Connector {
             return start(open(connectAttempt));
         } catch (FlomException noOther) {
             try {
-                if (connectAttempt.switchToLast()) {
+                if (connectAttempt.switchToLastResort()) {
                     return start(open(connectAttempt));
                 }
             } catch (FlomException e) {
@@ -62,7 +62,7 @@ final class Connector {
     }
 
     private Connection start(Reached reached) {
-        return Connection.start(reached.transport(), reached.places(), observer);
+        return Connection.start(reached.transport(), reached.addressCount(), observer);
     }
 
     /** Remembers a discovered server, so that the next connection tries it before running discovery. */
@@ -115,7 +115,7 @@ final class Connector {
             try {
                 Reached reached = openTcp(node.host(), node.port(), scope, connectAttempt, nodes.size() - 1 - i);
                 lastNode = number;
-                return new Reached(reached.transport(), reached.places() + i);
+                return new Reached(reached.transport(), reached.addressCount() + i);
             } catch (FlomException e) {
                 failures.add(e.getMessage());
                 last = e;
@@ -163,7 +163,7 @@ final class Connector {
         observer.onConnecting(place);
         TcpTransport tcp = TcpTransport.connect(address, limit, settings.keepalive(), connectAttempt);
         Transport transport = announced(tls == null ? tcp : tls.over(tcp, host, limit));
-        lastPlace = place;
+        lastAddress = place;
         return transport;
     }
 
@@ -182,10 +182,10 @@ final class Connector {
     }
 
     /** Moves the address of the last connection to the front, because a host name may resolve to several servers. */
-    private List<InetSocketAddress> lastFirst(InetSocketAddress[] places) {
-        List<InetSocketAddress> ordered = new ArrayList<>(places.length);
-        for (InetSocketAddress place : places) {
-            ordered.add(TcpTransport.text(place).equals(lastPlace) ? 0 : ordered.size(), place);
+    private List<InetSocketAddress> lastFirst(InetSocketAddress[] addresses) {
+        List<InetSocketAddress> ordered = new ArrayList<>(addresses.length);
+        for (InetSocketAddress place : addresses) {
+            ordered.add(TcpTransport.text(place).equals(lastAddress) ? 0 : ordered.size(), place);
         }
         return ordered;
     }
@@ -219,6 +219,6 @@ final class Connector {
         Reached reached = openTcp(answer.host(), answer.port(), answer.scope(), connectAttempt, 0);
         remember(answer);
         // Count one more address, because other servers may exist that answered the query later.
-        return new Reached(reached.transport(), reached.places() + 1);
+        return new Reached(reached.transport(), reached.addressCount() + 1);
     }
 }

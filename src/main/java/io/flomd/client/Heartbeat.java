@@ -50,7 +50,7 @@ final class Heartbeat implements Runnable {
     public void run() {
         for (List<Connection> all = next(); !all.isEmpty(); all = next()) {
             for (Connection connection : all) {
-                connection.sendHeartbeat(quietNanos, answerNanos, sleep.wokenNanos());
+                connection.sendHeartbeat(quietNanos, answerNanos, sleep.lastWakeNanos());
             }
         }
     }

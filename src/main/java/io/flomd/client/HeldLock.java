@@ -196,14 +196,17 @@ public final class HeldLock implements AutoCloseable {
      * {@link ClientSettings#tryTimeout}.
      */
     public boolean isHeld() {
-        if (state.isHeld() && handle.isConfirmedSince(client.wokenNanos())) {
+        if (state.isHeld() && handle.isConfirmedSince(client.lastWakeNanos())) {
             return state.isHeld();
         }
         updateLoss();
         return false;
     }
 
-    /** Records a loss that the handle already knows about but that the background threads have not reported yet. */
+    /**
+     * Records a loss that the handle already knows about but that the background threads have not reported yet. Both
+     * {@link #isHeld} and the release rely on this, so that they agree on whether the lock was lost.
+     */
     private void updateLoss() {
         LockLoss noticed = handle.noticedLoss();
         if (noticed != null) {
@@ -424,7 +427,7 @@ public final class HeldLock implements AutoCloseable {
     boolean excludes(LockRequest other) {
         for (HeldLock part : parts) {
             if (part.resource().type().hasModes()
-                    && part.isAround(other.resource())
+                    && part.isRelatedTo(other.resource())
                     && !part.mode.isCompatibleWith(other.mode())
                     && !part.state.isReleased()
                     && (part.token == null || !other.besideTokens().contains(part.token))) {
@@ -436,10 +439,10 @@ public final class HeldLock implements AutoCloseable {
 
     /** Whether any part of this lock is on the given resource, on an ancestor of it, or on a descendant of it. */
     boolean overlaps(ResourceName other) {
-        return parts.stream().anyMatch(part -> part.isAround(other));
+        return parts.stream().anyMatch(part -> part.isRelatedTo(other));
     }
 
-    private boolean isAround(ResourceName other) {
+    private boolean isRelatedTo(ResourceName other) {
         return resource().isSameOrBelow(other) || other.isSameOrBelow(resource());
     }
 

@@ -25,7 +25,7 @@ final class LeaseAcquisition {
     final @Nullable Long deadlineNanos;
 
     /** The take-over that started this request over HTTP, or null for an ordinary request. */
-    private final TakeOver.@Nullable Begun begun;
+    private final TakeOver.@Nullable Started begun;
 
     private final LeaseManager manager;
     final ClientSettings settings;
@@ -51,12 +51,12 @@ final class LeaseAcquisition {
      *
      * @param begun the take-over that started the request over HTTP, or null
      */
-    LeaseAcquisition(LockRequest request, Call call, LeaseManager manager, TakeOver.@Nullable Begun begun) {
+    LeaseAcquisition(LockRequest request, Call call, LeaseManager manager, TakeOver.@Nullable Started begun) {
         this.request = request;
         this.call = call;
         this.begun = begun;
         this.manager = manager;
-        this.settings = manager.servers.settings;
+        this.settings = manager.acquirer.settings;
         this.task = call.taskOf(request, settings);
         this.deadlineNanos = request.deadlineNanos(call.startNanos());
         if (!request.mayWait()) {
@@ -79,7 +79,7 @@ final class LeaseAcquisition {
             while (sent == null) {
                 LeaseRenewer current = manager.current();
                 renewer = current;
-                sent = current.lease.ask(this);
+                sent = current.lease.submit(this);
             }
         } catch (IllegalStateException closed) {
             fail(LockAcquirer::closedException);
@@ -94,11 +94,11 @@ final class LeaseAcquisition {
      * Returns the request number that a take-over has already used in this lease, or null if a new number is needed.
      */
     @Nullable
-    Long begunIn(ClientLease lease) {
+    Long numberIn(ClientLease lease) {
         return begun == null || begun.lease() != lease ? null : (Long) begun.number();
     }
 
-    void onAsked(LeaseLockHandle next) {
+    void onSubmitted(LeaseLockHandle next) {
         latest = next;
     }
 
@@ -132,11 +132,11 @@ final class LeaseAcquisition {
     void onChange(LeaseLockHandle from) {
         switch (from.state()) {
             case SENT -> {}
-            case QUEUED -> giveUpIfLate();
+            case QUEUED -> failIfTimedOut();
             case HELD, LOST -> decide(() -> new Grant(from, Objects.requireNonNull(from.answer())));
             case REFUSED -> fail(() -> Refusals.of(request, from.server(), Objects.requireNonNull(from.answer())));
             case FAILED -> fail(() -> Objects.requireNonNull(from.failure()).copy());
-            case DISCONNECTED -> askAgain(from);
+            case DISCONNECTED -> retry(from);
             case KEEPING, RELEASING, ENDED -> fail(() -> ended(from));
         }
     }
@@ -159,7 +159,7 @@ final class LeaseAcquisition {
     }
 
     /** Schedules a retry of the request, or fails it if it has timed out or no server is expected to accept it. */
-    private void askAgain(LeaseLockHandle ended) {
+    private void retry(LeaseLockHandle ended) {
         boolean isSearching = onOutage(settings.reconnectTimeout());
         boolean isRefused = ended.answer() != null && !ended.wasQueued();
         if (isOver(deadlineNanos)) {
@@ -172,7 +172,7 @@ final class LeaseAcquisition {
         }
     }
 
-    private void giveUpIfLate() {
+    private void failIfTimedOut() {
         LeaseLockHandle last = Objects.requireNonNull(latest);
         FlomException outage = Objects.requireNonNull(renewer).outage();
         boolean isQueued = last.state() == LeaseLockMachine.State.QUEUED;
@@ -206,11 +206,11 @@ final class LeaseAcquisition {
     }
 
     Grant await(ClientObserver observer) throws InterruptedException {
-        QueueWatch watch = new QueueWatch(request, observer, this::isQueued);
+        QueuePoller poller = new QueuePoller(request, observer, this::isQueued);
         try {
             while (!changes.await(
-                    decision::isDone, watch.ask(connection(), nextDeadlineNanos()), call.interruptible())) {
-                giveUpIfLate();
+                    decision::isDone, poller.poll(connection(), nextDeadlineNanos()), call.interruptible())) {
+                failIfTimedOut();
             }
         } catch (InterruptedException | RuntimeException | Error e) {
             cancel();
@@ -229,7 +229,7 @@ final class LeaseAcquisition {
         Long next = nextDeadlineNanos();
         if (next != null && !decision.isDone()) {
             Future<?> timer = AsyncThreads.runAfter(next - System.nanoTime(), () -> {
-                giveUpIfLate();
+                failIfTimedOut();
                 watchDeadline();
             });
             decision.thenRun(() -> timer.cancel(false));

@@ -36,7 +36,7 @@ final class LeaseLockHandle implements LockHandle {
      */
     private static final int MAX_SAFE_BYTES = 1_023;
     /** A request above {@link #MAX_SAFE_BYTES} fails after this many connections have closed without answering it. */
-    private static final int MAX_LOST_SENDINGS = 3;
+    private static final int MAX_UNANSWERED_SENDS = 3;
 
     final long number;
     final LockRequest request;
@@ -49,7 +49,7 @@ final class LeaseLockHandle implements LockHandle {
 
     /** Completes with whether the server accepted the latest extension. Null if the lock was never extended. */
     @GuardedBy("this")
-    private @Nullable CompletableFuture<Boolean> agreement;
+    private @Nullable CompletableFuture<Boolean> extension;
     /** Completes with whether the server accepted the latest downgrade. Null if the lock was never downgraded. */
     @GuardedBy("this")
     private @Nullable CompletableFuture<Boolean> downgrade;
@@ -59,7 +59,7 @@ final class LeaseLockHandle implements LockHandle {
 
     /** The number of connections that closed after the request was sent and before it was answered. */
     @GuardedBy("this")
-    private int lostSendings;
+    private int unansweredSends;
 
     @GuardedBy("this")
     private boolean rollback;
@@ -148,10 +148,10 @@ final class LeaseLockHandle implements LockHandle {
      */
     void onDisconnected() {
         synchronized (this) {
-            lostSendings += machine.onDisconnected() ? 1 : 0;
+            unansweredSends += machine.onDisconnected() ? 1 : 0;
             State state = machine.state();
             acquisition.onOutage(state == State.QUEUED ? settings.reconnectTimeout() : settings.answerTimeout());
-            Message message = lostSendings < MAX_LOST_SENDINGS ? null : machine.peekMessage(System.nanoTime());
+            Message message = unansweredSends < MAX_UNANSWERED_SENDS ? null : machine.peekMessage(System.nanoTime());
             int length = message == null ? 0 : MessageWriter.encode(onWire(message)).length;
             if (state != State.SENT || length <= MAX_SAFE_BYTES) {
                 return;
@@ -159,7 +159,7 @@ final class LeaseLockHandle implements LockHandle {
             machine.fail();
             failure = new FlomException(
                     ReturnCode.BUFFER_OVERFLOW,
-                    "resource '" + request.resource() + "': " + lostSendings + " connections ended before server "
+                    "resource '" + request.resource() + "': " + unansweredSends + " connections ended before server "
                             + server() + " answered the request, which may be too long with " + length
                             + " bytes (flom.server.max-message-bytes)");
         }
@@ -181,24 +181,7 @@ final class LeaseLockHandle implements LockHandle {
         Set<Effect> effects;
         synchronized (this) {
             effects = machine.onAnswer(received, attributes);
-            if (effects.contains(Effect.QUEUED)) {
-                acquisition.onServed();
-            }
-            if (effects.contains(Effect.LOST)) {
-                loss = lossOf(received, attributes);
-            }
-            if (effects.contains(Effect.TIME_REFUSED)) {
-                refusedTime = new FlomException(
-                        ReturnCode.INVALID_OPTION,
-                        "resource '" + request.resource() + "': server " + server()
-                                + " refused to extend or keep the lock: " + attributes.reason());
-            }
-            if (effects.contains(Effect.TIME_AGREED) || effects.contains(Effect.TIME_REFUSED)) {
-                complete(agreement, effects.contains(Effect.TIME_AGREED));
-            }
-            if (effects.contains(Effect.MODE_AGREED) || effects.contains(Effect.MODE_REFUSED)) {
-                complete(downgrade, effects.contains(Effect.MODE_AGREED));
-            }
+            applyEffects(effects, received, attributes);
         }
         if (effects.contains(Effect.LOST)) {
             reportLoss();
@@ -209,6 +192,29 @@ final class LeaseLockHandle implements LockHandle {
         acquisition.onChange(this);
     }
 
+    /** Applies those effects of an answer that must be atomic with the change of state. */
+    @GuardedBy("this")
+    private void applyEffects(Set<Effect> effects, LockAnswer received, LeaseReplyAttributes attributes) {
+        if (effects.contains(Effect.QUEUED)) {
+            acquisition.onServed();
+        }
+        if (effects.contains(Effect.LOST)) {
+            loss = lossOf(received, attributes);
+        }
+        if (effects.contains(Effect.TIME_REFUSED)) {
+            refusedTime = new FlomException(
+                    ReturnCode.INVALID_OPTION,
+                    "resource '" + request.resource() + "': server " + server()
+                            + " refused to extend or keep the lock: " + attributes.reason());
+        }
+        if (effects.contains(Effect.TIME_CONFIRMED) || effects.contains(Effect.TIME_REFUSED)) {
+            complete(extension, effects.contains(Effect.TIME_CONFIRMED));
+        }
+        if (effects.contains(Effect.MODE_CONFIRMED) || effects.contains(Effect.MODE_REFUSED)) {
+            complete(downgrade, effects.contains(Effect.MODE_CONFIRMED));
+        }
+    }
+
     private static void complete(@Nullable CompletableFuture<Boolean> result, boolean isAgreed) {
         if (result != null) {
             result.complete(isAgreed);
@@ -217,19 +223,19 @@ final class LeaseLockHandle implements LockHandle {
 
     private LockLoss lossOf(LockAnswer received, LeaseReplyAttributes attributes) {
         String name = received.compound() == null ? null : received.compound().name();
-        return attributes.state().equals("expired") ? timeOver() : Losses.of(request, server(), attributes, name);
+        return attributes.state().equals("expired") ? holdTimeExpired() : Losses.of(request, server(), attributes, name);
     }
 
-    private LockLoss timeOver() {
+    private LockLoss holdTimeExpired() {
         return new LockLoss(
                 LockLoss.Kind.CLOSED_BY_SERVER,
                 "it was held for the " + request.holdMillis() + " ms that it was asked for");
     }
 
     /** Handles the loss of the lease: a held lock is lost, and a waiting request is repeated in a new lease. */
-    void onLeaseOver(LockLoss why) {
+    void onLeaseLost(LockLoss why) {
         synchronized (this) {
-            loss = machine.onLeaseOver() ? why : loss;
+            loss = machine.onLeaseLost() ? why : loss;
         }
         reportLoss();
         acquisition.onChange(this);
@@ -241,7 +247,7 @@ final class LeaseLockHandle implements LockHandle {
             if (!machine.onTime(nowNanos)) {
                 return;
             }
-            loss = loss == null ? timeOver() : loss;
+            loss = loss == null ? holdTimeExpired() : loss;
         }
         reportLoss();
         lease.defer(() -> lease.send(this));
@@ -253,8 +259,8 @@ final class LeaseLockHandle implements LockHandle {
     }
 
     /** Discards the lock's expiry time. Returns whether the server must be asked for it again. */
-    synchronized boolean forgetEnd() {
-        return machine.forgetEnd();
+    synchronized boolean forgetExpiry() {
+        return machine.forgetExpiry();
     }
 
     /**
@@ -273,7 +279,7 @@ final class LeaseLockHandle implements LockHandle {
         }
         lock.onLoss(known);
         synchronized (this) {
-            complete(agreement, false);
+            complete(extension, false);
             complete(downgrade, true);
         }
     }
@@ -348,8 +354,8 @@ final class LeaseLockHandle implements LockHandle {
         CompletableFuture<Boolean> answer;
         synchronized (this) {
             machine.extend(time, System.nanoTime());
-            answer = agreement == null || agreement.isDone() ? new CompletableFuture<>() : agreement;
-            agreement = answer;
+            answer = extension == null || extension.isDone() ? new CompletableFuture<>() : extension;
+            extension = answer;
         }
         lease.send(this);
         if (limit.isZero()) {

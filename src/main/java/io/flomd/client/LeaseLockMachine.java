@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaseLockMachine {
     /** The expiry time of a lock that has no maximum hold time, or whose expiry time is unknown. */
-    static final long NO_END = Long.MAX_VALUE;
+    static final long NO_EXPIRY = Long.MAX_VALUE;
 
     enum State {
         /** The request was sent, or will be on the next connection. */
@@ -61,7 +61,7 @@ final class LeaseLockMachine {
         }
 
         /** Whether this is a final state, in which the client has nothing more to send. */
-        boolean isLast() {
+        boolean isTerminal() {
             return !isOpen() && !isGranted() && !isReleasing();
         }
     }
@@ -74,9 +74,9 @@ final class LeaseLockMachine {
         QUEUED,
         /** Notify the holder of the loss. */
         LOST,
-        TIME_AGREED,
+        TIME_CONFIRMED,
         TIME_REFUSED,
-        MODE_AGREED,
+        MODE_CONFIRMED,
         MODE_REFUSED
     }
 
@@ -110,7 +110,7 @@ final class LeaseLockMachine {
     private LockRequest confirmed;
 
     /** When the maximum hold time expires, as confirmed by a server. */
-    private long endNanos = NO_END;
+    private long endNanos = NO_EXPIRY;
     /** The expiry time that the application has asked for, or null if it never extended the lock. */
     private @Nullable Long wantedNanos;
     /** The end of a minimum hold time that no server has confirmed yet, or null if there is none. */
@@ -158,7 +158,7 @@ final class LeaseLockMachine {
             case SENT, QUEUED ->
                 new Message(Verb.ACQUIRE, nowNanos, wanted, request.holdMillis(), request.keepMillis());
             case HELD, LOST -> {
-                boolean isExtended = wantedNanos != null && endNanos != NO_END && endNanos - wantedNanos >= 0;
+                boolean isExtended = wantedNanos != null && endNanos != NO_EXPIRY && endNanos - wantedNanos >= 0;
                 long extensionMillis = isExtended ? 0 : millisUntil(wantedNanos, nowNanos);
                 long holdMillis = extensionMillis == 0 ? 0 : Math.max(extensionMillis, keepMillis);
                 yield new Message(Verb.UPDATE, nowNanos, wanted, holdMillis, keepMillis);
@@ -197,7 +197,7 @@ final class LeaseLockMachine {
         if (state.isGranted() && kind == LeaseAnswer.HELD && asked != null && attributes.leftMillis() > 0) {
             // Measure from when the message was sent, so that the lock expires here before it expires at the server.
             long end = asked.nanos + Times.nanosOfMillis(attributes.leftMillis());
-            endNanos = endNanos == NO_END ? end : Math.max(endNanos, end);
+            endNanos = endNanos == NO_EXPIRY ? end : Math.max(endNanos, end);
         }
         return effects;
     }
@@ -262,12 +262,12 @@ final class LeaseLockMachine {
                 yield state == State.KEEPING && keptUntilNanos == null ? sending(State.RELEASING, effects) : state;
             }
             case WAITING -> state;
-            case OTHER_REQUEST -> refuseMode(asked, effects) ? state : afterFutileMessage(asked, effects);
+            case OTHER_REQUEST -> refuseMode(asked, effects) ? state : afterUnconfirmedMessage(asked, effects);
             case BAD_VALUE -> {
                 forgetTimes(effects);
-                yield afterFutileMessage(asked, effects);
+                yield afterUnconfirmedMessage(asked, effects);
             }
-            case PART_LOST, PART_REFUSED -> afterFutileMessage(asked, effects);
+            case PART_LOST, PART_REFUSED -> afterUnconfirmedMessage(asked, effects);
             case RETIRED, ENDED -> State.ENDED;
         };
     }
@@ -276,7 +276,7 @@ final class LeaseLockMachine {
      * Returns the next state after a reply that did not confirm the message. If that message was the release, the
      * request is finished. Otherwise the release must still follow.
      */
-    private State afterFutileMessage(Message asked, Set<Effect> effects) {
+    private State afterUnconfirmedMessage(Message asked, Set<Effect> effects) {
         if (asked.verb == Verb.RELEASE) {
             return State.ENDED;
         } else if (state == State.KEEPING) {
@@ -305,12 +305,12 @@ final class LeaseLockMachine {
             return;
         }
         if (asked.request != confirmed && asked.request == wanted) {
-            effects.add(Effect.MODE_AGREED);
+            effects.add(Effect.MODE_CONFIRMED);
         }
         confirmed = asked.request;
         if (timeAskedNanos != null && asked.nanos - timeAskedNanos >= 0) {
             keptUntilNanos = null;
-            effects.add(Effect.TIME_AGREED);
+            effects.add(Effect.TIME_CONFIRMED);
         }
     }
 
@@ -342,9 +342,9 @@ final class LeaseLockMachine {
 
     /** Discards the messages that will never be answered. Returns whether the initial request was one of them. */
     boolean onDisconnected() {
-        boolean isSendingLost = state == State.SENT && !unanswered.isEmpty();
+        boolean wasUnanswered = state == State.SENT && !unanswered.isEmpty();
         unanswered.clear();
-        return isSendingLost;
+        return wasUnanswered;
     }
 
     /** Whether the request was sent before this time and has not been answered yet. */
@@ -361,9 +361,9 @@ final class LeaseLockMachine {
     }
 
     /** Handles the loss of the lease. Returns whether the lock was held, so that its holder must be notified. */
-    boolean onLeaseOver() {
+    boolean onLeaseLost() {
         boolean isLost = state == State.HELD;
-        if (!state.isLast()) {
+        if (!state.isTerminal()) {
             state = state.isOpen() ? State.DISCONNECTED : State.ENDED;
         }
         return isLost;
@@ -374,16 +374,16 @@ final class LeaseLockMachine {
      * applied an extension whose reply is still missing. Returns whether the caller must send the next message.
      */
     boolean onTime(long nowNanos) {
-        return endNanos() != NO_END && nowNanos - endNanos >= 0 && release();
+        return endNanos() != NO_EXPIRY && nowNanos - endNanos >= 0 && release();
     }
 
     long endNanos() {
-        return state.isGranted() ? endNanos : NO_END;
+        return state.isGranted() ? endNanos : NO_EXPIRY;
     }
 
     /** Discards the lock's expiry time. Returns whether the caller must send the next message to learn it again. */
-    boolean forgetEnd() {
-        endNanos = NO_END;
+    boolean forgetExpiry() {
+        endNanos = NO_EXPIRY;
         return state.isGranted() && request.holdMillis() > 0;
     }
 

@@ -13,27 +13,27 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class LeaseManager {
-    static final int MAX_GIVEN_UP = 16;
+    static final int MAX_ABANDONED = 16;
 
-    final LockAcquirer servers;
+    final LockAcquirer acquirer;
     final LeaseRpc rpc;
     final Duration ttl;
     final SleepDetector sleep;
 
     @GuardedBy("this")
-    private final Deque<String> givenUp = new ArrayDeque<>();
+    private final Deque<String> abandoned = new ArrayDeque<>();
 
     @GuardedBy("this")
     private @Nullable LeaseRenewer renewer;
 
     @GuardedBy("this")
-    private Set<LockHandle> leftLocks = Set.of();
+    private Set<LockHandle> detachedLocks = Set.of();
     /** How long the lease outlives the client: null while the client is open, and zero after an ordinary close. */
     @GuardedBy("this")
-    private @Nullable Duration left;
+    private @Nullable Duration detachTime;
 
-    LeaseManager(LockAcquirer servers, LeaseRpc rpc, Duration ttl, SleepDetector sleep) {
-        this.servers = servers;
+    LeaseManager(LockAcquirer acquirer, LeaseRpc rpc, Duration ttl, SleepDetector sleep) {
+        this.acquirer = acquirer;
         this.rpc = rpc;
         this.ttl = ttl;
         this.sleep = sleep;
@@ -45,7 +45,7 @@ final class LeaseManager {
      * @throws IllegalStateException if the client is closed
      */
     synchronized LeaseRenewer current() {
-        if (left != null) {
+        if (detachTime != null) {
             throw LockAcquirer.closedException();
         }
         LeaseRenewer present = renewer;
@@ -72,42 +72,42 @@ final class LeaseManager {
     }
 
     synchronized @Nullable Duration leaseLeft() {
-        return renewer == null ? null : renewer.lease.left(sleep.wokenNanos());
+        return renewer == null ? null : renewer.lease.left(sleep.lastWakeNanos());
     }
 
     synchronized @Nullable String secret() {
         return renewer == null || renewer.lease.isOver() ? null : renewer.lease.secret;
     }
 
-    synchronized Set<LockHandle> leftLocks() {
-        return leftLocks;
+    synchronized Set<LockHandle> detachedLocks() {
+        return detachedLocks;
     }
 
-    synchronized boolean isEnding() {
-        return left != null;
+    synchronized boolean isClosing() {
+        return detachTime != null;
     }
 
-    synchronized long leftMillis() {
-        return left == null ? 0 : Times.millis(left);
+    synchronized long detachMillis() {
+        return detachTime == null ? 0 : Times.millis(detachTime);
     }
 
     /**
      * Remembers a lease that this client has abandoned, so that it is revoked on the next connection. Until then its
      * locks block other clients.
      */
-    synchronized void giveUp(String secret) {
-        givenUp.add(secret);
-        if (givenUp.size() > MAX_GIVEN_UP) {
-            givenUp.remove();
+    synchronized void abandon(String secret) {
+        abandoned.add(secret);
+        if (abandoned.size() > MAX_ABANDONED) {
+            abandoned.remove();
         }
     }
 
-    synchronized List<String> givenUp() {
-        return List.copyOf(givenUp);
+    synchronized List<String> abandoned() {
+        return List.copyOf(abandoned);
     }
 
     synchronized void forget(String secret) {
-        givenUp.remove(secret);
+        abandoned.remove(secret);
     }
 
     /**
@@ -118,18 +118,18 @@ final class LeaseManager {
     void end(Duration time, Set<LockHandle> locks) {
         LeaseRenewer present;
         synchronized (this) {
-            if (left == null) {
-                left = time;
-                leftLocks = locks;
+            if (detachTime == null) {
+                detachTime = time;
+                detachedLocks = locks;
             }
             present = renewer;
         }
         if (present != null) {
             if (time.isZero() && !present.lease.hasUnconfirmedReleases()) {
                 // There are no releases to deliver, so abort any attempt to connect.
-                servers.close();
+                acquirer.close();
             }
-            present.awaitEnd(time.isZero() ? servers.settings.closeTimeout() : servers.settings.answerTimeout());
+            present.awaitEnd(time.isZero() ? acquirer.settings.closeTimeout() : acquirer.settings.answerTimeout());
         }
     }
 }

@@ -50,10 +50,10 @@ final class LeaseRenewer {
 
     LeaseRenewer(LeaseManager manager) {
         this.manager = manager;
-        this.settings = manager.servers.settings;
+        this.settings = manager.acquirer.settings;
         this.nodeNanos = Times.nanos(settings.nodeTimeout());
         this.rpc = manager.rpc;
-        this.lease = new ClientLease(changes, manager::giveUp);
+        this.lease = new ClientLease(changes, manager::abandon);
     }
 
     void start() {
@@ -91,25 +91,25 @@ final class LeaseRenewer {
 
     private void watchTime() {
         while (!over) {
-            long next = lease.nextEndNanos();
+            long next = lease.nextExpiryNanos();
             changes.awaitUninterruptibly(
-                    () -> over || lease.nextEndNanos() != next, next == Long.MAX_VALUE ? null : next);
+                    () -> over || lease.nextExpiryNanos() != next, next == Long.MAX_VALUE ? null : next);
             lease.onTime(System.nanoTime());
         }
     }
 
     /** Whether the lease was confirmed after the last sleep of this host. */
     private boolean isConfirmed() {
-        return lease.isConfirmedSince(manager.sleep.wokenNanos());
+        return lease.isConfirmedSince(manager.sleep.lastWakeNanos());
     }
 
     private void renewUntilEnd() {
         try {
-            while (isNeeded() || mustLeave()) {
+            while (isNeeded() || hasFinalMessage()) {
                 lease.runDeferred();
                 Connection connection = reach();
                 if (connection != null) {
-                    keep(connection);
+                    maintain(connection);
                     connection.close();
                     lease.detach();
                 }
@@ -125,12 +125,12 @@ final class LeaseRenewer {
     }
 
     private boolean isNeeded() {
-        return !lease.isOver() && !manager.isEnding();
+        return !lease.isOver() && !manager.isClosing();
     }
 
     /** Whether a closing client still needs a server, to deliver releases or to set how long the lease outlives it. */
-    private boolean mustLeave() {
-        return !lease.isOver() && !finished && (manager.leftMillis() > 0 || lease.hasUnconfirmedReleases());
+    private boolean hasFinalMessage() {
+        return !lease.isOver() && !finished && (manager.detachMillis() > 0 || lease.hasUnconfirmedReleases());
     }
 
     private static boolean isRefusal(FlomException why) {
@@ -141,7 +141,7 @@ final class LeaseRenewer {
     private @Nullable Connection reach() {
         Connection connection;
         try {
-            connection = manager.servers.open(avoided);
+            connection = manager.acquirer.open(avoided);
         } catch (FlomException noServer) {
             onNoServer(failure == null ? noServer : failure, !avoided.isEmpty());
             return null;
@@ -154,12 +154,12 @@ final class LeaseRenewer {
             if (failure == null || !isRefusal(why)) {
                 failure = why;
             }
-            if (avoided.size() >= connection.places()) {
-                onNoServer(failure, connection.places() > 1);
+            if (avoided.size() >= connection.addressCount()) {
+                onNoServer(failure, connection.addressCount() > 1);
             }
             return null;
         }
-        manager.servers.silent.onAnswer(connection.server());
+        manager.acquirer.unresponsive.onAnswer(connection.server());
         avoided.clear();
         failure = null;
         outage = null;
@@ -178,10 +178,10 @@ final class LeaseRenewer {
         outage = why;
         changes.announce();
         lease.onNoServer(why, others && !isRefusal(why) ? settings.answerTimeout() : Duration.ZERO);
-        if (!lease.isOpen() && lease.endIfUnused()) {
+        if (!lease.isOpen() && lease.closeIfUnused()) {
             return;
         }
-        changes.awaitUninterruptibly(() -> !isNeeded() && !mustLeave(), System.nanoTime() + pauseNanos);
+        changes.awaitUninterruptibly(() -> !isNeeded() && !hasFinalMessage(), System.nanoTime() + pauseNanos);
         pauseNanos = Math.min(2 * pauseNanos, Times.nanos(MAX_PAUSE));
     }
 
@@ -189,7 +189,7 @@ final class LeaseRenewer {
     private void begin(Connection connection) {
         connection.onLeaseAnswer(answer -> lease.onAnswer(connection, answer));
         connection.onEnd(end -> changes.announce());
-        for (String old : manager.givenUp()) {
+        for (String old : manager.abandoned()) {
             rpc.ask(connection, old, 0L, rpc.limit(connection));
             manager.forget(old);
         }
@@ -216,47 +216,57 @@ final class LeaseRenewer {
 
     /** Returns the timeout of a renewal: at most half of the lease's remaining time, which leaves time to fail over. */
     private Duration limit(Connection connection) {
-        long limitNanos = Math.min(Times.nanos(rpc.limit(connection)), lease.sureNanos() / 2);
+        long limitNanos = Math.min(Times.nanos(rpc.limit(connection)), lease.validNanos() / 2);
         return Duration.ofNanos(Math.max(limitNanos, Times.nanos(RequestFailover.FIRST_ANSWER_FLOOR)));
     }
 
-    private void keep(Connection connection) {
+    /** Renews the lease on this connection until the connection fails or the lease is no longer needed. */
+    private void maintain(Connection connection) {
         lease.attach(connection);
-        long renewedNanos = System.nanoTime();
-        long renewNanos = renewedNanos + intervalNanos();
-        long deferralNanos = Times.nanos(RequestFailover.FIRST_PAUSE);
+        long lastRenewalNanos = System.nanoTime();
+        long nextRenewalNanos = lastRenewalNanos + intervalNanos();
+        // Deferred tasks are retries of requests, so they run with an exponential backoff.
+        long backoffNanos = Times.nanos(RequestFailover.FIRST_PAUSE);
         while (true) {
             boolean hasDeferred = lease.hasDeferred();
-            deferralNanos = hasDeferred ? deferralNanos : Times.nanos(RequestFailover.FIRST_PAUSE);
-            long checkNanos = System.nanoTime() + (hasDeferred ? deferralNanos : Math.min(CHECK_NANOS, nodeNanos));
-            changes.awaitUninterruptibly(
-                    () -> connection.end() != null
-                            || !isNeeded()
-                            || !isConfirmed()
-                            || lease.hasDeferred() != hasDeferred,
-                    ClientLease.earlier(renewNanos, checkNanos));
+            if (!hasDeferred) {
+                backoffNanos = Times.nanos(RequestFailover.FIRST_PAUSE);
+            }
+            long checkNanos = System.nanoTime() + (hasDeferred ? backoffNanos : Math.min(CHECK_NANOS, nodeNanos));
+            awaitEvent(connection, hasDeferred, ClientLease.earlier(nextRenewalNanos, checkNanos));
             long now = System.nanoTime();
-            boolean isTime = now - renewNanos >= 0;
+            boolean isRenewalDue = now - nextRenewalNanos >= 0;
             if (connection.end() != null || lease.isOver()) {
                 return;
-            } else if (manager.isEnding() || (isTime && lease.endIfUnused())) {
+            } else if (manager.isClosing() || (isRenewalDue && lease.closeIfUnused())) {
                 finish(connection);
                 return;
             }
             if (hasDeferred && now - checkNanos >= 0) {
                 lease.runDeferred();
-                deferralNanos = Math.min(2 * deferralNanos, Times.nanos(RequestFailover.MAX_PAUSE));
+                backoffNanos = Math.min(2 * backoffNanos, Times.nanos(RequestFailover.MAX_PAUSE));
             }
-            // If a request has gone unanswered, the server may hang. Renew early to find out.
-            boolean isDoubtful = now - renewedNanos >= nodeNanos && lease.isUnansweredSince(now - nodeNanos);
-            if (isTime || isDoubtful || !isConfirmed()) {
+            if (isRenewalDue || needsEarlyRenewal(now, lastRenewalNanos)) {
                 if (!renewAll(connection)) {
                     return;
                 }
-                renewedNanos = now;
-                renewNanos = now + intervalNanos();
+                lastRenewalNanos = now;
+                nextRenewalNanos = now + intervalNanos();
             }
         }
+    }
+
+    /** Sleeps until the deadline, or until something happens that {@link #maintain} must handle. */
+    private void awaitEvent(Connection connection, boolean hadDeferred, long deadlineNanos) {
+        changes.awaitUninterruptibly(
+                () -> connection.end() != null || !isNeeded() || !isConfirmed() || lease.hasDeferred() != hadDeferred,
+                deadlineNanos);
+    }
+
+    /** Whether to test the server now, because it has left a request unanswered or this host has slept. */
+    private boolean needsEarlyRenewal(long nowNanos, long lastRenewalNanos) {
+        boolean mayHang = nowNanos - lastRenewalNanos >= nodeNanos && lease.isUnansweredSince(nowNanos - nodeNanos);
+        return mayHang || !isConfirmed();
     }
 
     /**
@@ -266,9 +276,9 @@ final class LeaseRenewer {
     private boolean renewAll(Connection connection) {
         long beginNanos = System.nanoTime();
         try {
-            if (connection.awaitTurn(limit(connection))) {
+            if (connection.awaitWritable(limit(connection))) {
                 if (!isConfirmed()) {
-                    lease.askForEnds();
+                    lease.refreshExpiries();
                 }
                 renew(connection);
                 lease.onAllConfirmed(beginNanos);
@@ -277,7 +287,7 @@ final class LeaseRenewer {
         } catch (FlomException unconfirmed) {
             // The caller fails over to another connection.
         }
-        if (connection.places() > 1) {
+        if (connection.addressCount() > 1) {
             avoided.add(connection.server());
         }
         return false;
@@ -293,23 +303,23 @@ final class LeaseRenewer {
      * so its confirmation also covers all earlier releases.
      */
     private void finish(Connection connection) {
-        long newTtl = manager.leftMillis();
+        long newTtl = manager.detachMillis();
         if (newTtl > 0) {
-            lease.withdrawAllBut(manager.leftLocks());
+            lease.withdrawAllBut(manager.detachedLocks());
         }
-        boolean hasOthers = connection.places() > 1;
+        boolean hasOthers = connection.addressCount() > 1;
         try {
             // In a cluster use only half of the timeout, so that there is time to try another node.
             rpc.ask(connection, lease.secret, newTtl, settings.closeTimeout().dividedBy(hasOthers ? 2 : 1));
             finished = true;
         } catch (FlomException unconfirmed) {
-            if (!manager.isEnding()) {
-                manager.giveUp(lease.secret);
+            if (!manager.isClosing()) {
+                manager.abandon(lease.secret);
             } else if (hasOthers) {
                 avoided.add(connection.server());
                 return;
             }
         }
-        connection.closeInOrder(settings.closeTimeout());
+        connection.closeGracefully(settings.closeTimeout());
     }
 }

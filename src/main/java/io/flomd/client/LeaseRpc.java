@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  * The request-response calls that manage leases and look up holders. Each is sent as a lock request for an invalid
  * name, so it never acquires a lock.
  */
-record LeaseRpc(ClientSettings settings, UnresponsiveServers silent) {
+record LeaseRpc(ClientSettings settings, UnresponsiveServers unresponsive) {
     /** An invalid resource name. Every server refuses a request for it without side effects. */
     static final String NO_NAME = "are-you-there";
 
     /** Returns the timeout for an answer. It is shorter if there are other servers to fail over to. */
     Duration limit(Connection connection) {
-        return connection.places() > 1 ? settings.nodeTimeout() : settings.answerTimeout();
+        return connection.addressCount() > 1 ? settings.nodeTimeout() : settings.answerTimeout();
     }
 
     /**
@@ -119,7 +119,7 @@ record LeaseRpc(ClientSettings settings, UnresponsiveServers silent) {
      * Returns a harmless request that identifies the server: only one that supports leases answers it with a lease
      * state.
      */
-    static FlomMessage.LockRequest anyone(ClientSettings settings) {
+    static FlomMessage.LockRequest probe(ClientSettings settings) {
         LeaseRequestAttributes unknown =
                 LeaseRequestAttributes.ofLease(UUID.randomUUID().toString(), null);
         return message(settings, unknown, settings.process());
@@ -129,7 +129,7 @@ record LeaseRpc(ClientSettings settings, UnresponsiveServers silent) {
     Optional<String> holder(Connection connection, LockRequest request) {
         Duration limit =
                 settings.tryTimeout().compareTo(limit(connection)) < 0 ? settings.tryTimeout() : limit(connection);
-        String holder = ask(connection, QueueWatch.question(request), limit).holder();
+        String holder = ask(connection, QueuePoller.holderQuery(request), limit).holder();
         if (holder == null) {
             throw new FlomException(
                     ReturnCode.PROTOCOL_LEVEL_MISMATCH,
@@ -149,7 +149,7 @@ record LeaseRpc(ClientSettings settings, UnresponsiveServers silent) {
         }
         LockAnswer answer = pending.answer();
         if (answer == null) {
-            silent.onSilence(connection);
+            unresponsive.onNoAnswer(connection);
             throw new FlomException(
                     ReturnCode.NETWORK_TIMEOUT,
                     "server " + connection.server() + " did not answer within " + Times.millis(limit) + " ms");

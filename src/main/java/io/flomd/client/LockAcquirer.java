@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Acquires locks for a client without a lease, and opens the connections of every client.
  *
- * <p>{@link #ask} is a retry loop. It takes a connection from the {@link ConnectionPool} or opens one, makes one
+ * <p>{@link #acquire} is a retry loop. It takes a connection from the {@link ConnectionPool} or opens one, makes one
  * attempt ({@link Acquisition}), and retries if the failure concerns the connection or the server rather than the lock.
  * {@link RequestFailover} decides which server is next and when to give up.
  *
@@ -43,7 +43,7 @@ final class LockAcquirer {
     private final Connector connector;
     private final ConnectionPool pool;
     private final Heartbeat heartbeat;
-    final UnresponsiveServers silent;
+    final UnresponsiveServers unresponsive;
 
     @GuardedBy("this")
     private final Set<Connection> active = new LinkedHashSet<>();
@@ -61,19 +61,19 @@ final class LockAcquirer {
             ClientObserver observer,
             ConnectionPool pool,
             Heartbeat heartbeat,
-            UnresponsiveServers silent) {
+            UnresponsiveServers unresponsive) {
         this.settings = settings;
         this.observer = observer;
         this.connector = new Connector(settings, observer);
         this.pool = pool;
         this.heartbeat = heartbeat;
-        this.silent = silent;
+        this.unresponsive = unresponsive;
     }
 
     /** Acquires the lock, retrying on other connections and servers until it is granted or finally refused. */
-    Grant ask(LockRequest request, Call call) throws InterruptedException {
+    Grant acquire(LockRequest request, Call call) throws InterruptedException {
         RequestFailover failover = new RequestFailover(request, settings, call);
-        Connection connection = pool.take(request, isAlone(request, call));
+        Connection connection = pool.take(request, isDedicated(request, call));
         while (true) {
             boolean isNew = connection == null;
             if (connection == null) {
@@ -86,15 +86,15 @@ final class LockAcquirer {
                     return grant;
                 }
             } catch (NoAnswerException e) {
-                failover.onSilence(connection.server(), connection.places(), System.nanoTime());
+                failover.onNoAnswer(connection.server(), connection.addressCount(), System.nanoTime());
             } catch (ConnectionEndedException e) {
                 onConnectionEnd(failover, connection, isNew, e.end());
             } catch (LockNotAcquiredException e) {
-                if (!failover.isItsOwn(e) || pool.carries(request.resource())) {
+                if (!failover.isBlockedByOwnGrant(e) || pool.holdsOrRequests(request.resource())) {
                     throw e;
                 }
-                pause(failover.pauseForItsOwn(System.nanoTime()), call);
-                next = pool.take(request, isAlone(request, call));
+                pause(failover.pauseForOwnGrant(System.nanoTime()), call);
+                next = pool.take(request, isDedicated(request, call));
             }
             connection = next;
         }
@@ -104,7 +104,7 @@ final class LockAcquirer {
      * Whether the request needs a dedicated connection, because the loss of an unrelated lock must not release its
      * locks.
      */
-    private static boolean isAlone(LockRequest request, Call call) {
+    private static boolean isDedicated(LockRequest request, Call call) {
         return request.isCompound() || call.isForSeveralLocks();
     }
 
@@ -120,15 +120,15 @@ final class LockAcquirer {
         failover.onUnanswered();
         String what = "resource '" + failover.request.resource() + "': " + end.detail();
         if (failover.isQueued()) {
-            if (end.isForeign()) {
+            if (end.isProtocolError()) {
                 throw new FlomException(end.code(), what);
             }
             String since = ", and no server took the request again within " + Times.millis(settings.reconnectTimeout())
                     + " ms";
             failover.onQueueLost(connection.server(), new FlomException(end.code(), what + since), System.nanoTime());
-        } else if (isNew || !connection.isFlomd() || end.isSentAway()) {
+        } else if (isNew || !connection.isFlomd() || end.isDraining()) {
             FlomException why = Refusals.ended(settings, connection, end, what);
-            failover.onTurnedAway(connection.server(), connection.places(), why, System.nanoTime());
+            failover.onRejected(connection.server(), connection.addressCount(), why, System.nanoTime());
         }
         // Otherwise a pooled connection has gone stale, for example after a server restart. Retry on a new one.
     }
@@ -178,12 +178,12 @@ final class LockAcquirer {
             Connection connection = open(avoided);
             try {
                 T answer = call.apply(connection);
-                connection.closeInOrder(settings.closeTimeout());
+                connection.closeGracefully(settings.closeTimeout());
                 return answer;
             } catch (FlomException e) {
                 connection.close();
                 avoided.add(connection.server());
-                if (avoided.size() >= connection.places() || System.nanoTime() - untilNanos >= 0) {
+                if (avoided.size() >= connection.addressCount() || System.nanoTime() - untilNanos >= 0) {
                     throw e;
                 }
             }
@@ -199,7 +199,7 @@ final class LockAcquirer {
             if (closed) {
                 throw closedException();
             }
-            connectAttempt = ConnectAttempt.start(connector, avoided, silent.all(), remainingNanos);
+            connectAttempt = ConnectAttempt.start(connector, avoided, unresponsive.all(), remainingNanos);
             connectAttempts.add(connectAttempt);
         }
         try {
@@ -209,7 +209,7 @@ final class LockAcquirer {
             }
             return connection;
         } catch (FlomException noServer) {
-            silent.onNoServer(noServer.getMessage());
+            unresponsive.onNoServer(noServer.getMessage());
             throw noServer;
         } finally {
             synchronized (this) {
@@ -225,38 +225,28 @@ final class LockAcquirer {
     private @Nullable Grant requestOn(Connection connection, RequestFailover failover)
             throws InterruptedException, ConnectionEndedException, NoAnswerException {
         LockRequest request = failover.request;
+        // Closing the connection withdraws the request, so it is the safe reaction to any unexpected failure.
         boolean mustClose = true;
         try {
             beginRequest(connection);
             FlomMessage.LockAnswer answer = new Acquisition(connection, failover, observer).run();
-            silent.onAnswer(connection.server());
+            unresponsive.onAnswer(connection.server());
             mustClose = false;
             return new Grant(
-                    new ConnectionLockHandle(connection, pool, request, isAlone(request, failover.call), settings),
+                    new ConnectionLockHandle(connection, pool, request, isDedicated(request, failover.call), settings),
                     answer);
         } catch (LockNotAcquiredException e) {
-            silent.onAnswer(connection.server());
+            unresponsive.onAnswer(connection.server());
             if (e.reason() == LockNotAcquiredException.Reason.TIMEOUT) {
                 mustClose = withdraw(connection, request);
                 throw e;
             }
             boolean isShared = pool.isShared(connection);
-            Scope refused = e.scope() == Scope.UNKNOWN ? guess(connection, isShared, failover) : e.scope();
-            if (isShared && (e.scope() == Scope.CONNECTION || e.scope() == Scope.SERVER)) {
-                pool.filled(connection);
-            }
-            // A server closes a connection whose first request has an invalid name (LK-210). A request that was sent
-            // on it before the reader noticed that would look as if a server had died after granting it.
-            boolean isClosing = !isShared && e.reason() == LockNotAcquiredException.Reason.INVALID_NAME;
-            mustClose = isClosing || pool.refused(connection, request.resource());
-            if (refused == Scope.SERVER) {
-                throw new ConnectionEndedException(new ConnectionEnd(
-                        LockLoss.Kind.CLOSED_BY_SERVER,
-                        ReturnCode.RECV_ERROR,
-                        "server " + connection.server() + " is shutting down and accepts no more requests",
-                        true));
-            }
-            if (refused == Scope.CONNECTION && isShared) {
+            Scope scope = e.scope() == Scope.UNKNOWN ? inferScope(connection, isShared, failover) : e.scope();
+            mustClose = returnAfterRefusal(connection, isShared, request, e);
+            if (scope == Scope.SERVER) {
+                throw new ConnectionEndedException(ConnectionEnd.draining(connection.server()));
+            } else if (scope == Scope.CONNECTION && isShared) {
                 return null;
             }
             throw e;
@@ -265,7 +255,7 @@ final class LockAcquirer {
             throw e;
         } catch (NoAnswerException e) {
             mustClose = withdraw(connection, request);
-            leave(connection);
+            avoidServer(connection);
             throw e;
         } catch (ConnectionEndedException | FlomException e) {
             if (isClosed()) {
@@ -275,14 +265,25 @@ final class LockAcquirer {
         } finally {
             endRequest(connection);
             if (mustClose) {
-                // Closing the connection also withdraws the request at the server.
                 connection.close();
             }
         }
     }
 
+    /** Returns a connection to the pool after a refusal. Returns whether the caller must close it instead. */
+    private boolean returnAfterRefusal(
+            Connection connection, boolean isShared, LockRequest request, LockNotAcquiredException refusal) {
+        if (isShared && (refusal.scope() == Scope.CONNECTION || refusal.scope() == Scope.SERVER)) {
+            pool.markFull(connection);
+        }
+        // A server closes a connection whose first request has an invalid name (LK-210). If the connection were
+        // reused before the reader noticed that, it would look as if the server had died after granting the next lock.
+        boolean isClosedByServer = !isShared && refusal.reason() == LockNotAcquiredException.Reason.INVALID_NAME;
+        return isClosedByServer || pool.refused(connection, request.resource());
+    }
+
     /** Infers the scope of a refusal from a server that does not state it, such as flomd 0.2. */
-    private static Scope guess(Connection connection, boolean isShared, RequestFailover failover) {
+    private static Scope inferScope(Connection connection, boolean isShared, RequestFailover failover) {
         if (!failover.isQueued()) {
             return isShared ? Scope.CONNECTION : Scope.REQUEST;
         } else if (!isShared) {
@@ -293,8 +294,8 @@ final class LockAcquirer {
     }
 
     /** Marks the server as unresponsive and closes its idle connections. Connections that hold locks stay open. */
-    private void leave(Connection connection) {
-        silent.onSilence(connection);
+    private void avoidServer(Connection connection) {
+        unresponsive.onNoAnswer(connection);
         for (Connection idle : pool.takeIdle(connection.server())) {
             idle.close();
         }
@@ -326,7 +327,7 @@ final class LockAcquirer {
     }
 
     /** Returns the number of pending requests and connection attempts. Used by leak tests. */
-    synchronized int underWay() {
+    synchronized int pendingCount() {
         return active.size() + connectAttempts.size();
     }
 

@@ -97,11 +97,11 @@ final class RequestFailover {
      * Returns how long the next server may take for its first answer. The remaining time is divided among the servers,
      * and the limit per server doubles with each round.
      *
-     * @param places the number of known server addresses, including this one
+     * @param addressCount the number of known server addresses, including this one
      */
-    long answerLimitNanos(int places, long nowNanos) {
+    long answerLimitNanos(int addressCount, long nowNanos) {
         long limit = Times.nanos(settings.answerTimeout());
-        if (places > 1) {
+        if (addressCount > 1) {
             int doublings = Math.min(rounds, MAX_DOUBLINGS);
             limit = Math.min(limit, Math.min(limit >> doublings, Times.nanos(settings.nodeTimeout())) << doublings);
         }
@@ -109,7 +109,7 @@ final class RequestFailover {
         if (until != null) {
             limit = Math.min(limit, Math.max(until - nowNanos, Times.nanos(FIRST_ANSWER_FLOOR)));
         }
-        long share = remainingNanos(nowNanos) / Math.max(1, places - skipped.size());
+        long share = remainingNanos(nowNanos) / Math.max(1, addressCount - skipped.size());
         return Math.min(limit, Math.max(share, Times.nanos(FIRST_ANSWER_FLOOR)));
     }
 
@@ -149,11 +149,11 @@ final class RequestFailover {
      * leader election, so with several addresses the request keeps trying. If the peer does not speak the protocol,
      * each other server is tried only once.
      *
-     * @param places as for {@link #answerLimitNanos}
+     * @param addressCount as for {@link #answerLimitNanos}
      */
-    void onTurnedAway(String server, int places, FlomException why, long nowNanos) {
+    void onRejected(String server, int addressCount, FlomException why, long nowNanos) {
         skipped.add(server);
-        boolean mayBeReady = places > 1 && !(why instanceof ProtocolMismatchException);
+        boolean mayBeReady = addressCount > 1 && !(why instanceof ProtocolMismatchException);
         note(why, mayBeReady ? answerDeadlineNanos(nowNanos) : null);
     }
 
@@ -179,7 +179,7 @@ final class RequestFailover {
      * Whether the lock seems busy only because a failed server granted it to this very request without answering. A
      * request that does not wait is then retried until its answer timeout expires.
      */
-    boolean isItsOwn(LockNotAcquiredException refusal) {
+    boolean isBlockedByOwnGrant(LockNotAcquiredException refusal) {
         String holder = refusal.holder();
         return mayBeGranted
                 && !request.mayWait()
@@ -205,12 +205,12 @@ final class RequestFailover {
     }
 
     /**
-     * Returns the pause before retrying a request that is {@linkplain #isItsOwn blocked by its own grant}.
+     * Returns the pause before retrying a request that is {@linkplain #isBlockedByOwnGrant blocked by its own grant}.
      *
      * @throws FlomException if the answer timeout has expired. This is not reported as a busy lock, because no
      *     other client holds it
      */
-    long pauseForItsOwn(long nowNanos) {
+    long pauseForOwnGrant(long nowNanos) {
         if (nowNanos - answerDeadlineNanos(nowNanos) >= 0) {
             throw new FlomException(
                     ReturnCode.NETWORK_TIMEOUT,
@@ -224,15 +224,15 @@ final class RequestFailover {
     /**
      * Handles a server that did not answer in time, and starts a new round if it was the last one.
      *
-     * @param places as for {@link #answerLimitNanos}
+     * @param addressCount as for {@link #answerLimitNanos}
      * @throws FlomException if the request must not be retried
      */
-    void onSilence(String server, int places, long nowNanos) {
+    void onNoAnswer(String server, int addressCount, long nowNanos) {
         onUnanswered();
         skipped.add(server);
         String what = "server " + server + " did not answer";
         note(timeout(what), answerDeadlineNanos(nowNanos));
-        if (skipped.size() >= places) {
+        if (skipped.size() >= addressCount) {
             beginRound(what, false, nowNanos);
         }
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class RequestRouter {
     private final FlomClient client;
     private final ClientObserver observer;
-    private final LockAcquirer requests;
+    private final LockAcquirer acquirer;
     private final @Nullable LeaseManager leaseManager;
     private final HeldLocks held;
 
@@ -23,12 +23,12 @@ final class RequestRouter {
     RequestRouter(
             FlomClient client,
             ClientObserver observer,
-            LockAcquirer requests,
+            LockAcquirer acquirer,
             @Nullable LeaseManager leaseManager,
             HeldLocks held) {
         this.client = client;
         this.observer = observer;
-        this.requests = requests;
+        this.acquirer = acquirer;
         this.leaseManager = leaseManager;
         this.held = held;
     }
@@ -109,12 +109,12 @@ final class RequestRouter {
                     request,
                     call.isForSeveralLocks(),
                     leaseManager == null
-                            ? requests.ask(request, call)
+                            ? acquirer.acquire(request, call)
                             : new LeaseAcquisition(request, call, leaseManager, null).await(observer));
         } catch (LockNotAcquiredException e) {
             boolean isOwn = e.reason() == LockNotAcquiredException.Reason.TIMEOUT
                     && request.parts().stream().anyMatch(part -> !part.hasParent() && held.overlap(part.resource()));
-            throw isOwn ? e.heldHere() : e;
+            throw isOwn ? e.heldByThisClient() : e;
         }
     }
 

@@ -30,7 +30,7 @@ record SeveralLocks(List<HeldLock> locks) implements LockHandle {
      * The maximum number of locks in one compound request. It must equal the server's limit, which is not part of the
      * client library.
      */
-    private static final int MAX_PARTS = 16;
+    static final int MAX_PARTS = 16;
     /**
      * Servers accept messages of 4,096 bytes by default. This limit leaves room for the process, lease and trace
      * attributes.

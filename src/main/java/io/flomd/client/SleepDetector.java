@@ -19,7 +19,7 @@ final class SleepDetector {
     private final long startNanos = System.nanoTime();
     private volatile long differenceMillis;
 
-    private volatile long wokenNanos = startNanos;
+    private volatile long lastWakeNanos = startNanos;
 
     SleepDetector(LongSupplier wallMillis) {
         this.wallMillis = wallMillis;
@@ -30,7 +30,7 @@ final class SleepDetector {
      * Returns when the last wake-up was detected, in {@link System#nanoTime()}. Only answers to requests that were sent
      * after this time prove that a lock is still held.
      */
-    long wokenNanos() {
+    long lastWakeNanos() {
         long now;
         long wall;
         do {
@@ -42,11 +42,11 @@ final class SleepDetector {
         long jump = difference - differenceMillis;
         if (jump > TOLERANCE_MILLIS) {
             // Write this first, so that a thread that sees the new clock difference also sees the wake-up time.
-            wokenNanos = now;
+            lastWakeNanos = now;
         }
         if (Math.abs(jump) > TOLERANCE_MILLIS) {
             differenceMillis = difference;
         }
-        return wokenNanos;
+        return lastWakeNanos;
     }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 record TakeOver(
         URI service, @Nullable String token, @Nullable SSLContext tls, LeaseManager manager) {
     /** Identifies a request that was started over HTTP, by its lease and its number in that lease. */
-    record Begun(ClientLease lease, long number) {}
+    record Started(ClientLease lease, long number) {}
 
     /**
      * Validates a take-over.
@@ -44,10 +44,10 @@ record TakeOver(
             throws InterruptedException {
         LeaseRenewer renewer = manager.current();
         renewer.awaitOpen();
-        Begun begun = new Begun(renewer.lease, renewer.lease.nextNumber());
+        Started begun = new Started(renewer.lease, renewer.lease.nextNumber());
         try {
             send("PUT", begun, "/take-over", form(request, group));
-            Call call = Call.begin(manager.servers.settings, true);
+            Call call = Call.begin(manager.acquirer.settings, true);
             return new LeaseAcquisition(request, call, manager, begun).await(observer);
         } catch (InterruptedException | RuntimeException | Error e) {
             undo(begun);
@@ -70,7 +70,7 @@ record TakeOver(
     }
 
     /** Releases the lock after a failure, because the service may have granted it even though no answer arrived. */
-    private void undo(Begun begun) {
+    private void undo(Started begun) {
         try {
             send("DELETE", begun, "", "");
         } catch (FlomException unanswered) {
@@ -79,11 +79,11 @@ record TakeOver(
         }
     }
 
-    private void send(String method, Begun begun, String action, String form) {
+    private void send(String method, Started begun, String action, String form) {
         // Strip any user and password from the URL. Java would not send them, and error messages must not show them.
         String address = service.toString().replaceFirst("//[^/]*@", "//").replaceFirst("/$", "");
         String url = address + "/api/v1/lease/locks/" + begun.number + action;
-        int limitMillis = Times.socketMillis(manager.servers.settings.tryTimeout());
+        int limitMillis = Times.socketMillis(manager.acquirer.settings.tryTimeout());
         try {
             HttpCall.Response response = new HttpCall(method, URI.create(url).toURL(), false)
                     .timeout(limitMillis)

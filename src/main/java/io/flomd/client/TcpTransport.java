@@ -134,7 +134,7 @@ record TcpTransport(
      * expects it.
      */
     @Override
-    public void endOutput() throws IOException {
+    public void shutdownOutput() throws IOException {
         socket.shutdownOutput();
     }
 

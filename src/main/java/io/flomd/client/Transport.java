@@ -14,7 +14,7 @@ interface Transport {
     void write(byte[] bytes) throws IOException;
 
     /** Shuts down the output, which the server treats as a disconnect. */
-    void endOutput() throws IOException;
+    void shutdownOutput() throws IOException;
 
     /** Closes both directions; a reading thread gets the end of the stream or an exception. */
     void close();

@@ -132,7 +132,7 @@ record UnixTransport(SocketChannel channel, Selector readable, Path path) implem
     }
 
     @Override
-    public void endOutput() throws IOException {
+    public void shutdownOutput() throws IOException {
         channel.shutdownOutput();
     }
 

@@ -20,25 +20,25 @@ final class UnresponsiveServers {
     private final Set<String> servers = new LinkedHashSet<>();
     /** Whether an outage has been reported to the observer and has not ended yet. */
     @GuardedBy("this")
-    private boolean away;
+    private boolean isOutageReported;
 
     UnresponsiveServers(ClientObserver observer) {
         this.observer = observer;
     }
 
-    void onSilence(Connection connection) {
+    void onNoAnswer(Connection connection) {
         add(connection.server());
-        if (all().size() >= connection.places()) {
+        if (all().size() >= connection.addressCount()) {
             onNoServer("server " + connection.server() + " does not answer");
         }
     }
 
     void onNoServer(@Nullable String why) {
         synchronized (this) {
-            if (away) {
+            if (isOutageReported) {
                 return;
             }
-            away = true;
+            isOutageReported = true;
         }
         observer.onServersAway(String.valueOf(why));
     }
@@ -47,8 +47,8 @@ final class UnresponsiveServers {
         boolean isBack;
         synchronized (this) {
             servers.remove(server);
-            isBack = away;
-            away = false;
+            isBack = isOutageReported;
+            isOutageReported = false;
         }
         if (isBack) {
             observer.onServerBack(server);

@@ -62,16 +62,9 @@ final class LockSelection {
         } else if (!kept.isZero()) {
             wait = wait.minus(awaitKeepTime(kept));
         }
-        List<ResourceName> missing = new ArrayList<>();
-        for (LockRequest part : request.parts()) {
-            SharedLock lock = covering(part);
-            if (lock == null) {
-                missing.add(part.resource());
-            } else if (!used.contains(lock)) {
-                used.add(lock);
-            }
-        }
+        List<ResourceName> missing = reuseCoveringLocks();
         if (request.keepMillis() > 0 && !missing.isEmpty()) {
+            // Request all names again, so that one lock carries the minimum hold time for all of them.
             used.clear();
         }
         extendHoldTimes();
@@ -81,6 +74,20 @@ final class LockSelection {
             keepCoveredNames();
         }
         return used;
+    }
+
+    /** Adds the thread's locks that cover parts of the request to {@link #used}, and returns the other names. */
+    private List<ResourceName> reuseCoveringLocks() {
+        List<ResourceName> missing = new ArrayList<>();
+        for (LockRequest part : request.parts()) {
+            SharedLock lock = covering(part);
+            if (lock == null) {
+                missing.add(part.resource());
+            } else if (!used.contains(lock)) {
+                used.add(lock);
+            }
+        }
+        return missing;
     }
 
     /**
@@ -99,7 +106,7 @@ final class LockSelection {
         SharedLock found = null;
         for (SharedLock lock : thread.locks) {
             if (lock.observed.client == client.client
-                    && (isOfCall(lock) || !isOfCall(found))
+                    && (isUsedByCall(lock) || !isUsedByCall(found))
                     && lock.held().parts().stream().anyMatch(held -> covers(held, part))
                     && lock.held().isHeld()) {
                 found = lock;
@@ -108,7 +115,7 @@ final class LockSelection {
         return found;
     }
 
-    private static boolean isOfCall(@Nullable SharedLock lock) {
+    private static boolean isUsedByCall(@Nullable SharedLock lock) {
         return lock != null && lock.call != null;
     }
 
@@ -118,14 +125,14 @@ final class LockSelection {
      */
     private void extendHoldTimes() {
         for (SharedLock lock : used) {
-            if (lock.call == null && lock.isLimited && request.holdMillis() > 0) {
+            if (lock.call == null && lock.hasHoldTime && request.holdMillis() > 0) {
                 lock.held().extend(Duration.ofMillis(request.holdMillis()));
             }
         }
     }
 
     private @Nullable List<SharedLock> acquireBeside(LockRequest missing) throws InterruptedException {
-        requireNoRemnant(missing);
+        clearPartlyLostLocks(missing);
         List<HeldLock> own = ownLocks(missing);
         boolean isUpgrade = own.stream().anyMatch(held -> blocks(held, missing));
         if (own.size() > MAX_BESIDE) {
@@ -167,7 +174,7 @@ final class LockSelection {
      * remaining parts until they are released, so the request would wait forever. If a running call uses such a lock,
      * its loss is thrown; otherwise it is released.
      */
-    private void requireNoRemnant(LockRequest asked) {
+    private void clearPartlyLostLocks(LockRequest asked) {
         for (SharedLock lock : thread.locks) {
             List<HeldLock> parts = lock.held().parts();
             if (lock.observed.client != client.client
@@ -209,11 +216,7 @@ final class LockSelection {
      */
     private void keepCoveredNames() throws InterruptedException {
         Duration time = Duration.ofMillis(request.keepMillis());
-        boolean isExact = used.stream()
-                .allMatch(lock -> lock.held().parts().stream()
-                        .allMatch(held -> request.parts().stream()
-                                .anyMatch(part ->
-                                        part.resource().equals(held.resource()) && part.mode() == held.mode())));
+        boolean isExact = used.stream().flatMap(lock -> lock.held().parts().stream()).allMatch(this::isRequested);
         SharedLock keeper = isExact ? null : tryAcquireKeeper();
         if (keeper == null) {
             // The server refuses the separate lock if an earlier call already keeps these names. In that case do not
@@ -224,7 +227,7 @@ final class LockSelection {
                             .isZero()) {
                 used.forEach(lock -> lock.held().keepFor(time));
             }
-        } else if (used.stream().allMatch(LockSelection::isOfCall)) {
+        } else if (used.stream().allMatch(LockSelection::isUsedByCall)) {
             // Hold the lock until the enclosing call returns, so that further nested calls can extend its minimum hold
             // time.
             used.stream()
@@ -235,6 +238,11 @@ final class LockSelection {
         } else {
             used.add(keeper);
         }
+    }
+
+    /** Whether the request asks for exactly this name in this mode. */
+    private boolean isRequested(HeldLock held) {
+        return request.parts().stream().anyMatch(part -> part.resource().equals(held.resource()) && part.mode() == held.mode());
     }
 
     /**

@@ -65,12 +65,12 @@ final class LockedInterceptor implements MethodInterceptor {
         ObservedClient client = client(locked);
         LockRequest request = locked.request(target, call.getArguments());
         ThreadLocks thread = ThreadLocks.ofThread();
-        List<ThreadLocks.Transaction> ofCaller = activeTransactions();
+        List<ThreadLocks.Transaction> callerTransactions = activeTransactions();
         List<ThreadLocks.SharedLock> locks = select(new LockSelection(thread, client, locked, request), request);
         if (locks == null) {
             return locked.skipped();
         }
-        try (ThreadLocks.Call running = thread.begin(client.client, request, locks, locked.onLost, ofCaller)) {
+        try (ThreadLocks.Call running = thread.begin(client.client, request, locks, locked.onLost, callerTransactions)) {
             try {
                 return awaitEnd(call.proceed());
             } finally {

@@ -36,7 +36,7 @@ final class LockedMethod {
     private static final DefaultParameterNameDiscoverer PARAMETER_NAMES = new DefaultParameterNameDiscoverer();
 
     /** Return types, other than futures and reactive types, whose work may continue after the method has returned. */
-    private static final List<String> LATE_RESULTS = List.of(
+    private static final List<String> DEFERRED_RESULTS = List.of(
             "java.util.concurrent.Callable",
             "java.util.concurrent.Flow$Publisher",
             "java.util.stream.BaseStream",
@@ -166,7 +166,7 @@ final class LockedMethod {
     private static void requireEager(Class<?> type) {
         if (Future.class.isAssignableFrom(type)
                 || ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null
-                || isAny(type, LATE_RESULTS)) {
+                || isAny(type, DEFERRED_RESULTS)) {
             throw new IllegalArgumentException("the lock would end before the work, which a " + type.getSimpleName()
                     + " does after the method has returned; lock what does the work");
         }
@@ -228,7 +228,7 @@ final class LockedMethod {
      * @throws IllegalArgumentException if the arguments result in an invalid name
      */
     LockRequest request(@Nullable Object target, @Nullable Object[] arguments) {
-        boolean needsRoot = names.stream().anyMatch(LockedName::namesRoot);
+        boolean needsRoot = names.stream().anyMatch(LockedName::usesRoot);
         Object root = needsRoot ? new Call(method, target, Arrays.asList(arguments)) : target;
         MethodBasedEvaluationContext context =
                 new MethodBasedEvaluationContext(root, method, arguments, PARAMETER_NAMES);

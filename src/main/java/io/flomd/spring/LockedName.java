@@ -52,7 +52,7 @@ final class LockedName {
         }
     }
 
-    boolean namesRoot() {
+    boolean usesRoot() {
         return template.contains("#root");
     }
 
@@ -119,7 +119,7 @@ final class LockedName {
         @Override
         public @Nullable Object convert(
                 @Nullable Object source, @Nullable TypeDescriptor sourceType, TypeDescriptor targetType) {
-            Object ordered = inOneOrder(source);
+            Object ordered = inStableOrder(source);
             Object converted = ordered == source
                     ? super.convert(source, sourceType, targetType)
                     : super.convert(ordered, TypeDescriptor.forObject(ordered), targetType);
@@ -134,7 +134,7 @@ final class LockedName {
          * Sorts the result of {@code Set.of} or {@code Map.of}. Their iteration order differs between JVMs, and so
          * would the lock name.
          */
-        private static @Nullable Object inOneOrder(@Nullable Object source) {
+        private static @Nullable Object inStableOrder(@Nullable Object source) {
             boolean isRandom =
                     source != null && source.getClass().getName().startsWith("java.util.ImmutableCollections$");
             Comparator<Object> byText = Comparator.comparing(String::valueOf);

@@ -21,11 +21,11 @@ final class LockedTransactions implements BeanPostProcessor {
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (bean instanceof ConfigurableTransactionManager manager) {
-            boolean isOfThreads = bean instanceof PlatformTransactionManager;
-            if (isOfThreads) {
+            boolean isThreadBound = bean instanceof PlatformTransactionManager;
+            if (isThreadBound) {
                 managers.incrementAndGet();
             }
-            Listener listener = new Listener(isOfThreads);
+            Listener listener = new Listener(isThreadBound);
             try {
                 manager.addListener(listener);
             } catch (UnsupportedOperationException immutable) {
@@ -38,10 +38,10 @@ final class LockedTransactions implements BeanPostProcessor {
     }
 
     private final class Listener implements TransactionExecutionListener {
-        private final boolean isOfThreads;
+        private final boolean isThreadBound;
 
-        Listener(boolean isOfThreads) {
-            this.isOfThreads = isOfThreads;
+        Listener(boolean isThreadBound) {
+            this.isThreadBound = isThreadBound;
         }
 
         /**
@@ -50,7 +50,7 @@ final class LockedTransactions implements BeanPostProcessor {
          */
         @Override
         public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
-            if (failure == null && isOfThreads && managers.get() > 1 && transaction.isNewTransaction()) {
+            if (failure == null && isThreadBound && managers.get() > 1 && transaction.isNewTransaction()) {
                 TransactionWatch.onBegin();
             }
         }

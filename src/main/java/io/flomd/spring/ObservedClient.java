@@ -167,20 +167,20 @@ final class ObservedClient {
     }
 
     /** Acquires a lock and keeps retrying during a server outage, without a timeout. */
-    ObservedLock acquirePatiently(LockRequest request) throws InterruptedException {
-        return acquirePatiently(request, true);
+    ObservedLock acquireWithRetry(LockRequest request) throws InterruptedException {
+        return acquireWithRetry(request, true);
     }
 
-    /** Like {@link #acquirePatiently}, but keeps waiting if the thread is interrupted. */
-    ObservedLock acquirePatientlyUninterruptibly(LockRequest request) {
+    /** Like {@link #acquireWithRetry}, but keeps waiting if the thread is interrupted. */
+    ObservedLock acquireWithRetryUninterruptibly(LockRequest request) {
         try {
-            return acquirePatiently(request, false);
+            return acquireWithRetry(request, false);
         } catch (InterruptedException e) {
             throw new IllegalStateException("the wait cannot be interrupted", e);
         }
     }
 
-    private ObservedLock acquirePatiently(LockRequest request, boolean interruptible) throws InterruptedException {
+    private ObservedLock acquireWithRetry(LockRequest request, boolean interruptible) throws InterruptedException {
         boolean wasInterrupted = false;
         try {
             for (boolean isFirst = true; true; isFirst = false) {

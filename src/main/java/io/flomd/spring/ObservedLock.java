@@ -46,7 +46,7 @@ final class ObservedLock {
     }
 
     /**
-     * Arranges for the holding thread to be interrupted if the lock is lost, until {@link #endInterrupts} is called.
+     * Arranges for the holding thread to be interrupted if the lock is lost, until {@link #stopInterrupting} is called.
      */
     void interruptHolderOnLoss() {
         boolean isFirst;
@@ -71,7 +71,7 @@ final class ObservedLock {
      * Stops interrupting the holder, and clears any interrupt that a loss has caused. It must be called by the holding
      * thread. The release reports the loss anyway, and a late interrupt would hit unrelated work.
      */
-    synchronized void endInterrupts() {
+    synchronized void stopInterrupting() {
         interruptsHolder = false;
         if (hasInterruptedHolder) {
             hasInterruptedHolder = false;
@@ -91,7 +91,7 @@ final class ObservedLock {
 
     /** Releases the lock; does nothing if that was done before. */
     void release() {
-        endInterrupts();
+        stopInterrupting();
         if (isReleased.getAndSet(true)) {
             return;
         }

@@ -81,7 +81,7 @@ class RegistryLock implements Lock {
     /** Like {@link #lock()}, but the lock expires after the time to live, unless that is null. */
     public void lock(@Nullable Duration ttl) {
         if (!lockAgainOrThrow(ttl)) {
-            hold(client.acquirePatientlyUninterruptibly(requestWith(ttl)), ttl);
+            hold(client.acquireWithRetryUninterruptibly(requestWith(ttl)), ttl);
         }
     }
 
@@ -89,7 +89,7 @@ class RegistryLock implements Lock {
     public void lockInterruptibly() throws InterruptedException {
         throwIfInterrupted();
         if (!lockAgainOrThrow(null)) {
-            hold(client.acquirePatiently(request), null);
+            hold(client.acquireWithRetry(request), null);
         }
     }
 

@@ -41,7 +41,7 @@ final class ThreadLocks {
     static final class SharedLock {
         final ObservedLock observed;
         /** Whether the lock has a maximum hold time. */
-        final boolean isLimited;
+        final boolean hasHoldTime;
         /** The outermost running call that uses the lock; null if only transactions do. */
         @Nullable
         Call call;
@@ -49,10 +49,10 @@ final class ThreadLocks {
         private final ThreadLocks thread;
         private int transactions;
 
-        SharedLock(ThreadLocks thread, ObservedLock observed, boolean isLimited) {
+        SharedLock(ThreadLocks thread, ObservedLock observed, boolean hasHoldTime) {
             this.thread = thread;
             this.observed = observed;
-            this.isLimited = isLimited;
+            this.hasHoldTime = hasHoldTime;
         }
 
         HeldLock held() {
@@ -69,17 +69,17 @@ final class ThreadLocks {
         /** Transactions of the caller that were suspended while the method ran. */
         private final List<Transaction> suspended = new ArrayList<>(0);
 
-        private final List<Transaction> ofCaller;
+        private final List<Transaction> callerTransactions;
 
         private final FlomClient client;
         private final LockRequest request;
         private final long beginNanos = System.nanoTime();
 
-        private Call(FlomClient client, LockRequest request, List<SharedLock> used, List<Transaction> ofCaller) {
+        private Call(FlomClient client, LockRequest request, List<SharedLock> used, List<Transaction> callerTransactions) {
             this.client = client;
             this.request = request;
             this.used = used;
-            this.ofCaller = ofCaller;
+            this.callerTransactions = callerTransactions;
         }
 
         List<SharedLock> used() {
@@ -98,7 +98,7 @@ final class ThreadLocks {
          */
         void onMethodStart(List<Transaction> active) {
             suspended.clear();
-            ofCaller.stream().filter(one -> !active.contains(one)).forEach(suspended::add);
+            callerTransactions.stream().filter(one -> !active.contains(one)).forEach(suspended::add);
             active.forEach(transaction -> transaction.use(used));
         }
 
@@ -127,7 +127,7 @@ final class ThreadLocks {
             RuntimeException failure = null;
             for (SharedLock lock : owned) {
                 lock.call = null;
-                lock.observed.endInterrupts();
+                lock.observed.stopInterrupting();
                 try {
                     releaseIfUnused(lock);
                 } catch (RuntimeException e) {
@@ -214,15 +214,15 @@ final class ThreadLocks {
     /**
      * Registers a call whose locks have been obtained.
      *
-     * @param ofCaller the transactions that are active in the caller
+     * @param callerTransactions the transactions that are active in the caller
      */
     Call begin(
             FlomClient client,
             LockRequest request,
             List<SharedLock> used,
             Locked.OnLost onLost,
-            List<Transaction> ofCaller) {
-        Call call = new Call(client, request, used, ofCaller);
+            List<Transaction> callerTransactions) {
+        Call call = new Call(client, request, used, callerTransactions);
         calls.add(call);
         OF_THREAD.set(this);
         for (SharedLock lock : used) {

@@ -201,7 +201,7 @@ class ClientTlsTest {
             Connector.Reached reached = connector.openFirst("127.0.0.1", 1, addresses, new ConnectAttempt(), 0);
             assertThat(reached.transport().server())
                     .endsWith(":" + server.address().getPort());
-            assertThat(reached.places()).isEqualTo(2);
+            assertThat(reached.addressCount()).isEqualTo(2);
             reached.transport().close();
             List<InetSocketAddress> none = List.of(plain.address(), plain.address());
             assertThatThrownBy(() -> connector.openFirst("127.0.0.1", 1, none, new ConnectAttempt(), 0))

@@ -31,54 +31,54 @@ class LeaseLockMachineTest {
      * state and the effects. The last states are missing, because nothing changes them.
      */
     private static final String TRANSITIONS = """
-            SENT      | HELD          | HELD                        | HELD
-            SENT      | WAITING       | QUEUED QUEUED               | QUEUED QUEUED
-            SENT      | BAD_VALUE     | REFUSED                     | REFUSED
-            SENT      | OTHER_REQUEST | REFUSED                     | REFUSED
-            SENT      | RETIRED       | DISCONNECTED                | DISCONNECTED
-            SENT      | PART_LOST     | RELEASING SEND              | RELEASING SEND
-            SENT      | PART_REFUSED  | REFUSED                     | REFUSED
-            SENT      | ENDED         | REFUSED                     | REFUSED
-            QUEUED    | HELD          | HELD                        | HELD
-            QUEUED    | WAITING       | QUEUED QUEUED               | QUEUED QUEUED
-            QUEUED    | BAD_VALUE     | REFUSED                     | REFUSED
-            QUEUED    | OTHER_REQUEST | REFUSED                     | REFUSED
-            QUEUED    | RETIRED       | DISCONNECTED                | DISCONNECTED
-            QUEUED    | PART_LOST     | RELEASING SEND              | RELEASING SEND
-            QUEUED    | PART_REFUSED  | REFUSED                     | REFUSED
-            QUEUED    | ENDED         | REFUSED                     | REFUSED
-            HELD      | HELD          | HELD                        | HELD
-            HELD      | WAITING       | RELEASING SEND LOST         | RELEASING SEND LOST
-            HELD      | BAD_VALUE     | HELD TIME_REFUSED           | HELD TIME_REFUSED
-            HELD      | OTHER_REQUEST | ENDED LOST                  | ENDED LOST
-            HELD      | RETIRED       | ENDED LOST                  | ENDED LOST
-            HELD      | PART_LOST     | LOST LOST                   | LOST LOST
-            HELD      | PART_REFUSED  | LOST LOST                   | LOST LOST
-            HELD      | ENDED         | ENDED LOST                  | ENDED LOST
-            LOST      | HELD          | LOST                        | LOST
-            LOST      | WAITING       | RELEASING SEND              | RELEASING SEND
-            LOST      | BAD_VALUE     | LOST TIME_REFUSED           | LOST TIME_REFUSED
-            LOST      | OTHER_REQUEST | ENDED                       | ENDED
-            LOST      | RETIRED       | ENDED                       | ENDED
-            LOST      | PART_LOST     | LOST                        | LOST
-            LOST      | PART_REFUSED  | LOST                        | LOST
-            LOST      | ENDED         | ENDED                       | ENDED
-            KEEPING   | HELD          | RELEASING SEND TIME_AGREED  | KEEPING
-            KEEPING   | WAITING       | KEEPING                     | KEEPING
-            KEEPING   | BAD_VALUE     | RELEASING SEND TIME_REFUSED | KEEPING
-            KEEPING   | OTHER_REQUEST | RELEASING SEND              | KEEPING
-            KEEPING   | RETIRED       | ENDED                       | KEEPING
-            KEEPING   | PART_LOST     | RELEASING SEND              | KEEPING
-            KEEPING   | PART_REFUSED  | RELEASING SEND              | KEEPING
-            KEEPING   | ENDED         | ENDED                       | KEEPING
-            RELEASING | HELD          | RELEASING                   | RELEASING
-            RELEASING | WAITING       | RELEASING                   | RELEASING
-            RELEASING | BAD_VALUE     | ENDED TIME_REFUSED          | RELEASING
-            RELEASING | OTHER_REQUEST | ENDED                       | RELEASING
-            RELEASING | RETIRED       | ENDED                       | RELEASING
-            RELEASING | PART_LOST     | ENDED                       | RELEASING
-            RELEASING | PART_REFUSED  | ENDED                       | RELEASING
-            RELEASING | ENDED         | ENDED                       | RELEASING
+            SENT      | HELD          | HELD                          | HELD
+            SENT      | WAITING       | QUEUED QUEUED                 | QUEUED QUEUED
+            SENT      | BAD_VALUE     | REFUSED                       | REFUSED
+            SENT      | OTHER_REQUEST | REFUSED                       | REFUSED
+            SENT      | RETIRED       | DISCONNECTED                  | DISCONNECTED
+            SENT      | PART_LOST     | RELEASING SEND                | RELEASING SEND
+            SENT      | PART_REFUSED  | REFUSED                       | REFUSED
+            SENT      | ENDED         | REFUSED                       | REFUSED
+            QUEUED    | HELD          | HELD                          | HELD
+            QUEUED    | WAITING       | QUEUED QUEUED                 | QUEUED QUEUED
+            QUEUED    | BAD_VALUE     | REFUSED                       | REFUSED
+            QUEUED    | OTHER_REQUEST | REFUSED                       | REFUSED
+            QUEUED    | RETIRED       | DISCONNECTED                  | DISCONNECTED
+            QUEUED    | PART_LOST     | RELEASING SEND                | RELEASING SEND
+            QUEUED    | PART_REFUSED  | REFUSED                       | REFUSED
+            QUEUED    | ENDED         | REFUSED                       | REFUSED
+            HELD      | HELD          | HELD                          | HELD
+            HELD      | WAITING       | RELEASING SEND LOST           | RELEASING SEND LOST
+            HELD      | BAD_VALUE     | HELD TIME_REFUSED             | HELD TIME_REFUSED
+            HELD      | OTHER_REQUEST | ENDED LOST                    | ENDED LOST
+            HELD      | RETIRED       | ENDED LOST                    | ENDED LOST
+            HELD      | PART_LOST     | LOST LOST                     | LOST LOST
+            HELD      | PART_REFUSED  | LOST LOST                     | LOST LOST
+            HELD      | ENDED         | ENDED LOST                    | ENDED LOST
+            LOST      | HELD          | LOST                          | LOST
+            LOST      | WAITING       | RELEASING SEND                | RELEASING SEND
+            LOST      | BAD_VALUE     | LOST TIME_REFUSED             | LOST TIME_REFUSED
+            LOST      | OTHER_REQUEST | ENDED                         | ENDED
+            LOST      | RETIRED       | ENDED                         | ENDED
+            LOST      | PART_LOST     | LOST                          | LOST
+            LOST      | PART_REFUSED  | LOST                          | LOST
+            LOST      | ENDED         | ENDED                         | ENDED
+            KEEPING   | HELD          | RELEASING SEND TIME_CONFIRMED | KEEPING
+            KEEPING   | WAITING       | KEEPING                       | KEEPING
+            KEEPING   | BAD_VALUE     | RELEASING SEND TIME_REFUSED   | KEEPING
+            KEEPING   | OTHER_REQUEST | RELEASING SEND                | KEEPING
+            KEEPING   | RETIRED       | ENDED                         | KEEPING
+            KEEPING   | PART_LOST     | RELEASING SEND                | KEEPING
+            KEEPING   | PART_REFUSED  | RELEASING SEND                | KEEPING
+            KEEPING   | ENDED         | ENDED                         | KEEPING
+            RELEASING | HELD          | RELEASING                     | RELEASING
+            RELEASING | WAITING       | RELEASING                     | RELEASING
+            RELEASING | BAD_VALUE     | ENDED TIME_REFUSED            | RELEASING
+            RELEASING | OTHER_REQUEST | ENDED                         | RELEASING
+            RELEASING | RETIRED       | ENDED                         | RELEASING
+            RELEASING | PART_LOST     | ENDED                         | RELEASING
+            RELEASING | PART_REFUSED  | ENDED                         | RELEASING
+            RELEASING | ENDED         | ENDED                         | RELEASING
             """;
 
     private LeaseLockMachine machine = new LeaseLockMachine(COMPOUND);
@@ -151,11 +151,11 @@ class LeaseLockMachineTest {
         for (State state : State.values()) {
             for (LeaseAnswer answer : LeaseAnswer.values()) {
                 reach(state, COMPOUND);
-                assertThat(machine.nextMessage(++now) == null).isEqualTo(state.isLast());
+                assertThat(machine.nextMessage(++now) == null).isEqualTo(state.isTerminal());
                 String ofReply = result(reply(answer));
                 reach(state, COMPOUND);
                 String ofNotification = result(notification(answer));
-                if (state.isLast()) {
+                if (state.isTerminal()) {
                     assertThat(List.of(ofReply, ofNotification)).containsOnly(state.name());
                 } else {
                     rows.add(state + " | " + answer + " | " + ofReply + " | " + ofNotification);
@@ -171,9 +171,9 @@ class LeaseLockMachineTest {
     @EnumSource(State.class)
     void theEndOfTheLeaseEndsEachStateAndOnlyAHolderLoses(State state) {
         reach(state, COMPOUND);
-        assertThat(machine.onLeaseOver()).isEqualTo(state == State.HELD);
+        assertThat(machine.onLeaseLost()).isEqualTo(state == State.HELD);
         assertThat(machine.state())
-                .isEqualTo(state.isLast() ? state : state.isOpen() ? State.DISCONNECTED : State.ENDED);
+                .isEqualTo(state.isTerminal() ? state : state.isOpen() ? State.DISCONNECTED : State.ENDED);
     }
 
     @ParameterizedTest
@@ -182,7 +182,7 @@ class LeaseLockMachineTest {
         reach(state, COMPOUND);
         assertThat(machine.release()).isEqualTo(state.isOpen() || state.isGranted());
         assertThat(machine.release()).isFalse();
-        assertThat(machine.state().isReleasing()).isNotEqualTo(state.isLast());
+        assertThat(machine.state().isReleasing()).isNotEqualTo(state.isTerminal());
     }
 
     @Test
@@ -242,7 +242,7 @@ class LeaseLockMachineTest {
         machine.extend(MINUTE, ++now);
         assertThat(send().holdMillis()).isPositive();
         assertThat(reply(LeaseAnswer.HELD)).isEmpty();
-        assertThat(reply(LeaseAnswer.HELD)).containsExactly(Effect.TIME_AGREED);
+        assertThat(reply(LeaseAnswer.HELD)).containsExactly(Effect.TIME_CONFIRMED);
     }
 
     @Test
@@ -263,7 +263,7 @@ class LeaseLockMachineTest {
         assertThat(reply(LeaseAnswer.HELD)).isEmpty();
         machine.onDisconnected();
         assertThat(send().request().mode()).isEqualTo(LockMode.PR);
-        assertThat(result(reply(LeaseAnswer.HELD))).isEqualTo("HELD MODE_AGREED");
+        assertThat(result(reply(LeaseAnswer.HELD))).isEqualTo("HELD MODE_CONFIRMED");
     }
 
     @ParameterizedTest

@@ -54,20 +54,20 @@ class RequestFailoverTest {
         "3, 9003, 3000",
         "1, 30000, 20000"
     })
-    void oneOfSeveralServersHasItsShareOfTheTime(int places, long limitMillis, long expectedMillis) {
+    void oneOfSeveralServersHasItsShareOfTheTime(int addressCount, long limitMillis, long expectedMillis) {
         LockRequest request =
                 limitMillis < 0 ? REQUEST.waitingForever() : REQUEST.waitingAtMost(Duration.ofMillis(limitMillis));
-        assertThat(sent(request).answerLimitNanos(places, BEGIN))
+        assertThat(sent(request).answerLimitNanos(addressCount, BEGIN))
                 .isEqualTo(Duration.ofMillis(expectedMillis).toNanos());
     }
 
     @Test
     void serversThatAreAllSlowHaveTwiceTheTimeInTheNextRound() {
         RequestFailover failover = sent(REQUEST);
-        failover.onSilence("a", 2, BEGIN + seconds(3));
+        failover.onNoAnswer("a", 2, BEGIN + seconds(3));
         assertThat(failover.skipped()).containsExactly("a");
         assertThat(failover.answerLimitNanos(2, BEGIN + seconds(3))).isEqualTo(seconds(3));
-        failover.onSilence("b", 2, BEGIN + seconds(6));
+        failover.onNoAnswer("b", 2, BEGIN + seconds(6));
         assertThat(failover.skipped()).isEmpty();
         assertThat(failover.answerLimitNanos(2, BEGIN + seconds(6))).isEqualTo(seconds(6));
     }
@@ -75,8 +75,8 @@ class RequestFailoverTest {
     @Test
     void noServerIsAskedWhenNoneHasAnsweredForTheWholeTime() {
         RequestFailover failover = sent(REQUEST.notWaiting());
-        failover.onSilence("a", 1, BEGIN + seconds(6) - 1);
-        assertThatThrownBy(() -> failover.onSilence("a", 1, BEGIN + seconds(6)))
+        failover.onNoAnswer("a", 1, BEGIN + seconds(6) - 1);
+        assertThatThrownBy(() -> failover.onNoAnswer("a", 1, BEGIN + seconds(6)))
                 .isInstanceOfSatisfying(
                         FlomException.class, e -> assertThat(e.code()).isEqualTo(ReturnCode.NETWORK_TIMEOUT))
                 .hasMessageContaining("server a did not answer within 6000 ms");
@@ -103,7 +103,7 @@ class RequestFailoverTest {
         RequestFailover failover = new RequestFailover(REQUEST.waitingAtMost(Duration.ofSeconds(15)), settings, CALL);
         failover.onSending(BEGIN);
         assertThat(failover.answerLimitNanos(2, BEGIN)).isEqualTo(seconds(1));
-        failover.onSilence("a", 2, BEGIN + seconds(1));
+        failover.onNoAnswer("a", 2, BEGIN + seconds(1));
         assertThat(failover.answerLimitNanos(2, BEGIN + seconds(1))).isEqualTo(seconds(1));
         assertThat(failover.connectDeadlineNanos(BEGIN + seconds(1))).isEqualTo(BEGIN + seconds(2));
     }
@@ -179,14 +179,14 @@ class RequestFailoverTest {
         assertThatThrownBy(() -> new RequestFailover(REQUEST, SETTINGS, CALL).onNoServer(GONE, BEGIN))
                 .isSameAs(GONE);
         RequestFailover turnedAway = sent(REQUEST);
-        turnedAway.onTurnedAway("a", 1, ENDED, BEGIN);
+        turnedAway.onRejected("a", 1, ENDED, BEGIN);
         assertThatThrownBy(() -> turnedAway.onNoServer(GONE, BEGIN)).isSameAs(ENDED);
     }
 
     @Test
     void nodesOfAClusterThatAreNotReadyHaveTheTimeOfAnAnswer() {
         RequestFailover failover = sent(REQUEST);
-        failover.onTurnedAway("a", 3, ENDED, BEGIN);
+        failover.onRejected("a", 3, ENDED, BEGIN);
         failover.onNoServer(GONE, BEGIN + seconds(20) - 1);
         assertThatThrownBy(() -> failover.onNoServer(GONE, BEGIN + seconds(20))).isSameAs(ENDED);
     }
@@ -200,13 +200,13 @@ class RequestFailoverTest {
     void aServerNamesTheRequestItselfWithItsReason() {
         for (String reason : List.of("hotfix", "new disks ".repeat(20))) {
             RequestFailover failover = sent(REQUEST.withReason(reason).notWaiting());
-            failover.onSilence("a", 3, BEGIN);
+            failover.onNoAnswer("a", 3, BEGIN);
             SessionInfo own = new SessionInfo("tcp", "", null, null, SETTINGS.process(), 0);
-            assertThat(failover.isItsOwn(
+            assertThat(failover.isBlockedByOwnGrant(
                             busy(Reason.BUSY, own.withReason(reason).displayName())))
                     .isTrue();
             SessionInfo other = own.identifiedAs(null, "anna@web1 backup.sh[4711]");
-            assertThat(failover.isItsOwn(
+            assertThat(failover.isBlockedByOwnGrant(
                             busy(Reason.BUSY, other.withReason(reason).displayName())))
                     .isFalse();
         }
@@ -216,21 +216,21 @@ class RequestFailoverTest {
     void aLockThatTheRequestItselfMayHaveIsNeverBusy() {
         LockNotAcquiredException own = busy(Reason.BUSY, SETTINGS.process());
         RequestFailover failover = sent(REQUEST.notWaiting());
-        assertThat(failover.isItsOwn(own)).isFalse();
-        failover.onSilence("a", 3, BEGIN);
-        assertThat(failover.isItsOwn(own)).isTrue();
-        assertThat(failover.pauseForItsOwn(BEGIN + seconds(6) - 1)).isPositive();
-        assertThatThrownBy(() -> failover.pauseForItsOwn(BEGIN + seconds(6)))
+        assertThat(failover.isBlockedByOwnGrant(own)).isFalse();
+        failover.onNoAnswer("a", 3, BEGIN);
+        assertThat(failover.isBlockedByOwnGrant(own)).isTrue();
+        assertThat(failover.pauseForOwnGrant(BEGIN + seconds(6) - 1)).isPositive();
+        assertThatThrownBy(() -> failover.pauseForOwnGrant(BEGIN + seconds(6)))
                 .isExactlyInstanceOf(FlomException.class)
                 .hasMessageContaining("not free again within 6000 ms");
-        assertThat(failover.isItsOwn(busy(Reason.BUSY, "anna@web1 backup.sh[4711]")))
+        assertThat(failover.isBlockedByOwnGrant(busy(Reason.BUSY, "anna@web1 backup.sh[4711]")))
                 .isFalse();
-        assertThat(failover.isItsOwn(busy(Reason.BUSY, null))).isFalse();
-        assertThat(failover.isItsOwn(busy(Reason.CANNOT_WAIT, SETTINGS.process())))
+        assertThat(failover.isBlockedByOwnGrant(busy(Reason.BUSY, null))).isFalse();
+        assertThat(failover.isBlockedByOwnGrant(busy(Reason.CANNOT_WAIT, SETTINGS.process())))
                 .isFalse();
         RequestFailover waiting = sent(REQUEST);
-        waiting.onSilence("a", 3, BEGIN);
-        assertThat(waiting.isItsOwn(own)).isFalse();
+        waiting.onNoAnswer("a", 3, BEGIN);
+        assertThat(waiting.isBlockedByOwnGrant(own)).isFalse();
     }
 
     @Test
@@ -260,8 +260,8 @@ class RequestFailoverTest {
         failover.onSending(BEGIN);
         for (int round = 0; round < 12; round++) {
             assertThat(failover.answerLimitNanos(2, BEGIN)).isGreaterThan(seconds(1_000_000));
-            failover.onSilence("a", 2, BEGIN);
-            failover.onSilence("b", 2, BEGIN);
+            failover.onNoAnswer("a", 2, BEGIN);
+            failover.onNoAnswer("b", 2, BEGIN);
         }
     }
 

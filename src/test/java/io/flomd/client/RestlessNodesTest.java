@@ -100,15 +100,15 @@ class RestlessNodesTest {
             while (!isOver) {
                 lockOnce(client, LockRequest.of("r" + random.nextInt(NAMES)).waitingAtMost(Duration.ofSeconds(5)));
             }
-            int connections = client.kept();
+            int connections = client.retainedCount();
             if (connections > client.settings().maxIdleConnections()) {
                 left.add(connections);
             }
         } catch (Throwable e) {
             failures.add(e);
         }
-        if (client.kept() != 0) {
-            left.add(client.kept());
+        if (client.retainedCount() != 0) {
+            left.add(client.retainedCount());
         }
     }
 

@@ -85,8 +85,8 @@ final class RestlessUsers {
         } catch (Throwable e) {
             failures.add(Thread.currentThread().getName() + ": " + e);
         }
-        if (client.kept() != 0) {
-            failures.add("a closed client has " + client.kept() + " locks, requests or connections");
+        if (client.retainedCount() != 0) {
+            failures.add("a closed client has " + client.retainedCount() + " locks, requests or connections");
         }
     }
 

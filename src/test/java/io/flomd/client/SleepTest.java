@@ -119,10 +119,10 @@ class SleepTest extends ServedClients {
     void onlyAJumpBeyondTheToleranceCounts() {
         AtomicLong wall = new AtomicLong();
         SleepDetector sleep = new SleepDetector(() -> System.nanoTime() / 1_000_000 + wall.get());
-        long begin = sleep.wokenNanos();
+        long begin = sleep.lastWakeNanos();
         wall.addAndGet(-SleepDetector.TOLERANCE_MILLIS * 10);
-        assertThat(sleep.wokenNanos()).isEqualTo(begin);
+        assertThat(sleep.lastWakeNanos()).isEqualTo(begin);
         wall.addAndGet(SleepDetector.TOLERANCE_MILLIS * 2);
-        assertThat(sleep.wokenNanos()).isGreaterThan(begin);
+        assertThat(sleep.lastWakeNanos()).isGreaterThan(begin);
     }
 }

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A request that waits tells who has the lock, and its position in the queue. */
+/** Checks that the observer of a waiting request is told the holder of the lock and its position in the queue. */
 @MostlyWaits
-class QueueWatchTest {
+class QueuePollerTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final LockRequest REQUEST = LockRequest.ofText("a");
 
@@ -38,7 +38,7 @@ class QueueWatchTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theObserverSeesEachHolder(boolean hasLease) throws Exception {
+    void reportsEachChangeOfHolderAndPosition(boolean hasLease) throws Exception {
         try (TestServer server = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 100));
                 FlomClient first = client(server, "first", false, ClientObserver.NONE);
                 FlomClient second = client(server, "second", false, ClientObserver.NONE);

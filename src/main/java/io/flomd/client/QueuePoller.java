@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Provides progress output for a waiting request. It periodically asks flomd for the lock's holder and the request's
  * queue position, and passes changes to {@link ClientObserver#onWaiting}. It has no thread of its own: the waiting
- * thread calls {@link #ask}. Thread-safe.
+ * thread calls {@link #poll}. Thread-safe.
  */
-final class QueueWatch {
+final class QueuePoller {
     private static final Duration INTERVAL = Duration.ofSeconds(3);
     /** The shorter polling interval that applies until a server has queued the request. */
     private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
@@ -34,7 +34,7 @@ final class QueueWatch {
      *
      * @param isQueued tells whether the request is currently queued at a server
      */
-    QueueWatch(LockRequest request, ClientObserver observer, BooleanSupplier isQueued) {
+    QueuePoller(LockRequest request, ClientObserver observer, BooleanSupplier isQueued) {
         this.request = request;
         this.observer = observer;
         this.isQueued = isQueued;
@@ -48,13 +48,13 @@ final class QueueWatch {
      * @return when the caller should wake up next: the time of the next poll, or the deadline if that is earlier
      */
     @Nullable
-    Long ask(@Nullable Connection connection, @Nullable Long deadlineNanos) {
+    Long poll(@Nullable Connection connection, @Nullable Long deadlineNanos) {
         if (!observer.seesWaits()) {
             return deadlineNanos;
         }
         Duration pause = FIRST_PAUSE;
         if (connection != null && connection.isFlomd() && isQueued.getAsBoolean()) {
-            connection.askAside(question(request), this::onAnswer);
+            connection.query(holderQuery(request), this::onAnswer);
             pause = INTERVAL;
         }
         long next = System.nanoTime() + Times.nanos(pause);
@@ -65,7 +65,7 @@ final class QueueWatch {
      * Builds the query for the holder: a lock request whose name has a "?" prefix. flomd refuses it as invalid, and
      * names the holder in its answer.
      */
-    static FlomMessage.LockRequest question(LockRequest request) {
+    static FlomMessage.LockRequest holderQuery(LockRequest request) {
         String asked = "?" + request.resource().bytesAsText();
         OptionAttributes options = request.hasOptionsOfLocks()
                 ? new OptionAttributes(
