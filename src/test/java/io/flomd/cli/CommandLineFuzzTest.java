@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Input is a command line as the system keeps it, a zero byte behind each word. Any is options and words or a
- * {@link CommandFailure}, the command is the end of the line as it stands, and every option can be asked for.
+ * Fuzzes the parser with zero-separated words. Each input must either be parsed or cause a {@link CommandFailure}.
+ * After parsing, the command must be an unchanged suffix of the input, and every option must be readable.
  */
 class CommandLineFuzzTest extends FuzzHarness {
     @Override

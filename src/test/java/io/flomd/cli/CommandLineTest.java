@@ -15,7 +15,7 @@ class CommandLineTest {
     }
 
     @Test
-    void optionsEndAtTheFirstWord() throws CommandFailure {
+    void stopsParsingOptionsAtFirstNonOption() throws CommandFailure {
         CommandLine options = CommandLine.parse("-r foo echo rm -rf dir -V -- b".split(" "));
         assertThat(options.text(Options.RESOURCE_NAME)).isEqualTo("foo");
         assertThat(options.has(Options.VERBOSE)).isFalse();
@@ -26,7 +26,7 @@ class CommandLineTest {
     }
 
     @Test
-    void aValueIsTheNextWordWhateverItIs() throws CommandFailure {
+    void takesNextWordAsValueEvenIfItStartsWithDash() throws CommandFailure {
         CommandLine options = CommandLine.parse("-s -path --resource-name --verbose -a -- -d -1 x".split(" "));
         assertThat(options.text(Options.SOCKET_NAME)).isEqualTo("-path");
         assertThat(options.text(Options.RESOURCE_NAME)).isEqualTo("--verbose");
@@ -37,7 +37,7 @@ class CommandLineTest {
     }
 
     @Test
-    void aValueMayBeAttached() throws CommandFailure {
+    void acceptsValueAttachedToOption() throws CommandFailure {
         CommandLine options = CommandLine.parse("-p3115 -Vo-1 -rfoo --show-url= x".split(" "));
         assertThat(options.number(Options.UNICAST_PORT)).isEqualTo(3115);
         assertThat(options.has(Options.VERBOSE)).isTrue();
@@ -50,7 +50,7 @@ class CommandLineTest {
     }
 
     @Test
-    void aValueThatMayBeMissingIsNoOption() throws CommandFailure {
+    void optionalValueDoesNotConsumeNextOption() throws CommandFailure {
         CommandLine without = CommandLine.parse("--show --json".split(" "));
         assertThat(without.has(Options.SHOW)).isTrue();
         assertThat(without.text(Options.SHOW)).isNull();
@@ -63,13 +63,13 @@ class CommandLineTest {
 
     @ParameterizedTest
     @ValueSource(strings = {" 5", "\t5", "+5", "\n\u000b\f\r 0x5"})
-    void blanksBeforeANumberAreSkippedAsInC(String word) throws CommandFailure {
+    void skipsLeadingWhitespaceInNumbers(String word) throws CommandFailure {
         assertThat(CommandLine.parse(new String[] {"-o", word}).number(Options.RESOURCE_TIMEOUT))
                 .isEqualTo(5);
     }
 
     @Test
-    void theLastOfARepeatedOptionCounts() throws CommandFailure {
+    void usesLastValueOfRepeatedOption() throws CommandFailure {
         assertThat(CommandLine.parse("-o 1 --resource-timeout=2 -o 3".split(" "))
                         .number(Options.RESOURCE_TIMEOUT))
                 .isEqualTo(3);
@@ -79,7 +79,7 @@ class CommandLineTest {
     }
 
     @Test
-    void flagsAreBundledAndIgnoreValues() throws CommandFailure {
+    void acceptsBundledFlagsAndIgnoresValueOfFlomFlag() throws CommandFailure {
         CommandLine options = CommandLine.parse("-Vd 0 --version=1".split(" "));
         assertThat(options.has(Options.VERBOSE)).isTrue();
         assertThat(options.number(Options.DAEMON_LIFESPAN)).isZero();
@@ -87,7 +87,7 @@ class CommandLineTest {
     }
 
     @Test
-    void quotesAndBlanksInWordsStay() throws CommandFailure {
+    void preservesQuotesAndSpacesInArguments() throws CommandFailure {
         assertThat(CommandLine.parse(new String[] {"-r", "\"a\"", "--", "\"b c\"", ""})
                         .words())
                 .containsExactly("\"b c\"", "");
@@ -141,7 +141,7 @@ class CommandLineTest {
     }
 
     @Test
-    void aCommandBehindTwoHyphensMayBeginWithADash() throws CommandFailure {
+    void commandAfterDoubleHyphenMayStartWithDash() throws CommandFailure {
         assertThat(CommandLine.parse(new String[] {"--", "\u2014"}).words()).containsExactly("\u2014");
     }
 
@@ -151,13 +151,13 @@ class CommandLineTest {
         "-l, lock-mode: 'x\\r' is an invalid value",
         "-e, resource-create: 'x\\r' is an invalid value",
     })
-    void aLineEndOfWindowsIsVisible(String option, String message) {
+    void escapesCarriageReturnInErrorMessage(String option, String message) {
         CommandRun run = CommandRun.of(option, "x\r").asTheOriginal();
         assertThat(run.out() + run.err()).isEqualTo(message + "\n");
     }
 
     @Test
-    void saysHowATimeIsWritten() {
+    void explainsTimeFormatAfterInvalidTime() {
         assertThat(CommandRun.of("-o", "5min").err())
                 .isEqualTo("flom: a time is a number of milliseconds, or has a unit: 250ms, 1.5s, 10m, 2h, 1d\n"
                         + "option parsing failed: Cannot parse integer value '5min' for -o\n");
@@ -186,7 +186,7 @@ class CommandLineTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"2147483647", "-2147483648"})
-    void numbersHave32Bits(String number) throws CommandFailure {
+    void acceptsFull32BitRange(String number) throws CommandFailure {
         assertThat(CommandLine.parse(new String[] {"-o", number}).number(Options.RESOURCE_TIMEOUT))
                 .isEqualTo(Integer.valueOf(number));
     }
@@ -222,7 +222,7 @@ class CommandLineTest {
                 "--tls-check-peer-id=yes | ERROR: TLS check peer id can not be specified without full TLS configuration. |"
                         + " Configuration is not valid, cannot go on!",
             })
-    void saysWhatIsWrongWithAValueWhereScriptsLookForIt(String args, String out, String err) {
+    void reportsInvalidValueOnSameStreamAsOriginalFlom(String args, String out, String err) {
         List<String> all = new java.util.ArrayList<>(List.of(args.split(" ")));
         all.addAll(List.of("--", "true"));
         CommandRun run = CommandRun.of(all.toArray(new String[0]));
@@ -247,7 +247,7 @@ class CommandLineTest {
     }
 
     @Test
-    void aNegativeQuantityIsIgnoredWithAWordAndZeroWithoutOne() {
+    void ignoresNegativeQuantityWithWarningAndZeroSilently() {
         CommandRun run = CommandRun.of("-V", "-r", "n[9]", "-q", "-3").asTheOriginal();
         assertThat(run.err())
                 .isEqualTo(
@@ -257,14 +257,14 @@ class CommandLineTest {
     }
 
     @Test
-    void unknownSignalsAreNamed() {
+    void warnsAboutUnknownSignals() {
         CommandRun run = CommandRun.of("-V", "--ignore-signal=SIGFOO", "--ignore-signal=SIGHUP", "--ignore-signal=32");
         assertThat(run.err()).contains("unknown signal 'SIGFOO'").contains("unknown signal '32'");
         assertThat(run.out()).contains("[Monitor]/IgnoredSignals='SIGHUP'");
     }
 
     @Test
-    void modesAndQuantitiesOfTypesWithoutThemAreDroppedWithAWarning() {
+    void warnsWhenResourceTypeIgnoresModeOrQuantity() {
         CommandRun run = CommandRun.of("-V", "-r", "_s_a[1]", "-l", "PR", "-q", "2");
         assertThat(run.err())
                 .contains("\n\n** (flom:")
@@ -302,14 +302,14 @@ class CommandLineTest {
     }
 
     @Test
-    void deprecatedOptionsMeanTheirSuccessors() throws CommandFailure {
+    void deprecatedOptionsAreAliasesOfCurrentOnes() throws CommandFailure {
         CommandLine options = CommandLine.parse(new String[] {"--replace=main", "--give-back", "key"});
         assertThat(options.text(Options.GROUP)).isEqualTo("main");
         assertThat(options.text(Options.RELEASE_KEY)).isEqualTo("key");
     }
 
     @Test
-    void hasNoDebugFeatures() {
+    void debugFeatureAlwaysFails() {
         CommandRun run = CommandRun.of("--debug-feature", "tls.client");
         assertThat(run.exitStatus()).isEqualTo(1);
         assertThat(run.err()).contains("tls.client");
@@ -317,12 +317,12 @@ class CommandLineTest {
 
     @ParameterizedTest
     @CsvSource({"0x8, 8", "8junk, 8", "010, 8", "abc, 0", "'', 0", "0x, 0"})
-    void aTraceMaskIsTheNumberThatItBeginsWith(String word, long mask) {
+    void parsesLeadingNumberOfTraceMask(String word, long mask) {
         assertThat(CInteger.leading(word)).isEqualTo(mask);
     }
 
     @Test
-    void readsTheBytesOfItsWordsWhenTheLocaleDoesNotKnowThem() throws CommandFailure {
+    void restoresArgumentsThatLocaleCannotDecode() throws CommandFailure {
         byte[] commandLine = "java\0-jar\0flom.jar\0-r\0/caf\u00e9\0".getBytes(java.nio.charset.StandardCharsets.UTF_8);
         assertThat(RawArguments.lastWords(commandLine, new String[] {"-r", "/caf??"}))
                 .containsExactly("-r", "/caf\u00e9");

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One run of the command within the tests, with its own home and nothing of this machine's configuration.
+ * One in-process run of flom, isolated from this machine's configuration.
  *
- * @param exitStatus what the command would end the JVM with
- * @param out what it said on stdout; the command that it ran speaks to the stdout of the tests instead
- * @param err what it said on stderr
+ * @param exitStatus the status with which flom would exit
+ * @param out what flom printed on stdout; the locked command prints to the test JVM's stdout instead
+ * @param err what flom printed on stderr
  */
 public record CommandRun(int exitStatus, String out, String err) {
     private static final Path NOWHERE = Path.of("/nonexistent");
@@ -29,7 +29,7 @@ public record CommandRun(int exitStatus, String out, String err) {
         return in(home, environment, new ByteArrayOutputStream(), args);
     }
 
-    /** Like the method above, for a test that reads error messages while the command runs. */
+    /** Like {@link #in(Path, Map, String...)}, for a test that reads stderr while the command runs. */
     public static CommandRun in(Path home, Map<String, String> environment, ByteArrayOutputStream err, String... args) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         CommandContext context = new CommandContext(
@@ -45,17 +45,17 @@ public record CommandRun(int exitStatus, String out, String err) {
         return new CommandRun(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }
 
-    /** Removes the lines that name a cause, which the original does not print. */
+    /** Returns a copy without the explanatory "flom:" lines, which the original FLoM command does not print. */
     CommandRun asTheOriginal() {
         return new CommandRun(exitStatus, out, err.replaceAll("(?m)^flom: .*\n", ""));
     }
 
-    /** The same against a server on this port of loopback, never starting one. */
+    /** Runs flom against the server on this loopback port, without ever starting a server. */
     static CommandRun at(int port, String... args) {
         return at(port, new ByteArrayOutputStream(), args);
     }
 
-    /** @param err receives stderr while the command runs */
+    /** Like {@link #at(int, String...)}, for a test that reads stderr while the command runs. */
     static CommandRun at(int port, ByteArrayOutputStream err, String... args) {
         List<String> all = new ArrayList<>(List.of("-a", "127.0.0.1", "-p", Integer.toString(port), "-d", "0"));
         all.addAll(List.of(args));

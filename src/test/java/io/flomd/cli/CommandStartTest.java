@@ -12,13 +12,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What happens before the command runs: the way to a server, and the first answer. */
+/** Tests what flom does before it runs the command: connecting to a server and awaiting its first answer. */
 class CommandStartTest {
     @TempDir
     Path dir;
 
     @Test
-    void aShortLimitLeavesTheServerTimeForItsFirstAnswer() {
+    void waitsForFirstAnswerDespiteShortTimeout() {
         try (ScriptedServer server = new ScriptedServer(new Pause(60), first(0))) {
             CommandRun run = CommandRun.at(server.port(), "-o", "5", "--", "true");
             assertThat(run.err()).isEmpty();
@@ -54,13 +54,13 @@ class CommandStartTest {
         "-a, 127.0.0.1, -p, 0",
         "-a, 127.0.0.1, -p, 65536"
     })
-    void aPortThatIsNoneIsAFailureToConnect(String address, String host, String port, String number) {
+    void reportsInvalidPortAsConnectFailure(String address, String host, String port, String number) {
         CommandRun run = CommandRun.of("-d", "0", address, host, port, number, "--", "true");
         assertThat(run.exitStatus()).isEqualTo(99);
         assertThat(run.asTheOriginal().err())
                 .isEqualTo(
                         "flom_client_connect: ret_cod=-105 (ERROR: 'connect' function returned an error condition)\n");
-        // A server that was started there would not be found either.
+        // flom must not start a server on an invalid port either.
         Map<String, String> noJar = Map.of("FLOMD_JAR", dir.resolve("none.jar").toString());
         CommandRun start = CommandRun.in(dir, noJar, "-o", "0", address, host, port, number, "--", "true");
         assertThat(start.exitStatus()).isEqualTo(99);
@@ -69,7 +69,7 @@ class CommandStartTest {
     }
 
     @Test
-    void saysWhichTraceItBelongsTo() {
+    void sendsTraceparentFromEnvironment() {
         String trace = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
         try (ScriptedServer server = new ScriptedServer(first(0))) {
             CommandRun run = CommandRun.in(

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The command over TLS: what it says and how it ends is as recorded of the original (client, TLS). */
+/** Checks that flom's messages and exit statuses over TLS match those recorded from the original FLoM command. */
 class CommandTlsTest {
     @TempDir
     private Path folder;
@@ -54,7 +54,7 @@ class CommandTlsTest {
     }
 
     @Test
-    void runsUnderALock() {
+    void runsCommandUnderLockOverTls() {
         try (TestServer server = TlsTestServer.start(serverFiles, false)) {
             assertThat(run(server, good, "--tls-check-peer-id=yes")).isEqualTo(new CommandRun(0, "", ""));
             assertThat(folder.resolve("ran")).exists();
@@ -63,7 +63,7 @@ class CommandTlsTest {
     }
 
     @Test
-    void aServerOfAnotherAuthorityIsRefused() {
+    void rejectsServerCertificateFromUntrustedAuthority() {
         TlsFiles foreign = TestAuthority.believing(new TestAuthority(otherFolder).files(TestServer.PEER_ID), good);
         try (TestServer server = TlsTestServer.start(foreign, false)) {
             assertFailed(
@@ -73,7 +73,7 @@ class CommandTlsTest {
     }
 
     @Test
-    void aServerThatRefusesTheCommandEndsIt() {
+    void failsWhenServerRejectsClientCertificate() {
         TlsFiles distrustful = TestAuthority.believing(serverFiles, new TestAuthority(otherFolder).files("x"));
         try (TestServer server = TlsTestServer.start(distrustful, false)) {
             assertFailed(
@@ -83,7 +83,7 @@ class CommandTlsTest {
     }
 
     @Test
-    void aServerWhoseIdIsNotItsNameIsRefused() {
+    void rejectsMachineIdThatDiffersFromCommonName() {
         try (TestServer server = TlsTestServer.start(authority.files("other"), false)) {
             assertFailed(
                     run(server, good, "--tls-check-peer-id=yes"),
@@ -93,7 +93,7 @@ class CommandTlsTest {
     }
 
     @Test
-    void aServerThatComparesIdsRefusesTheCertificateOfAnotherMachine() {
+    void failsWhenServerChecksPeerIdAndCertificateIsOfOtherMachine() {
         try (TestServer server = TlsTestServer.start(serverFiles, true)) {
             assertFailed(
                     run(server, good),
@@ -105,7 +105,7 @@ class CommandTlsTest {
     }
 
     @Test
-    void withoutTlsAServerWithItIsNotUsed() {
+    void plainClientFailsAgainstTlsServer() {
         try (TestServer server = TlsTestServer.start(serverFiles, false)) {
             assertThat(CommandRun.at(server.address().getPort(), "--", "true").asTheOriginal())
                     .isEqualTo(new CommandRun(
@@ -116,7 +116,7 @@ class CommandTlsTest {
     }
 
     @Test
-    void withTlsAPlainServerIsNotUsed() {
+    void tlsClientFailsAgainstPlainServer() {
         try (TestServer server = new TestServer()) {
             assertFailed(
                     run(server, good),
@@ -125,7 +125,7 @@ class CommandTlsTest {
     }
 
     @Test
-    void filesThatCannotBeUsedAreTold() throws Exception {
+    void reportsWhichTlsFileIsUnusable() throws Exception {
         Path garbage = Files.writeString(folder.resolve("garbage"), "nothing");
         try (TestServer server = TlsTestServer.start(serverFiles, false)) {
             assertFailed(
@@ -143,7 +143,7 @@ class CommandTlsTest {
         }
     }
 
-    /** Two of the three files, or a key that is misspelt. */
+    /** The configuration lacks one of the three files, or has a misspelled key. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -155,7 +155,7 @@ class CommandTlsTest {
                 "[Tls]\nTlsCertificate=%1$s\nTlsPrivateKey=%2$s\nTlsCaCertificate=%3$s"
                         + " | [TLS]/TlsCertificate is missing, and [Tls]/TlsCaCertificate in "
             })
-    void nothingGoesInClearWhereTlsIsMeant(String example) throws Exception {
+    void refusesToConnectUnencryptedWhenTlsSettingsAreIncomplete(String example) throws Exception {
         String[] parts = example.split(" [|] ", 2);
         Files.writeString(
                 folder.resolve(".flom"),
@@ -172,9 +172,9 @@ class CommandTlsTest {
         }
     }
 
-    /** Nothing of it is used there. */
+    /** TLS is never used on a Unix domain socket, so its settings do not matter there. */
     @Test
-    void halfOfTlsIsNoHindranceForAUnixDomainSocket() {
+    void ignoresIncompleteTlsSettingsForUnixSocket() {
         CommandRun run = CommandRun.of("--tls-certificate=" + good.certificate(), "-s", "/nonexistent", "-d", "0");
         assertThat(run.exitStatus()).isEqualTo(97);
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What Bash offers behind {@code flom}, each in angle brackets. */
+/** Tests the Bash completion of {@code flom}. The expected suggestions are written in angle brackets. */
 class CompletionTest {
     private static final Path COMPLETION = Path.of("src/main/completions/flom").toAbsolutePath();
 
@@ -41,7 +41,7 @@ class CompletionTest {
                 "--lease = 1m cat my | <my file><my*>",
                 "--on-lost c | <continue>"
             })
-    void offersWhatFits(String words, String offered) throws Exception {
+    void suggestsCompletionsForCurrentWord(String words, String offered) throws Exception {
         SystemRequirements.requirePrograms("bash");
         Files.createFile(dir.resolve("my file"));
         Files.createFile(dir.resolve("my*"));

@@ -23,9 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Commands as those of containers, four at a time: the {@code flom} script is process 1, and each command leaves
- * orphans, is suspended, or gets a signal at any moment. {@code -Dcommands=1000} runs that many, {@code -Dseed=7}
- * begins with seed 7.
+ * Runs the {@code flom} script as process 1 of containers, four at a time. Each command leaves orphans, is suspended,
+ * or receives a signal at a random moment. {@code -Dcommands=1000} sets the number of runs, and {@code -Dseed=7} the
+ * first seed.
  */
 @Tag("system")
 @Tag("together")
@@ -39,7 +39,7 @@ class ContainedCommandsIT {
 
     private TestServer server;
 
-    /** What happens to one command. */
+    /** The shell and the disturbances of one run. */
     private record Course(String shell, int orphans, int suspensions, String signal, int signalMillis) {
         static Course of(Random random) {
             return new Course(
@@ -52,7 +52,7 @@ class ContainedCommandsIT {
     }
 
     @Test
-    void onlySignalledProcessesEnd() throws Exception {
+    void commandsFinishNormallyUnlessSignalled() throws Exception {
         SystemRequirements.requireNamespaces("unshare", "dash", "bash", "busybox");
         Files.copy(Path.of("target", "flom.jar"), dir.resolve("flom.jar"));
         RunningProcess archive = RunningProcess.start(
@@ -84,7 +84,7 @@ class ContainedCommandsIT {
         }
     }
 
-    /** Runs one command, and returns what was wrong with its end. */
+    /** Runs one command. Returns a description of what went wrong, or an empty string. */
     private String run(long seed) throws Exception {
         Random random = new Random(seed * 0x9E3779B97F4A7C15L);
         Course course = Course.of(random);
@@ -104,7 +104,7 @@ class ContainedCommandsIT {
                 "-a127.0.0.1",
                 "-p" + server.address().getPort(),
                 "-d0"));
-        // Some wait for each other.
+        // Use only three names, so that some commands wait for each other.
         words.addAll(List.of("-r/contained" + seed % 3, "--", "sh", command.toString()));
         ProcessBuilder builder = new ProcessBuilder(words)
                 .redirectOutput(folder.resolve("out").toFile())
@@ -131,7 +131,7 @@ class ContainedCommandsIT {
 
     private static String mistakeIn(int status, String said, Course course) {
         boolean isDone = status == 0 && said.equals("begun\ndone\n");
-        // The command ignores this one, but flom does not before the command has begun.
+        // The command ignores USR1, but the signal terminates flom if it arrives before the command has started.
         boolean mayEnd = !course.signal.isEmpty() && (!course.signal.equals("USR1") || said.isEmpty());
         boolean isEnded = mayEnd && status > 128 && !said.contains("done");
         return isDone || isEnded ? "" : "exit status " + status;

@@ -17,10 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The recipes of recipes.md for a job that is started on many hosts, or in many instances of a program, and that one of
- * them runs.
- */
+/** Tests the recipes of recipes.md for a job that is scheduled on many hosts and must run on only one. */
 class CronRecipesTest {
     @TempDir
     Path dir;
@@ -33,7 +30,7 @@ class CronRecipesTest {
     }
 
     @Test
-    void oneHostRunsTheJob() {
+    void cronJobRunsOnOnlyOneOfThreeHosts() {
         Path log = dir.resolve("log");
         String job = "echo ran >> " + log;
         for (int host = 0; host < 3; host++) {

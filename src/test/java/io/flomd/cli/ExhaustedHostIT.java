@@ -12,12 +12,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The {@code flom} script where nothing can be written, or no process be started. */
+/** Runs the {@code flom} script on a read-only file system, and with the process limit exhausted. */
 @Tag("system")
 @Tag("together")
 class ExhaustedHostIT extends FlomScriptFixture {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    /** Each test has its own user, because the processes of the one before count until the system has reaped them. */
+    /**
+     * Each test uses a new user id, because the processes of the previous test count against the limit until they are
+     * reaped.
+     */
     private static final AtomicInteger NEXT_USER = new AtomicInteger(54_321);
 
     @BeforeEach
@@ -29,16 +32,16 @@ class ExhaustedHostIT extends FlomScriptFixture {
         return " -a 127.0.0.1 -p " + script.port() + " -d 0 " + words;
     }
 
-    /** As in containers. Before 5.1, Bash wrote here-documents into files. */
+    /** Containers often have a read-only file system, and Bash before 5.1 writes here-documents to temporary files. */
     @Test
-    void anOlderBashNeedsNoFolderThatCanBeWritten() throws Exception {
+    void runsWithOldBashOnReadOnlyFileSystem() throws Exception {
         String readOnly = "for folder in / /tmp; do mount -o remount,bind,ro $folder 2>/dev/null; done; cd /";
         assertThat(script.run("exec unshare --mount sh -c '" + readOnly + "; exec env BASH_COMPAT=50 bash --posix "
                         + FlomScript.PATH + flom("-- echo ran'")))
                 .isEqualTo(new CommandRun(0, "ran\n", ""));
     }
 
-    /** Starts flom as a user who can have no more processes or threads when this returns. */
+    /** Starts flom with a command that forks until the user's process limit is reached, and waits for that. */
     private Process startAllProcesses() throws IOException {
         Files.writeString(dir.resolve("fill.py"), """
                 import os, time
@@ -75,14 +78,14 @@ class ExhaustedHostIT extends FlomScriptFixture {
     }
 
     @Test
-    void aSignalEndsACommandWhenNoProcessIsLeft() throws Exception {
+    void forwardsSignalWhenProcessLimitIsReached() throws Exception {
         Process flom = startAllProcesses();
         flom.destroy();
         assertThatItEnds(flom, 128 + 15);
     }
 
     @Test
-    void aLostLockEndsACommandWhenNoThreadIsLeft() throws Exception {
+    void terminatesCommandOnLossWhenProcessLimitIsReached() throws Exception {
         Process flom = startAllProcesses();
         server.close();
         assertThatItEnds(flom, 99);

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The line before FLoM's own text: it names the resource, the server and the cause. */
+/**
+ * Tests the explanation that flom prints before FLoM's own error message. It names the resource, the server and the
+ * cause.
+ */
 @MostlyWaits
 class FailureCausesTest {
     @TempDir
@@ -48,7 +51,7 @@ class FailureCausesTest {
     }
 
     @Test
-    void noServer() throws IOException {
+    void explainsUnreachableServer() throws IOException {
         int port = FreePorts.one();
         assertThat(causeAt(port, "-r", "/backup", "--", "true"))
                 .isEqualTo("resource '/backup': no server at 127.0.0.1:" + port + ": Connection refused");
@@ -56,7 +59,7 @@ class FailureCausesTest {
     }
 
     @Test
-    void aServerThatIsAboutToEnd() {
+    void explainsServerThatIsShuttingDown() {
         assertThat(causeFrom(new ScriptedServer.Close()))
                 .isEqualTo(
                         "resource '/backup': server HOST:PORT closed the connection without an answer: it is shutting"
@@ -77,7 +80,7 @@ class FailureCausesTest {
     }
 
     @Test
-    void anAccessRule() {
+    void explainsRefusalByAccessRule() {
         AccessRules rules = AccessRules.of(List.of("deny resource=/prod/*", "deny resource=secret"));
         try (TestServer server = new TestServer(TestServer.settings("127.0.0.1"), rules)) {
             int port = server.address().getPort();
@@ -90,7 +93,7 @@ class FailureCausesTest {
     }
 
     @Test
-    void whatTheResourceCannotGive() {
+    void explainsRequestThatResourceCannotSatisfy() {
         try (TestServer server = new TestServer()) {
             int port = server.address().getPort();
             assertThat(causeAt(port, "-r", "_t_%Y%d[1]", "--", "true"))
@@ -109,7 +112,7 @@ class FailureCausesTest {
     }
 
     @Test
-    void aLockThatIsHeld() {
+    void namesHolderOfBusyLock() {
         try (TestServer server = new TestServer();
                 FlomClient holder = new FlomClient(ClientSettings.builder(new ServerAddress.Tcp(
                                 "127.0.0.1", server.address().getPort()))
@@ -130,7 +133,7 @@ class FailureCausesTest {
     }
 
     @Test
-    void aLockThatAnUnknownProgramHolds() {
+    void namesHolderByAddressWhenItsProgramIsUnknown() {
         try (TestServer server = new TestServer();
                 FlomClient holder = new FlomClient(ClientSettings.builder(new ServerAddress.Tcp(
                                 "127.0.0.1", server.address().getPort()))
@@ -144,7 +147,7 @@ class FailureCausesTest {
     }
 
     @Test
-    void busyMayHaveAStatusOfItsOwnAndNoWords() {
+    void busyStatusAndQuietChangeHowBusyLockIsReported() {
         try (TestServer server = new TestServer();
                 FlomClient holder = new FlomClient(ClientSettings.of(
                         new ServerAddress.Tcp("127.0.0.1", server.address().getPort())))) {
@@ -165,11 +168,11 @@ class FailureCausesTest {
     }
 
     @Test
-    void aServerThatDoesNotAnswerIsNoBusyLock() {
+    void reportsUnresponsiveServerDespiteQuiet() {
         try (ScriptedServer silent = new ScriptedServer()) {
             String[] words = {"--quiet", "--busy-status=0", "-r", "/backup", "-o", "300ms", "--", "true"};
             CommandRun run = CommandRun.at(silent.port(), words);
-            // Scripts of earlier releases know no other status for this.
+            // The busy status still applies here, because scripts written for earlier releases expect it.
             assertThat(run.exitStatus()).isZero();
             assertThat(run.err()).contains("did not answer");
             words[0] = "--status=no-server=75";
@@ -180,7 +183,7 @@ class FailureCausesTest {
     }
 
     @Test
-    void onlyBusyIsQuiet() throws IOException {
+    void quietSuppressesOnlyBusyMessages() throws IOException {
         String[] quiet = {"--quiet", "--busy-status=0", "-r", "/backup", "--", "true"};
         CommandRun noServer = CommandRun.at(FreePorts.one(), quiet);
         assertThat(noServer.exitStatus()).isEqualTo(99);
@@ -212,7 +215,7 @@ class FailureCausesTest {
                 "lost | the system cannot execute 'DIR/lost': its first line names '/none/sh', which is no program of this host",
                 "binary | the system cannot execute 'DIR/binary'",
             })
-    void aCommandThatCannotBeExecuted(String word, String cause) throws IOException {
+    void explainsWhyCommandCannotBeExecuted(String word, String cause) throws IOException {
         Files.writeString(dir.resolve("plain"), "#!/bin/sh\n");
         for (Map.Entry<String, String> program : Map.of(
                         "windows", "#!/bin/sh\r\necho\r\n", "lost", "#! /none/sh -e\n", "binary", "\u007fELF")
@@ -226,7 +229,7 @@ class FailureCausesTest {
     }
 
     @Test
-    void aNameInThePlaceOfTheCommandIsTakenForOne() {
+    void suggestsResourceOptionWhenLockNameIsGivenAsCommand() {
         try (TestServer server = new TestServer()) {
             int port = server.address().getPort();
             String missing = "there is no program 'none' in PATH";
@@ -238,7 +241,7 @@ class FailureCausesTest {
     }
 
     @Test
-    void aCommandThatCannotBeExecutedIsSaidBeforeTheWarning() {
+    void printsCauseWhenCommandIsDirectory() {
         try (TestServer server = new TestServer()) {
             assertThat(causeAt(server.address().getPort(), "--", dir.toString()))
                     .isEqualTo("'" + dir + "' is a directory");

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The class archive of the {@code flom} script: it is used if it fits, and one that does not is left alone without a
- * word.
+ * Checks that the {@code flom} script uses its class data sharing archive if it is valid, and silently ignores it
+ * otherwise.
  */
 @Tag("slow")
 class FlomArchiveIT extends FlomScriptFixture {
@@ -30,14 +30,14 @@ class FlomArchiveIT extends FlomScriptFixture {
     @BeforeEach
     void makeAnArchive() throws Exception {
         jar = Files.copy(Path.of("target", "flom.jar"), dir.resolve("flom.jar"), StandardCopyOption.COPY_ATTRIBUTES);
-        // A JVM that writes down its options.
+        // A wrapper around java that records its options.
         java = Files.createDirectories(dir.resolve("jvm/bin")).resolve("java");
         Files.writeString(
                 java,
                 "#!/bin/sh\necho \"$*\" >>'" + dir + "/options'\nexec '" + System.getProperty("java.home")
                         + "/bin/java' \"$@\"\n");
         assertThat(java.toFile().setExecutable(true)).isTrue();
-        // The settings of this host do not matter.
+        // Creating the archive must work despite an invalid user configuration.
         Path settings = Files.writeString(dir.resolve(".flom"), "[TLS]\nTlsCheckPeerId=yes\n");
         CommandRun made = script.run(
                 surroundings(), Path.of("src/main/scripts/flom-archive").toAbsolutePath() + " " + jar);
@@ -66,18 +66,19 @@ class FlomArchiveIT extends FlomScriptFixture {
     }
 
     @Test
-    void itIsUsed() throws Exception {
+    void usesValidArchive() throws Exception {
         assertThat(run()).isEqualTo(RAN);
         assertThat(usedTheArchive()).isTrue();
-        // Without a compiler a TLS handshake takes seconds.
+        // Without the JIT compiler, a TLS handshake takes seconds.
         assertThat(dir.resolve("options")).content().doesNotContain("-Xint");
     }
 
     /**
-     * Java generates dozens of classes for the first equals, hashCode or toString of a record, which no archive has.
+     * The first call of a record's equals, hashCode or toString generates dozens of classes, which the archive cannot
+     * contain.
      */
     @Test
-    void aRunUsesNoGeneratedMethodOfARecord() throws Exception {
+    void plainRunDoesNotBootstrapRecordMethods() throws Exception {
         assertThat(script.run(
                         surroundings(), "export FLOM_JAVA_OPTS=-Xlog:class+load:file=classes", "flom -- echo ran"))
                 .isEqualTo(RAN);
@@ -88,7 +89,7 @@ class FlomArchiveIT extends FlomScriptFixture {
     }
 
     @Test
-    void oneJvmIsStartedAndNoneIsLeftBehind() throws Exception {
+    void startsOneJvmAndLeavesNoneRunning() throws Exception {
         assertThat(run()).isEqualTo(RAN);
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> ProcessHandle.allProcesses()
@@ -103,21 +104,21 @@ class FlomArchiveIT extends FlomScriptFixture {
     }
 
     @Test
-    void notAfterTheJarWasReplaced() throws Exception {
+    void ignoresArchiveAfterJarIsReplaced() throws Exception {
         Files.setLastModifiedTime(jar, FileTime.fromMillis(0));
         assertThat(run()).isEqualTo(RAN);
         assertThat(usedTheArchive()).isFalse();
     }
 
     @Test
-    void notWithAnotherJvm() throws Exception {
+    void ignoresArchiveOfAnotherJvm() throws Exception {
         Files.writeString(java, "# another one\n", StandardOpenOption.APPEND);
         assertThat(run()).isEqualTo(RAN);
         assertThat(usedTheArchive()).isFalse();
     }
 
     @Test
-    void notWhenItIsCutOff() throws Exception {
+    void ignoresTruncatedArchive() throws Exception {
         try (RandomAccessFile file = new RandomAccessFile(archive().toFile(), "rw")) {
             file.setLength(file.length() / 2);
         }
@@ -126,15 +127,15 @@ class FlomArchiveIT extends FlomScriptFixture {
     }
 
     @Test
-    void notWithoutItsSum() throws Exception {
+    void ignoresArchiveWithoutChecksum() throws Exception {
         Files.delete(dir.resolve("flom.sum"));
         assertThat(run()).isEqualTo(RAN);
         assertThat(usedTheArchive()).isFalse();
     }
 
     @Test
-    void oneThatTheJvmCannotReadIsLeftAloneByTheJvm() throws Exception {
-        // As when a wrapper of that name starts another JVM: the script cannot see it.
+    void runsWhenJvmCannotReadArchive() throws Exception {
+        // The script cannot detect this case. It occurs if "java" is a wrapper that now starts another JVM.
         Files.delete(archive());
         Path other = Files.writeString(dir.resolve("flom.aot"), "no archive");
         Files.setLastModifiedTime(other, FileTime.fromMillis(0));

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The command against a running flomd. */
+/** Tests the flom command in process, against a real server. */
 @MostlyWaits
 class FlomCommandTest {
     @TempDir
@@ -97,7 +97,7 @@ class FlomCommandTest {
 
     @ParameterizedTest
     @CsvSource({"exit 0, 0", "exit 7, 7", "exit 255, 255", "kill -9 $$, 137", "kill -15 $$, 143"})
-    void endsWithTheStatusOfTheCommand(String script, int status) {
+    void exitsWithStatusOfCommand(String script, int status) {
         assertThat(CommandRun.at(port, "--", "sh", "-c", script).exitStatus()).isEqualTo(status);
     }
 
@@ -113,7 +113,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void saysThatACommandCannotBeExecutedAndGivesTheLockBack() {
+    void reportsUnexecutableCommandAndReleasesLock() {
         CommandRun run = CommandRun.at(port, "-r", "foo", "--", "no-such-command-anywhere");
         assertThat(run.exitStatus()).isEqualTo(97);
         assertThat(run.asTheOriginal().err())
@@ -121,13 +121,13 @@ class FlomCommandTest {
                         + " Unable to execute command 'no-such-command-anywhere'\n\n");
         assertThat(CommandRun.at(port, "-o", "0", "-r", "foo", "--", "true").exitStatus())
                 .isZero();
-        // No shell: a word is the name of a program, not a script.
+        // The command is not run by a shell, so this whole word is taken as a program name.
         assertThat(CommandRun.at(port, "--", "echo hi | cat").exitStatus()).isEqualTo(97);
         assertThat(CommandRun.at(port, "-r", "foo").exitStatus()).isEqualTo(97);
     }
 
     @Test
-    void aCommandThatCannotBeExecutedKeepsNoLockIfStandardErrorIsNotRead() throws Exception {
+    void releasesLockOfUnexecutableCommandWhenStderrIsBlocked() throws Exception {
         CountDownLatch writes = new CountDownLatch(1);
         CountDownLatch reads = new CountDownLatch(1);
         OutputStream full = new OutputStream() {
@@ -157,7 +157,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void aCommandDoesNotOutliveAFlomThatIsInterrupted() throws Exception {
+    void terminatesCommandWhenFlomIsInterrupted() throws Exception {
         Path pid = dir.resolve("pid");
         Thread flom = new Thread(
                 () -> CommandRun.at(port, "--", "sh", "-c", "echo $$ > " + pid + "; exec sleep 600"), "flom");
@@ -199,7 +199,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void aRequestThatIsRefusedLateNeverRunsTheCommand() throws Exception {
+    void doesNotRunCommandWhenRequestIsRefusedAfterWaiting() throws Exception {
         Path ran = dir.resolve("ran");
         CompletableFuture<CommandRun> late = CompletableFuture.supplyAsync(
                 () -> CommandRun.at(port, "-r", "r[2]", "-e", "no", "-q", "3", "--", "touch", ran.toString()));
@@ -213,8 +213,8 @@ class FlomCommandTest {
     }
 
     @Test
-    void theTimeLimitIsOneDeadline() {
-        // A limit for each message would end 5.5 s after the request.
+    void intermediateAnswersDoNotRestartTimeout() {
+        // If each message restarted the timeout, the request would fail only after 5.5 seconds.
         try (ScriptedServer scripted = new ScriptedServer(first(2), new Pause(2500), later(24, 1))) {
             long begin = System.nanoTime();
             CommandRun run = CommandRun.at(scripted.port(), "-r", "foo", "-e", "no", "-o", "3000", "--", "true");
@@ -225,7 +225,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void saysThatThereIsNoServerAndStartsNoneWhenItMustNot() throws IOException {
+    void reportsMissingServerAndStartsNoneWithZeroLifespan() throws IOException {
         int freePort = FreePorts.one();
         String message = "flom_client_connect: ret_cod=-105 (ERROR: 'connect' function returned an error condition)\n";
         assertThat(CommandRun.at(freePort, "--", "true").asTheOriginal()).isEqualTo(new CommandRun(99, "", message));
@@ -244,7 +244,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void asksTheServerToEnd() {
+    void shutsServerDownGracefullyOrImmediately() {
         CommandRun quiesce = CommandRun.at(port, "-x");
         assertThat(quiesce).isEqualTo(new CommandRun(0, "Starting FLoM daemon quiesce shutdown...\n", ""));
         await().untilAsserted(() -> assertThat(server.seen).contains("shut down in order"));
@@ -256,7 +256,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void whatAServerSaysMovesNoCursor() {
+    void escapesControlCharactersSentByServer() {
         String element = "<msg level=\"3\" verb=\"1\" step=\"16\"><answer rc=\"0\" element=\"a&#27;[2J&#10;b\"/></msg>";
         try (ScriptedServer liar = new ScriptedServer(new ScriptedServer.Send(ScriptedServer.HEADER + element))) {
             CommandRun run = CommandRun.at(liar.port(), "--verbose", "-r", "a.b", "--", "true");
@@ -265,7 +265,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void aNodeOfAClusterThatIsNotReadyIsPassedOver() {
+    void skipsClusterNodeThatIsNotReady() {
         try (TestServer notReady = new TestServer()) {
             notReady.engine.close();
             String nodes = "127.0.0.1:" + notReady.address().getPort() + ",127.0.0.1";
@@ -280,7 +280,7 @@ class FlomCommandTest {
         "UnicastAddress=192.0.2.1, -s/tmp/none, SocketName='/tmp/none'",
         "SocketName=/tmp/none, -a192.0.2.1, UnicastAddress='192.0.2.1'"
     })
-    void anOptionThatNamesAServerReplacesTheOneOfAFile(String inFile, String option, String shown) throws IOException {
+    void serverOnCommandLineOverridesConfigurationFile(String inFile, String option, String shown) throws IOException {
         Files.writeString(dir.resolve("flom.conf"), "[Daemon]\n" + inFile + "\nLifespan=0\n");
         CommandRun run = CommandRun.in(dir, Map.of(), "-V", option);
         assertThat(run.out()).contains("[Daemon]/" + shown + "\n").doesNotContain(inFile.replace("=", "='"));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The {@code flom} script as process 1 of a container, which gets only the signals that it traps. */
+/** Runs the {@code flom} script as process 1 of a container, which receives only the signals that it traps. */
 @Tag("system")
 @Tag("together")
 class FlomInContainerIT extends FlomScriptFixture {
@@ -29,7 +29,7 @@ class FlomInContainerIT extends FlomScriptFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"dash", "bash"})
-    void aSignalEndsAFlomThatWaits(String shell) throws Exception {
+    void signalTerminatesWaitingFlom(String shell) throws Exception {
         FlomScript other = new FlomScript(Files.createDirectory(dir.resolve("other")), script.port());
         Process holder = other.start("flom -r foo -- sh -c 'echo > held; while ! test -e go; do sleep 0.05; done'");
         await().atMost(LIMIT).until(() -> Files.exists(dir.resolve("other/held")));

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** {@code java -jar target/flom.jar} as a process, with its output in files. */
+/** Runs {@code java -jar target/flom.jar} as a process, and captures its output in files. */
 final class FlomProcess implements AutoCloseable {
     private static final Path JAR = Path.of("target", "flom.jar").toAbsolutePath();
     private static final int LIMIT_SECONDS = 60;
@@ -23,7 +23,7 @@ final class FlomProcess implements AutoCloseable {
         this.err = err;
     }
 
-    /** Starts the command in a directory that is its home and temporary directory as well. */
+    /** Starts flom with this directory as both its home and its temporary directory. */
     static FlomProcess start(Path dir, List<String> locale, String... args) throws IOException {
         List<String> words = new ArrayList<>(DefaultSignals.ENV);
         words.addAll(locale);
@@ -51,7 +51,7 @@ final class FlomProcess implements AutoCloseable {
         return process;
     }
 
-    /** Sends a signal to flom alone. */
+    /** Sends a signal to the flom process only, not to its children. */
     void signal(String name) throws IOException, InterruptedException {
         new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
                 .start()

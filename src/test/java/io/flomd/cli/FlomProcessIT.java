@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What only a real process shows: streams, signals, exit statuses and locales. */
+/** Tests what needs a real flom process: streams, signals, exit statuses and locales. */
 class FlomProcessIT {
     @TempDir
     Path dir;
@@ -78,7 +78,7 @@ class FlomProcessIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"-c \"$u\"", "-s \"$u\"", "-T \"$u\""})
-    void aPathThatTheLocaleDoesNotKnowIsRefused(String option) throws Exception {
+    void rejectsPathThatLocaleCannotEncode(String option) throws Exception {
         CommandRun run = new FlomScript(dir, server.address().getPort())
                 .run(
                         "u=$(printf '/tmp/\\303\\274')",
@@ -90,8 +90,8 @@ class FlomProcessIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"LC_ALL=C", "LC_ALL=C.UTF-8"})
-    void wordsOfEveryLanguagePassThroughInEveryLocale(String locale) throws Exception {
-        // The words reach flom through a script, so that the locale of these tests does not matter.
+    void passesNonAsciiArgumentsInEveryLocale(String locale) throws Exception {
+        // Pass the arguments through a script, so that the locale of the test JVM cannot garble them.
         Path script = dir.resolve("words.sh");
         Files.writeString(
                 script,
@@ -121,10 +121,10 @@ class FlomProcessIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"TERM", "INT", "HUP"})
-    void aSignalReachesTheCommandAndNothingSurvivesIt(String signal) throws Exception {
+    void forwardsSignalAndKillsRemainingProcesses(String signal) throws Exception {
         Path child = dir.resolve("child");
         Path grandchild = dir.resolve("grandchild");
-        // A grandchild that ignores every signal that it may ignore, under a child that does not.
+        // The grandchild ignores the signals, and the child does not.
         String script = "sh -c 'trap \"\" TERM INT HUP; echo $$ > " + grandchild
                 + "; while :; do sleep 0.1; done' & trap 'exit 9' INT; echo $$ > " + child + "; wait";
         FlomProcess flom = flom("-r", "foo", "--kill-after=300ms", "--", "sh", "-c", script);
@@ -160,7 +160,7 @@ class FlomProcessIT {
     }
 
     @Test
-    void aSignalEndsACommandThatWaits() throws Exception {
+    void signalTerminatesWaitingFlom() throws Exception {
         try (FlomClient client = new FlomClient(ClientSettings.of(
                 new ServerAddress.Tcp("127.0.0.1", server.address().getPort())))) {
             client.acquire(LockRequest.of("foo"));
@@ -176,7 +176,7 @@ class FlomProcessIT {
     }
 
     @Test
-    void tenProcessesNeverOverlap() throws Exception {
+    void tenProcessesNeverHoldLockAtSameTime() throws Exception {
         Path file = Files.createFile(dir.resolve("log"));
         List<FlomProcess> all = new ArrayList<>();
         for (int i = 0; i < 10; i++) {

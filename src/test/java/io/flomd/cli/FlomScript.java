@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Shell scripts that run the {@code flom} script against a server, in a folder of their own, with its JVM and its jar.
+ * Writes and runs shell scripts that call the {@code flom} script against a test server.
  *
- * @param folder working directory and home
- * @param port of the server on loopback
+ * @param folder the working directory and home directory
+ * @param port the server's loopback port
  */
 record FlomScript(Path folder, int port) {
     static final Path PATH = Path.of("src/main/scripts/flom").toAbsolutePath();
@@ -17,8 +17,8 @@ record FlomScript(Path folder, int port) {
     private static final int LIMIT_SECONDS = 60;
 
     /**
-     * What a script of a test is to begin with: {@code flom} is then a function that becomes the script with
-     * {@code exec}, so that it runs in a process of the test's.
+     * Returns the first lines of each test script. They define a function {@code flom} that uses {@code exec}, so that
+     * the test can signal the flom script directly.
      */
     private String preamble() {
         return "export HOME='" + folder + "' FLOM_JAR='"
@@ -33,9 +33,9 @@ record FlomScript(Path folder, int port) {
         return Files.writeString(folder.resolve(name), preamble() + String.join("\n", lines) + "\n");
     }
 
-    /** Starts a shell with these lines. What it says goes into the files {@code out} and {@code err}. */
+    /** Starts a shell with these lines. Its output goes to the files {@code out} and {@code err}. */
     Process start(String... lines) throws IOException {
-        // The JVM blocks QUIT for its children, and a build in the background ignores INT.
+        // Reset the signal handling, because the JVM blocks QUIT for its children and a background build ignores INT.
         return new ProcessBuilder(
                         "env", "--default-signal", "sh", write("test.sh", lines).toString())
                 .directory(folder.toFile())
@@ -44,7 +44,7 @@ record FlomScript(Path folder, int port) {
                 .start();
     }
 
-    /** Runs a shell with these lines to its end. */
+    /** Runs a shell with these lines and waits for it to exit. */
     CommandRun run(String... lines) throws IOException, InterruptedException {
         return await(start(lines));
     }

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A folder, a server and the {@code flom} script for each test. */
+/** A base class that gives each test a directory, a server and a {@link FlomScript}. */
 abstract class FlomScriptFixture {
     @TempDir
     Path dir;

@@ -17,7 +17,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The {@code flom} script: the command gets everything as it was given to flom, and flom ends as its command did. */
+/**
+ * Checks that the {@code flom} script is transparent: the command receives arguments, environment and signals
+ * unchanged, and flom exits as the command did.
+ */
 class FlomScriptIT extends FlomScriptFixture {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -35,13 +38,13 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void theElementIsTheLastWord() throws Exception {
+    void appendsElementAsLastArgument() throws Exception {
         assertThat(script.run("flom -r a.b.c -- sh -c 'echo \"$FLOM_ELEMENT $FLOM_RESOURCE $*\"' x 'y  z'"))
                 .isEqualTo(new CommandRun(0, "a a.b.c y  z a\n", ""));
     }
 
     @Test
-    void settingsOfJavaAreThoseOfTheCommand() throws Exception {
+    void passesJavaOptionVariablesToCommandOnly() throws Exception {
         String agent = "-agentpath:/nonexistent.so";
         assertThat(script.run(
                         "export JAVA_TOOL_OPTIONS=" + agent + " _JAVA_OPTIONS=-Da=b JDK_JAVA_OPTIONS=-Dc=d",
@@ -51,7 +54,7 @@ class FlomScriptIT extends FlomScriptFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"C", "C.UTF-8"})
-    void everyWordArrivesByteForByteInEveryLocale(String locale) throws Exception {
+    void passesArgumentsByteForByteInEveryLocale(String locale) throws Exception {
         String print = "sh -c 'printf \"<%s>\" \"$@\" | od -An -v -tx1 | tr -d \" \\n\"; echo \" $LC_ALL\"' sh";
         String byteWord = "\"$(printf '\\377\\303')\"";
         assertThat(script.run("export LC_ALL=" + locale, "flom -- " + print + " " + byteWord + " '' 'a  b' '\u00fc'"))
@@ -59,7 +62,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void longWordsAndManyOfThemArrive() throws Exception {
+    void passesLongAndNumerousArguments() throws Exception {
         String longWord = "\u00fc".repeat(65_000);
         Path word = Files.writeString(dir.resolve("word"), longWord);
         assertThat(script.run(
@@ -68,14 +71,14 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void anOptionThatIsNoTextIsRefused() throws Exception {
+    void rejectsOptionWithInvalidUtf8() throws Exception {
         CommandRun run = script.run("flom -r \"$(printf 'a\\377')\" -- echo ran");
         assertThat(run)
                 .isEqualTo(new CommandRun(99, "", "option parsing failed: word 8 of the command line is not UTF-8\n"));
     }
 
     @Test
-    void theConfigurationIsFoundInAHomeOfAnyName() throws Exception {
+    void findsConfigurationInNonAsciiHomeDirectory() throws Exception {
         Path home = Files.createDirectory(dir.resolve("home-x"));
         Files.writeString(home.resolve(".flom"), "[Resource]\nName=/caf\u00e9\n");
         assertThat(script.run(
@@ -86,7 +89,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void theEnvironmentIsTheSameButForWhatFlomSays() throws Exception {
+    void passesEnvironmentUnchangedExceptFlomVariables() throws Exception {
         CommandRun run = script.run(
                 "flom() { exec env -i PATH=\"$PATH\" HOME=\"$HOME\" JAVA_HOME=\"$JAVA_HOME\" \\",
                 "  FLOM_JAR=\"$FLOM_JAR\" 'a.b= x' 'c-d=two\nlines' FLOM_ELEMENT=old IFS=x \\",
@@ -127,7 +130,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void saysWhatIsMissingWhereNoServerIsNorCanBeStarted() throws Exception {
+    void explainsMissingServerJar() throws Exception {
         CommandRun run = script.run(
                 "cp \"$FLOM_JAR\" lonely.jar; export FLOM_JAR=$PWD/lonely.jar; unset FLOMD_JAR",
                 "exec " + FlomScript.PATH + " -s none -r /backup -- echo ran");
@@ -163,7 +166,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void saysWhereItHasLookedForJava() throws Exception {
+    void reportsWhereJavaWasNotFound() throws Exception {
         assertThat(script.run("export JAVA_HOME=/nonexistent", "flom -- echo ran"))
                 .isEqualTo(
                         new CommandRun(99, "", "flom: no java in /nonexistent/bin, where JAVA_HOME says that it is\n"));
@@ -172,8 +175,8 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void nothingWaitsForTheEndOfJava() throws Exception {
-        // This JVM needs ten minutes to end.
+    void exitsWithoutWaitingForJvm() throws Exception {
+        // This java wrapper lingers for ten minutes after the JVM has exited.
         Path java = Files.createDirectories(dir.resolve("jvm/bin")).resolve("java");
         Files.writeString(java, "#!/bin/sh\n'" + System.getProperty("java.home") + "/bin/java' \"$@\"\nsleep 600\n");
         assertThat(java.toFile().setExecutable(true)).isTrue();
@@ -182,14 +185,14 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void itRunsInAFolderThatWasRemoved() throws Exception {
+    void runsInDeletedWorkingDirectory() throws Exception {
         CommandRun run = script.run("mkdir gone", "cd gone", "rmdir ../gone", "flom -- echo ran");
         assertThat(run.exitStatus()).as(run.err()).isZero();
         assertThat(run.out()).isEqualTo("ran\n");
     }
 
     @Test
-    void aScriptWithoutAnInterpreterCannotBeExecuted() throws Exception {
+    void reportsScriptWithMissingInterpreter() throws Exception {
         script.run(
                 "printf '#!/nonexistent -x\\n' > without",
                 "printf 'echo \"$1\"; exit 127\\n' > plain",
@@ -204,7 +207,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void aHomeWhoseNameIsNoTextIsRefused() throws Exception {
+    void rejectsHomeDirectoryWithInvalidUtf8() throws Exception {
         CommandRun run = script.run("export HOME=\"$(printf '/h\\377')\"", "flom -- echo ran");
         assertThat(run.exitStatus()).isEqualTo(99);
         assertThat(run.out()).isEmpty();
@@ -212,7 +215,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void descriptorsAreInheritedAndNoOthersAreOpen() throws Exception {
+    void passesFileDescriptorsAndLeaksNone() throws Exception {
         Files.writeString(dir.resolve("three"), "3\n");
         Files.writeString(dir.resolve("twelve"), "12\n");
         String list =
@@ -225,7 +228,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void nothingIsBlockedOrIgnoredThatWasNotBefore() throws Exception {
+    void preservesBlockedAndIgnoredSignals() throws Exception {
         String show = "grep -E 'Sig(Blk|Ign)' /proc/self/status";
         CommandRun direct = script.run(show);
         assertThat(script.run("flom -- " + show)).isEqualTo(direct);
@@ -248,7 +251,7 @@ class FlomScriptIT extends FlomScriptFixture {
         "exit 128, 128",
         "exit 255, 255"
     })
-    void itEndsAsItsCommandDid(String how, String shown) throws Exception {
+    void exitsWithSameStatusOrSignalAsCommand(String how, String shown) throws Exception {
         CommandRun run = script.run(
                 "trap : CHLD",
                 "(flom() { exec env --default-signal " + FlomScript.PATH + " -a 127.0.0.1 -p " + script.port()
@@ -279,7 +282,9 @@ class FlomScriptIT extends FlomScriptFixture {
         }
     }
 
-    /** The wrapper passes TERM on to its tool, but not to its helper. Each must receive exactly one. */
+    /**
+     * The wrapper forwards TERM to its tool but not to its helper. Each of them must receive the signal exactly once.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"signal", "lost lock", "killed JVM"})
     void inMixedModeOtherProcessesAreTerminatedAfterTheCommand(String cause) throws Exception {
@@ -318,10 +323,10 @@ class FlomScriptIT extends FlomScriptFixture {
         }
     }
 
-    /** The signal ends the wait of the shell, and the command ends before the shell looks again. */
+    /** The signal interrupts the shell's {@code wait}, and the command exits before the shell waits again. */
     @ParameterizedTest
     @CsvSource({"exit 6, 6", "exit 0, 0", "exit 127, 127", "kill -KILL $$, 137"})
-    void aCommandThatEndsWhileASignalIsPassedOnIsWaitedFor(String end, int status) throws Exception {
+    void returnsStatusOfCommandThatExitsWhileSignalIsForwarded(String end, int status) throws Exception {
         String waited = "    status=$?\n";
         String text = Files.readString(FlomScript.PATH);
         assertThat(text).contains(waited);
@@ -339,9 +344,9 @@ class FlomScriptIT extends FlomScriptFixture {
         }
     }
 
-    /** Orphans that end do this to process 1 of a container, and suspensions to others. */
+    /** Process 1 of a container gets such a storm of signals when many orphans exit. */
     @Test
-    void manySignalsAtOnceDoNotEndTheCommand() throws Exception {
+    void survivesBurstOfChildAndPipeSignals() throws Exception {
         Path restless = script.write(
                 "restless.sh",
                 "i=0",
@@ -352,10 +357,10 @@ class FlomScriptIT extends FlomScriptFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"sh", "bash"})
-    void aSecondSignalDoesNotEndTheWaitForWhatTheCommandLeft(String shell) throws Exception {
+    void keepsWaitingForRemainingProcessesAfterRepeatedSignals(String shell) throws Exception {
         Path left = script.write(
                 "left.sh",
-                // Dash writes that its sleep was terminated.
+                // Hide the "Terminated" message that dash prints for its sleep.
                 "exec 2>/dev/null",
                 "trap 'echo >> told' TERM",
                 "echo > ready",
@@ -381,7 +386,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void aSignalEndsAFlomThatWaits() throws Exception {
+    void signalTerminatesWaitingFlom() throws Exception {
         Process holder = script.start("flom -r foo -- sh -c 'echo > held; while ! test -e go; do sleep 0.05; done'");
         await().atMost(LIMIT).until(() -> Files.exists(dir.resolve("held")));
         Process waiter = new FlomScript(Files.createDirectory(dir.resolve("other")), script.port())
@@ -410,12 +415,12 @@ class FlomScriptIT extends FlomScriptFixture {
         assertThat(script.await(flom)).isEqualTo(new CommandRun(6, "", "Warning: couldn't ignore signal 9:SIGKILL\n"));
     }
 
-    /** Timeout sends a signal to flom, and then to the whole process group. */
+    /** The program {@code timeout} signals flom first, and then the whole process group. */
     @ParameterizedTest
     @ValueSource(strings = {"dash", "bash", "busybox sh"})
-    void theCommandReceivesASignalToAllProcessesOnce(String shell) throws Exception {
+    void deliversProcessGroupSignalToCommandOnlyOnce(String shell) throws Exception {
         SystemRequirements.requirePrograms(shell.split(" ")[0]);
-        // Only flom sends this process the signal, after it knows which processes have received it.
+        // This process is outside the group, so only flom signals it. That shows when flom has forwarded the signal.
         Path apart = script.write(
                 "apart.sh", "trap 'echo > apart; exit' TERM", "echo > ready", "while :; do sleep 0.05; done");
         Path command = script.write(
@@ -437,9 +442,9 @@ class FlomScriptIT extends FlomScriptFixture {
         }
     }
 
-    /** Only the script may have been upgraded. */
+    /** An installation may have a new script together with an old jar. */
     @Test
-    void aJarOfAnEarlierReleaseHoldsTheLockAsWell() throws Exception {
+    void worksWithJarOfEarlierRelease() throws Exception {
         Path java = Files.createDirectories(dir.resolve("old/bin")).resolve("java");
         Files.writeString(java, """
                 #!/bin/sh
@@ -454,7 +459,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void aKeyThatIsNotDeliveredHoldsNoLock() throws Exception {
+    void takeReleasesLockWhenKeyCannotBePrinted() throws Exception {
         server.close();
         server = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 100));
         script = new FlomScript(dir, server.address().getPort());

@@ -30,7 +30,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Shows and revokes locks on the host of a service without a configured token. */
+/** Tests the commands that use the operator token file on the service's own host. */
 @ExtendWith(OutputCaptureExtension.class)
 class HostTokenCommandTest {
     private static final Pattern LINK = Pattern.compile("(http://127\\.0\\.0\\.1:\\d+/)#token=([A-Za-z0-9_-]{43})\n");
@@ -68,7 +68,7 @@ class HostTokenCommandTest {
     }
 
     @Test
-    void theLinkHasATokenThatEndsLocksAndTheLogDoesNot(CapturedOutput output) throws Exception {
+    void consoleLinkHasOperatorTokenThatIsNotLogged(CapturedOutput output) throws Exception {
         CommandRun run = flom("--console");
         assertThat(run.err()).isEmpty();
         Matcher link = LINK.matcher(run.out());
@@ -80,9 +80,9 @@ class HostTokenCommandTest {
         assertThat(output).doesNotContain(link.group(2));
     }
 
-    /** As one through a published port of a container: it does not come from this host. */
+    /** A request through a container's published port looks like this: it does not come from the service's host. */
     @Test
-    void aRequestFromElsewhereIsToldHowToGetIn() throws Exception {
+    void tellsRemoteClientHowToGetToken() throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/locks"))
                 .header("X-Forwarded-For", "192.0.2.7")
                 .build();
@@ -105,7 +105,7 @@ class HostTokenCommandTest {
     }
 
     @Test
-    void releasesALock() throws IOException {
+    void revokesLockUsingLocalTokenFile() throws IOException {
         try (TestClient holder = new TestClient(
                 Objects.requireNonNull(service.getBean(FlomServer.class).address()))) {
             holder.lock("nightly");
@@ -120,7 +120,7 @@ class HostTokenCommandTest {
     }
 
     @Test
-    void aFileThatOthersMayWriteIsNotBelieved() throws IOException {
+    void ignoresTokenFileThatIsUnsafeOrMalformed() throws IOException {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw--w----"));
         assertNeedsAToken();
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
@@ -135,9 +135,9 @@ class HostTokenCommandTest {
         assertNeedsAToken();
     }
 
-    /** If the user who listens is unknown, the file must belong to the calling user. */
+    /** No process listens on the port here, so the file must belong to the calling user. */
     @Test
-    void aFileThatIsLeftOverIsNotThatOfAnotherUser() throws Exception {
+    void usesStaleTokenFileOnlyIfCallerOwnsIt() throws Exception {
         Files.createLink(home.resolve("run").resolve("token-1"), file);
         String user = Files.getOwner(file).getName();
         for (String login : List.of(user, "nobody-" + user)) {
@@ -159,7 +159,7 @@ class HostTokenCommandTest {
     }
 
     @Test
-    void theFileGoesWithTheServiceAndThatOfAnotherStays() {
+    void serviceDeletesOnlyItsOwnTokenFileAtShutdown() {
         Path other = home.resolve("run");
         try (ConfigurableApplicationContext second = start(other.toString())) {
             String secondPort = second.getEnvironment().getRequiredProperty("local.server.port");
@@ -171,7 +171,7 @@ class HostTokenCommandTest {
     }
 
     @Test
-    void withoutAFolderTheServiceServesAllTheSameAndSaysWhy(CapturedOutput output) throws IOException {
+    void serviceStartsWithWarningWhenTokenDirectoryIsUnusable(CapturedOutput output) throws IOException {
         Path noFolder = Files.writeString(home.resolve("none"), "");
         service.close();
         service = start(noFolder.toString());
@@ -184,7 +184,7 @@ class HostTokenCommandTest {
     }
 
     @Test
-    void withoutATokenNoClientMayReleaseAndTheServiceNamesTheSetting() {
+    void refusesReleaseAndNamesSettingWhenTokenFileIsDisabled() {
         try (ConfigurableApplicationContext without = start("")) {
             port = without.getEnvironment().getRequiredProperty("local.server.port");
             CommandRun run = flom("--release=1", "--reason=x");

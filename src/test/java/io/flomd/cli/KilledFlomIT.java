@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Kills flom while its command runs, like {@code kill -9} or the kernel when memory is short. */
+/** Kills flom while its command runs, as {@code kill -9} or the OOM killer would. */
 @Tag("slow")
 class KilledFlomIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -69,7 +69,7 @@ class KilledFlomIT {
         return ProcessHandle.of(pid).map(ProcessTree::isRunning).orElse(false);
     }
 
-    /** The processes that watch whether this flom is killed. */
+    /** Returns the {@link KillWatcher} processes of this flom. */
     private static List<ProcessHandle> watchers(Process flom) {
         return flom.descendants()
                 .filter(process -> process.info().arguments().stream()
@@ -82,7 +82,7 @@ class KilledFlomIT {
         return watchers(flom).get(0);
     }
 
-    /** The process that holds the lock for a script. */
+    /** Returns the JVM that the launcher script has started. */
     private static ProcessHandle jvm(Process script) {
         return script.children()
                 .filter(process -> process.info().arguments().stream()
@@ -92,7 +92,7 @@ class KilledFlomIT {
                 .orElseThrow();
     }
 
-    /** What a shell does that ignores TERM, once it has written its number into a file. */
+    /** Returns shell code that ignores TERM, writes its process id to the file, and runs forever. */
     private String deaf(String file) {
         return "trap '' TERM; " + runsAs(file);
     }
@@ -105,7 +105,7 @@ class KilledFlomIT {
         return Files.write(dir.resolve(name), List.of(lines)).toString();
     }
 
-    /** A family that ends only if it is told to, and then killed: its processes. */
+    /** Waits until all processes of the test's process tree have started, and returns their ids. */
     private List<Long> awaitFamily() throws IOException {
         return List.of(awaitPid("child"), awaitPid("grandchild"), awaitPid("cleared"), awaitPid("orphan"));
     }
@@ -123,13 +123,13 @@ class KilledFlomIT {
                 "child.sh",
                 "trap 'echo told > " + dir.resolve("told") + "; exit' TERM",
                 "sh " + grandchild + " &",
-                // The shell in the middle ends at once, so the orphan is no descendant of the command.
+                // The intermediate shell exits immediately, so the orphan is not a descendant of the command.
                 "sh -c 'setsid sh " + orphan + " &'",
                 runsAs("child"));
     }
 
     @Test
-    void everythingItStartedIsToldToEndAndKilledWhenItDoesNotListen() throws Exception {
+    void terminatesAndThenKillsAllProcessesWhenFlomIsKilled() throws Exception {
         try (FlomProcess flom = flom("-r", "foo", "--kill-after=4000ms", "--", "sh", family())) {
             List<Long> family = awaitFamily();
             ProcessHandle watcher = awaitWatcher(flom.process());
@@ -142,7 +142,7 @@ class KilledFlomIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void theScriptAndItsJvmWatchOverEachOther(boolean killsTheScript) throws Exception {
+    void terminatesCommandWhenEitherScriptOrJvmIsKilled(boolean killsTheScript) throws Exception {
         FlomScript flomScript = new FlomScript(dir, server.address().getPort());
         Process flom = flomScript.start("flom -r foo --kill-after=4000ms -- sh " + family());
         List<Long> family = awaitFamily();
@@ -155,7 +155,7 @@ class KilledFlomIT {
             jvm.destroyForcibly();
             CommandRun run = flomScript.await(flom);
             assertThat(run.exitStatus()).isEqualTo(99);
-            // Before it there may be what the shells of the family say of their children.
+            // The command's shells may print messages about their children before this line.
             assertThat(run.err()).endsWith("flom: the process that held the lock was killed\n");
             assertThatItEnds(family);
         }
@@ -163,10 +163,9 @@ class KilledFlomIT {
     }
 
     @Test
-    void aCommandIsNeverAloneForAMoment() throws Exception {
+    void terminatesCommandWhenJvmIsKilledRightAfterStart() throws Exception {
         FlomScript flomScript = new FlomScript(dir, server.address().getPort());
-        // The first thing that this command does is to kill the process that holds its lock, the first child of the
-        // script.
+        // The command's first action is to kill the JVM that holds its lock, which is the script's first child.
         String killer = script(
                 "killer.sh",
                 "read -r holder rest </proc/$PPID/task/$PPID/children",
@@ -181,7 +180,7 @@ class KilledFlomIT {
     }
 
     @Test
-    void aCommandThatMayGoOnWithoutTheLockGoesOnWithoutFlom() throws Exception {
+    void commandSurvivesKilledFlomWithOnLostContinue() throws Exception {
         String done = "echo yes > " + dir.resolve("done");
         String child = script(
                 "child.sh",
@@ -199,7 +198,7 @@ class KilledFlomIT {
     }
 
     @Test
-    void nothingWatchesWhenFlomHasEnded() throws Exception {
+    void watcherExitsWhenFlomFinishes() throws Exception {
         Path go = dir.resolve("go");
         try (FlomProcess flom = flom("--", "sh", "-c", "while ! test -e " + go + "; do sleep 0.05; done; exit 4")) {
             ProcessHandle watcher = awaitWatcher(flom.process());
@@ -210,7 +209,7 @@ class KilledFlomIT {
     }
 
     @Test
-    void aProcessThatGotTheNumberOfTheCommandLaterIsLeftAlone() throws Exception {
+    void doesNotKillProcessThatReusedCommandsPid() throws Exception {
         Process other = new ProcessBuilder("sleep", "600").start();
         try {
             String startTime = ProcessTree.startTime(other.pid());

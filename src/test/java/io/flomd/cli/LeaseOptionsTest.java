@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the options of leases mean, and what is said of those that mean nothing. */
+/** Tests the options that need a lease, and the error messages for invalid ones. */
 class LeaseOptionsTest {
     @TempDir
     Path dir;
@@ -55,14 +55,14 @@ class LeaseOptionsTest {
                 "--take=10s --lease | 10000 | 0 | 0",
                 "--take=10m --keep=1h | 30000 | 3600000 | 0",
             })
-    void timesNeedALeaseAndGetTheUsualOne(String args, long lease, long keep, long hold) throws CommandFailure {
+    void holdAndKeepOptionsImplyDefaultLease(String args, long lease, long keep, long hold) throws CommandFailure {
         CommandSettings settings = read(args);
         assertThat(List.of((long) settings.leaseMillis, settings.keepMillis, settings.holdMillis))
                 .containsExactly(lease, keep, hold);
     }
 
     @Test
-    void aFileMakesALeaseAHabit() throws IOException, CommandFailure {
+    void configurationFileEnablesLeaseByDefault() throws IOException, CommandFailure {
         Path file = Files.writeString(dir.resolve(".flom"), "[Resource]\nLease=60000\n");
         assertThat(read("true").leaseMillis).isEqualTo(60_000);
         assertThat(read("--lease true").leaseMillis).isEqualTo(60_000);
@@ -74,7 +74,7 @@ class LeaseOptionsTest {
     }
 
     @Test
-    void theServerFreesALockAfterItsCommandIsKilled() throws CommandFailure {
+    void addsTerminationTimeToHoldTime() throws CommandFailure {
         LockRequest request = LockRequest.of("a");
         assertThat(LeaseOptions.withTimes(request, read("--hold=1m --kill-after=2s true"))
                         .holdMillis())
@@ -114,7 +114,7 @@ class LeaseOptionsTest {
                 "--release-key= | --release-key: '' is an invalid value; allowed is what --take has printed",
                 "--release-key=key | --release-key: 'key' is an invalid value; allowed is what --take has printed",
             })
-    void saysWhatIsWrongAndWhatIsAllowed(String args, String message) {
+    void explainsInvalidLeaseOptions(String args, String message) {
         assertThat(CommandRun.of(args.split(" "))).isEqualTo(new CommandRun(99, "", "flom: " + message + "\n"));
     }
 
@@ -128,14 +128,14 @@ class LeaseOptionsTest {
                 "--hold | Missing argument for --hold",
                 "--release-key | Missing argument for --release-key",
             })
-    void aTimeIsOne(String args, String reason) {
+    void rejectsMissingOrUnparsableValue(String args, String reason) {
         assertThat(CommandRun.of(args.split(" ")).asTheOriginal())
                 .isEqualTo(new CommandRun(99, "", "option parsing failed: " + reason + "\n"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"--lease", "--keep=1m", "--hold=1m", "--take", "--release-key=0123456789012345678901"})
-    void theOriginalHasNoLeases(String option) {
+    void reportsThatOriginalServerHasNoLeases(String option) {
         Path ran = dir.resolve("ran");
         List<String> args = new ArrayList<>(List.of(option));
         if (!option.startsWith("--take") && !option.startsWith("--release-key")) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The command with a lease, against a running flomd. */
+/** Tests flom with a lease, against a real server. */
 @MostlyWaits
 class LeasedCommandTest {
     @TempDir
@@ -59,7 +59,7 @@ class LeasedCommandTest {
     }
 
     @Test
-    void aLeaseEndsWithItsCommandAndTellsItWhatOthersGet() {
+    void passesLockVariablesAndReleasesLockWhenCommandExits() {
         Path out = dir.resolve("out");
         CommandRun run = flom(
                 "--lease",
@@ -79,7 +79,7 @@ class LeasedCommandTest {
     }
 
     @Test
-    void aShortJobRunsOnceInItsPeriod() {
+    void keepPreventsSecondRunWithinPeriod() {
         Path log = dir.resolve("log");
         String[] job = {"-r", "/nightly", "-o", "0", "--keep=1h", "--", "sh", "-c", "echo ran >> " + log};
         assertThat(flom(job)).isEqualTo(new CommandRun(0, "", ""));
@@ -91,7 +91,7 @@ class LeasedCommandTest {
     }
 
     @Test
-    void theNextJobWaitsForTheEndOfThePeriod() {
+    void nextJobWaitsUntilKeepTimeHasPassed() {
         long begin = System.nanoTime();
         assertThat(flom("-r", "/nightly", "--keep=1s", "--", "true").exitStatus())
                 .isZero();
@@ -100,7 +100,7 @@ class LeasedCommandTest {
     }
 
     @Test
-    void aJobThatHangsIsDeadBeforeAnotherClientHasItsLock() throws Exception {
+    void killsHungJobBeforeAnotherClientGetsLock() throws Exception {
         Path child = dir.resolve("child");
         String deaf = "trap '' TERM; echo $$ > " + child + "; while :; do sleep 0.05; done";
         CompletableFuture<CommandRun> hanging = CompletableFuture.supplyAsync(
@@ -117,13 +117,13 @@ class LeasedCommandTest {
     }
 
     @Test
-    void aJobThatMayGoOnOutlivesItsLock() throws Exception {
+    void jobOutlivesHoldTimeWithOnLostContinue() throws Exception {
         Path passedOn = dir.resolve("passed-on");
         String patient = "while ! [ -e " + passedOn + " ]; do sleep 0.02; done; exit 4";
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         CompletableFuture<CommandRun> job = CompletableFuture.supplyAsync(() -> CommandRun.at(
                 port, err, "-r", "/import", "--hold=200ms", "--on-lost=continue", "--", "sh", "-c", patient));
-        // A job that ends before flom has reported the loss gets the message of a failed release instead.
+        // Wait for the loss to be reported. If the job exited first, flom would report a failed release instead.
         await().until(() -> err.size() > 0);
         assertThat(flom("-r", "/import", "--", "touch", passedOn.toString()).exitStatus())
                 .isZero();
@@ -136,7 +136,7 @@ class LeasedCommandTest {
     }
 
     @Test
-    void oneCommandTakesALockAndAnotherOneGivesItBack() {
+    void releaseKeyReleasesLockOfTake() {
         CommandRun first = flom("-r", "/deploy", "--take");
         assertThat(first.exitStatus()).isZero();
         assertThat(first.err()).isEmpty();
@@ -153,20 +153,20 @@ class LeasedCommandTest {
     }
 
     @Test
-    void theElementStandsBehindTheKey() {
+    void takePrintsElementAfterKey() {
         CommandRun first = flom("-r", "red.green", "--take");
         assertThat(first.out()).matches("\\S{22,64} red\n");
         assertThat(flom("--release-key", first.out())).isEqualTo(new CommandRun(0, "", ""));
     }
 
     @Test
-    void aLockWithoutGiveBackIsFreeAfterItsTime() {
+    void lockOfTakeExpiresWithoutRelease() {
         assertThat(flom("-r", "/deploy", "--take=1s").exitStatus()).isZero();
         await().until(() -> isFree("/deploy"));
     }
 
     @Test
-    void whatIsTakenIsBusyAsEver() {
+    void takeReportsBusyLockLikeNormalRun() {
         assertThat(flom("-r", "/deploy", "--take").exitStatus()).isZero();
         CommandRun busy = flom("-r", "/deploy", "-o", "0", "--take");
         assertThat(busy.asTheOriginal())

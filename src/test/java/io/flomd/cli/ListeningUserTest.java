@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ListeningUserTest {
     @ParameterizedTest
     @CsvSource({"127.0.0.1, 127.0.0.1", "0.0.0.0, 127.0.0.1", "0.0.0.0, 127.0.0.2"})
-    void isTheOneOfTheProcess(String listening, String asked) throws Exception {
+    void returnsUserOfListeningProcess(String listening, String asked) throws Exception {
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getByName(listening))) {
             assertThat(ListeningUser.at(InetAddress.getByName(asked), listener.getLocalPort()))
                     .isEqualTo(Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
@@ -21,7 +21,7 @@ class ListeningUserTest {
     }
 
     @Test
-    void isNullAtAnotherAddressAndAfterTheListenerIsClosed() throws Exception {
+    void returnsNullForOtherAddressOrClosedListener() throws Exception {
         ServerSocket listener = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
         int port = listener.getLocalPort();
         try (listener) {

@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What happens to the command when its lock is lost. */
+/** Tests what happens to the command when its lock is lost. */
 @MostlyWaits
 class LostLockTest {
     @TempDir
@@ -38,7 +38,7 @@ class LostLockTest {
     }
 
     @Test
-    void theWholeTreeIsTerminatedAndKilledWhenItDoesNotListen() throws IOException {
+    void terminatesProcessTreeAndKillsProcessesThatIgnoreTerm() throws IOException {
         Path child = dir.resolve("child");
         Path grandchild = dir.resolve("grandchild");
         String script = "echo $$ > " + child + "; sh -c 'trap \"\" TERM; echo $$ > " + grandchild
@@ -77,9 +77,9 @@ class LostLockTest {
     }
 
     @Test
-    void aGrandchildWhoseParentIsGoneIsFoundByItsMark() throws IOException {
+    void findsOrphanedGrandchildByEnvironmentMark() throws IOException {
         Path orphan = dir.resolve("orphan");
-        // The shell in the middle ends at once, so the orphan is no descendant of the command.
+        // The intermediate shell exits immediately, so the orphan is not a descendant of the command.
         String script = "sh -c '(trap \"\" TERM; sh -c \"echo \\$\\$ > " + orphan
                 + "; while :; do sleep 0.1; done\" &)'; sleep 30";
         try (ScriptedServer server = new ScriptedServer(first(0), new Pause(400), new Reset())) {
@@ -91,7 +91,7 @@ class LostLockTest {
     }
 
     @Test
-    void theCommandMayGoOn() throws IOException {
+    void commandKeepsRunningWithOnLostContinue() throws IOException {
         Path done = dir.resolve("done");
         try (ScriptedServer server = new ScriptedServer(first(0), new Pause(100), new Close())) {
             CommandRun run = CommandRun.at(
@@ -108,7 +108,7 @@ class LostLockTest {
     }
 
     @Test
-    void aCommandThatListensEndsInItsOwnWay() {
+    void letsCommandHandleTermAndExitsWithLostStatus() {
         Path said = dir.resolve("said");
         try (ScriptedServer server = new ScriptedServer(first(0), new Pause(300), new Close())) {
             long begin = System.nanoTime();
@@ -126,7 +126,7 @@ class LostLockTest {
     }
 
     @Test
-    void aCommandWithoutItsLockEndsEvenIfStandardErrorIsNotRead() throws Exception {
+    void terminatesCommandEvenWhenStderrIsBlocked() throws Exception {
         Path child = dir.resolve("child");
         CountDownLatch reads = new CountDownLatch(1);
         OutputStream full = new OutputStream() {

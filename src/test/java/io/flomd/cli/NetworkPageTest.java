@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the example of FLoM's page about network options: discovery without a server, and its trace. */
+/** Tests discovery and its trace, using the example from FLoM's documentation of network options. */
 @MostlyWaits
 class NetworkPageTest {
     private static final String MESSAGE =
@@ -27,7 +27,7 @@ class NetworkPageTest {
     Path dir;
 
     @Test
-    void sevenTriesHalfASecondApart() {
+    void tracesEachDiscoveryAttemptLikeOriginalFlom() {
         long begin = System.nanoTime();
         CommandRun run = CommandRun.in(
                 dir, TRACE, "-A", "239.255.77.2", "-P", "31199", "-n", "lo", "-d", "0", "-D", "7", "--", "true");
@@ -67,7 +67,7 @@ class NetworkPageTest {
     }
 
     @Test
-    void attemptsAndTimeoutDecideHowLongItTakes() {
+    void failsAfterConfiguredAttemptsAndTimeout() {
         long begin = System.nanoTime();
         CommandRun run = CommandRun.of(
                 "-A", "239.255.77.2", "-P", "31199", "-n", "lo", "-d", "0", "-D", "2", "-I", "200", "--", "true");
@@ -81,7 +81,7 @@ class NetworkPageTest {
     }
 
     @Test
-    void verboseTellsOfQueriesAndAnswers() {
+    void verbosePrintsQueriesAndAnswers() {
         try (ScriptedServer server = new ScriptedServer(ScriptedServer.first(0));
                 ScriptedResponder responder = new ScriptedResponder(List.of(
                         List.of(),
@@ -106,7 +106,7 @@ class NetworkPageTest {
     }
 
     @Test
-    void traceGoesToItsFileAndShowsMessages() throws IOException {
+    void appendsMessagesToTraceFile() throws IOException {
         Path trace = Files.writeString(dir.resolve("trace"), "before\n");
         try (ScriptedServer server = new ScriptedServer(ScriptedServer.first(0))) {
             String port = Integer.toString(server.port());
@@ -131,7 +131,7 @@ class NetworkPageTest {
     }
 
     @Test
-    void aTraceFileThatCannotBeOpenedIsNamed() {
+    void warnsWhenTraceFileCannotBeOpened() {
         CommandRun run = CommandRun.of("-T", "/nonexistent/trace");
         assertThat(run.err()).startsWith("Warning: trace file '/nonexistent/trace' cannot be opened");
     }

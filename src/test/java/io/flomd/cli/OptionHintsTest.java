@@ -33,7 +33,7 @@ class OptionHintsTest {
                 "--keep=366d job | the longest time for --keep is 365d",
                 "-o 30d job | the longest time for -o is 24d",
             })
-    void namesTheCauseAndTheNextStep(String args, String hint) {
+    void suggestsCorrectionForCommonMistakes(String args, String hint) {
         CommandRun run = CommandRun.of(args.split(" "));
 
         assertThat(run.exitStatus()).isEqualTo(99);
@@ -76,7 +76,7 @@ class OptionHintsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-o3600", "-i3600", "-I3600", "--heartbeat=0"})
-    void acceptsBareTimesOfFlomAndZeroSilently(String option) {
+    void doesNotWarnAboutUnitlessZeroOrOriginalFlomOptions(String option) {
         assertThat(withoutServer(option).err()).doesNotContain("warning");
     }
 

@@ -25,26 +25,29 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Gives flom every pair of options. Either it refuses the pair with a reason, or each of the two options has the effect
- * that {@link OptionProbes} describes. The refused pairs are listed in a file, so that a change shows in a review. A
- * pair is also listed if flom refuses the names or other options that its two probes need.
+ * Runs flom with every pair of options. It must either refuse the pair with a reason, or give both options the effect
+ * that {@link OptionProbes} describes.
+ *
+ * <p>The refused pairs are listed in a golden file, so that a change shows up in review. A pair is also listed if flom
+ * refuses the additional arguments that its two probes need.
  */
 class OptionPairsTest {
     private static final Path REFUSED = Path.of("src/test/resources/cli/refused-pairs.txt");
 
-    /** Options that print a fixed text instead of doing what the other options say, as is usual for such options. */
+    /** Options such as {@code --help} that print a fixed text and ignore all other options. */
     private static final Set<Option> INFORMATIONAL =
             Set.of(HELP, HELP_ALL, VERSION, SIGNAL_LIST, UNIQUE_ID, DEBUG_FEATURE);
 
-    /** Options that keep the situation from arising to which some other options apply. */
+    /** Maps an option to the options that it makes irrelevant. */
     private static final Map<Option, Set<Option>> PREVENTED_BY = Map.of(
             // A take-over neither waits nor finds the lock busy.
             TAKE_OVER, Set.of(QUIET, BUSY_STATUS, PRIORITY),
-            // The set of the probe does not exist yet.
+            // With -e no, the set that the --element probe uses is never created.
             RESOURCE_CREATE, Set.of(ELEMENT),
-            // The command runs instead of failing.
+            // The command runs instead of failing, so the no-server status is not used.
             WITHOUT_SERVER, Set.of(STATUS),
-            // The command is not terminated when its lock is lost. Both options still apply after a signal.
+            // The command is not terminated when its lock is lost. The two kill options then matter only after a
+            // signal.
             ON_LOST, Set.of(KILL_MODE, KILL_AFTER));
 
     @TempDir
@@ -103,14 +106,14 @@ class OptionPairsTest {
     }
 
     /**
-     * Observes the effect of one option beside another.
+     * Checks that one option has its effect when it is combined with another.
      *
-     * @param ignored receives a description if the option was accepted without its effect
+     * @param ignored receives a description if the option was accepted but had no effect
      * @return false if flom refused the pair
      */
     private boolean check(Option option, Option other, List<String> ignored) throws IOException {
         Scene scene = whenUp.of(option).scene();
-        // The server must survive the pairs with -x and -X.
+        // Run pairs with -x and -X without a server, so that they do not shut it down.
         boolean isDown = scene == Scene.NO_SERVER || other == QUIESCE_EXIT || other == IMMEDIATE_EXIT;
         OptionProbes probes = isDown ? whenDown : whenUp;
         Path home = (isDown ? site.down : site.up).home();
@@ -157,12 +160,15 @@ class OptionPairsTest {
                 run.script());
     }
 
-    /** Returns both options, those that they need, and a name and a command if the action takes them. */
+    /**
+     * Builds the command line: both options, the options that they need, and a resource name and a command if the
+     * action takes them.
+     */
     private List<String> arguments(Probe probe, Probe other) {
         Set<String> words = new LinkedHashSet<>(probe.words());
         words.addAll(other.words());
         if (words.contains("--json") && words.contains("--release=17")) {
-            // --json works with either action.
+            // The --json probe adds --show, which is not needed if --release is the action.
             words.remove("--show");
         }
         Action action = Action.RUN;

@@ -15,18 +15,28 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/** For each option: a value, the options that it needs, and how {@link OptionPairsTest} observes its effect. */
+/**
+ * Defines, for each option, a sample value, the other options that it needs, and how {@link OptionPairsTest} observes
+ * its effect.
+ */
 final class OptionProbes {
-    /** The situation in which an effect shows. */
+    /** The situation in which an option's effect can be observed. */
     enum Scene {
         FREE,
         BUSY,
         NO_SERVER,
-        /** No run is needed: the effect is in the settings that flom gives to the library or to a server it starts. */
+        /**
+         * No run is needed, because the effect is visible in the settings for the client library or for a started
+         * server.
+         */
         SETTINGS
     }
 
-    /** @param run null in the scene {@link Scene#SETTINGS} */
+    /**
+     * Everything that a probe can inspect.
+     *
+     * @param run null in the scene {@link Scene#SETTINGS}
+     */
     record Seen(CommandSettings settings, CommandContext context, OptionRun run, String http) {
         ClientSettings client() {
             return new ClientFactory(settings, context, 1, "mark").clientSettings("flom");
@@ -43,15 +53,23 @@ final class OptionProbes {
         }
     }
 
-    /** @param words the option with its value, followed by the options that it needs */
+    /**
+     * How to test one option.
+     *
+     * @param words the option with its value, followed by the options that it needs
+     */
     record Probe(List<String> words, Scene scene, Predicate<Seen> hasEffect) {}
 
-    /** Stands for a number that is different in each run, so that no run waits for the lock of another. */
+    /** A placeholder for a number that differs in each run, so that no run waits for the lock of another. */
     static final String UNIQUE = "{n}";
 
     private final Map<Option, Probe> probes = new LinkedHashMap<>();
 
-    /** @param key of a reservation of {@code /reserved} */
+    /**
+     * Creates the probes.
+     *
+     * @param key the key of a reservation of {@code /reserved}
+     */
     OptionProbes(OptionSite.Addresses at, String key, TlsFiles tls, Path files) {
         lockOptions(key);
         commandOptions();
@@ -188,7 +206,11 @@ final class OptionProbes {
         setting(TLS_CHECK_PEER_ID, "=yes" + all, seen -> seen.client().tls().checkPeerId());
     }
 
-    /** @param files a folder with the configuration file {@code other.conf}, which sets KillAfter */
+    /**
+     * Adds the probes of the general options.
+     *
+     * @param files a directory with the configuration file {@code other.conf}, which sets KillAfter
+     */
     private void generalOptions(Path files) {
         setting(CONFIG_FILE, "=" + files.resolve("other.conf"), seen -> seen.settings().killAfterMillis != 5000);
         add(VERBOSE, "", Scene.FREE, prints("[Trace]/Verbose=1"));
@@ -212,7 +234,11 @@ final class OptionProbes {
         add(HELP_ALL, "", Scene.FREE, prints("--tls-certificate"));
     }
 
-    /** @param value the option's value with its equals sign, followed by the options that it needs */
+    /**
+     * Adds a probe.
+     *
+     * @param value the option's value with its equals sign, followed by the options that it needs
+     */
     private void add(Option option, String value, Scene scene, Predicate<Seen> hasEffect) {
         probes.put(option, new Probe(new ArrayList<>(List.of((option + value).split(" (?=-)"))), scene, hasEffect));
     }

@@ -148,7 +148,10 @@ class OptionReferenceTest {
         return "-W '" + words.collect(joining(" ")) + "'";
     }
 
-    /** Checks the part of a file between two markers; the first marker belongs to the part. */
+    /**
+     * Compares a generated section of a file with its expected text. The section starts with the first marker and ends
+     * before the second.
+     */
     private static void replace(Path file, String from, String to, String generated) throws IOException {
         String text = Files.readString(file);
         GoldenFiles.check(file, text.substring(0, text.indexOf(from)) + generated + text.substring(text.indexOf(to)));

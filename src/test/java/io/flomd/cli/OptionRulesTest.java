@@ -41,7 +41,7 @@ class OptionRulesTest {
                 "--take --status=lost=3 | --status: the case 'lost' occurs only with a command",
                 "--show /a --status=busy=3 | --status: the case 'busy' occurs only with a command or --take",
             })
-    void refusesWhatItWouldIgnore(String args, String message) {
+    void rejectsOptionsThatActionWouldIgnore(String args, String message) {
         assertThat(CommandRun.of(args.split(" "))).isEqualTo(new CommandRun(99, "", "flom: " + message + "\n"));
     }
 

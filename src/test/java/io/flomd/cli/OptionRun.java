@@ -55,7 +55,10 @@ record OptionRun(int exitStatus, String out, String err, String script) {
         return bytes.toString(StandardCharsets.UTF_8);
     }
 
-    /** Records what is written but reports a failure, which ends {@code --watch} after the first listing. */
+    /**
+     * A stream that records its output but fails like a closed pipe, which stops {@code --watch} after the first
+     * listing.
+     */
     private static final class ClosedReader extends OutputStream {
         private final ByteArrayOutputStream record;
 

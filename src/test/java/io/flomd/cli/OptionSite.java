@@ -27,7 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * responder, and an HTTP service that records its requests.
  */
 final class OptionSite implements AutoCloseable {
-    /** Where flom looks for the servers. The file {@code .flom} in the home names the socket and the URL. */
+    /** The addresses of the servers. The file {@code .flom} in the home directory names the socket and the URL. */
     record Addresses(Path home, Path socket, int port, int discoveryPort, String url) {}
 
     final Addresses up;
@@ -113,7 +113,7 @@ final class OptionSite implements AutoCloseable {
                 discovery.send(new DatagramPacket(answer, answer.length, query.getSocketAddress()));
             }
         } catch (IOException closed) {
-            // The test is over.
+            // The socket was closed at the end of the test.
         }
     }
 

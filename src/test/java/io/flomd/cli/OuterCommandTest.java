@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Whether a command waits for the {@code flom} that it starts. Here the tests stand for the outer {@code flom}, and
- * {@code sleep} for the inner one.
+ * Tests the detection of whether an outer command waits for a nested {@code flom}. The test JVM plays the outer flom,
+ * and {@code sleep} the inner one.
  */
 @MostlyWaits
 @EnabledOnOs(OS.LINUX)
@@ -35,7 +35,7 @@ class OuterCommandTest {
                 "text=$(" + INNER + "); true",
                 INNER + " & wait"
             })
-    void aCommandWaits(String command) throws IOException {
+    void detectsOuterCommandThatWaits(String command) throws IOException {
         assertThat(waiting(command, MARK)).isEqualTo(MARK);
     }
 
@@ -47,16 +47,20 @@ class OuterCommandTest {
                 "(" + INNER + " | cat) & sleep 600 | cat",
                 "(" + INNER + " &)"
             })
-    void aCommandGoesOn(String command) throws IOException {
+    void detectsOuterCommandThatRunsConcurrently(String command) throws IOException {
         assertThat(waiting(command, null)).isNull();
     }
 
     @Test
-    void withoutAnOuterCommandNoneWaits() {
+    void returnsNullWithoutOuterCommand() {
         assertThat(OuterCommand.waiting(ProcessHandle.current().pid(), null)).isNull();
     }
 
-    /** @param expected the result that follows when the shell has started everything */
+    /**
+     * Runs the shell command and returns the result of {@link OuterCommand#waiting}.
+     *
+     * @param expected the result to wait for, because the shell needs time to start all its processes
+     */
     private static @Nullable String waiting(String command, @Nullable String expected) throws IOException {
         Process shell = new ProcessBuilder("sh", "-c", command).start();
         try (BufferedReader lines = shell.errorReader()) {

@@ -18,16 +18,16 @@ class ProcessTreeTest {
     }
 
     @Test
-    void aProcessWithTheNumberOfTheCommandButAnotherParentIsNotTheCommand() {
+    void ignoresProcessWithSamePidButAnotherParent() {
         long self = ProcessHandle.current().pid();
         long parent = ProcessHandle.current().parent().orElseThrow().pid();
         assertThat(ProcessTree.startTimeOfChild(self, parent)).isNotNull().isEqualTo(ProcessTree.startTime(self));
         assertThat(ProcessTree.startTimeOfChild(self, self)).isNull();
     }
 
-    /** For a process that has ended, Java returns the descendants of a later one with the same number. */
+    /** Java looks up descendants by process id, so after the id is reused it returns those of an unrelated process. */
     @Test
-    void childrenOfAProcessThatGotTheNumberOfAnEndedOneAreLeftAlone() {
+    void doesNotSignalChildrenOfProcessThatReusedPid() {
         AtomicBoolean isTold = new AtomicBoolean();
         ProcessHandle child = process(true, List.of(), isTold);
         ProcessTree tree = new ProcessTree("no such mark", new Termination(Termination.KillMode.ALL, 0));

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A command that waits, or begins, while its server is restarted gets its lock all the same. */
+/** Checks that flom still gets its lock if the server restarts while it waits, or is down when it starts. */
 @MostlyWaits
 class RestartedServerTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -32,7 +32,7 @@ class RestartedServerTest {
     Path dir;
 
     @Test
-    void aCommandThatWaitsGoesOnWhenItsServerIsBack() throws Exception {
+    void waitingCommandGetsLockAfterServerRestart() throws Exception {
         Path ran = dir.resolve("ran");
         try (TestServer server = new TestServer();
                 TestServer next = new TestServer();
@@ -55,7 +55,7 @@ class RestartedServerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "--lease"})
-    void aCommandThatBeginsMeanwhileAwaitsTheServer(String lease) throws Exception {
+    void commandStartedDuringOutageWaitsForServer(String lease) throws Exception {
         Path ran = dir.resolve("ran");
         try (TestServer next = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 100));
                 ServerPlace place = new ServerPlace(0)) {
@@ -77,7 +77,7 @@ class RestartedServerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--release-key=KEY", "--extend=KEY=1s"})
-    void aChangeOfAReservationIsRepeatedUntilTheServerIsBack(String action) throws Exception {
+    void retriesExtendAndReleaseKeyUntilServerIsBack(String action) throws Exception {
         try (TestServer server = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 100));
                 ServerPlace place = new ServerPlace(0)) {
             int port = server.address().getPort();
@@ -110,7 +110,7 @@ class RestartedServerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-d 0", "-o 0 --reconnect-timeout=2m", "-o 0"})
-    void aCommandThatMayNotWaitAwaitsNoServer(String options) throws Exception {
+    void doesNotWaitForServerWithZeroTimeoutOrLifespan(String options) throws Exception {
         String[] words = ("-a 127.0.0.1 -p " + FreePorts.one() + " " + options + " -- true").split(" ");
         CommandRun run =
                 CommandRun.in(dir, Map.of("FLOMD_JAR", dir.resolve("none").toString()), words);
@@ -119,7 +119,7 @@ class RestartedServerTest {
     }
 
     @Test
-    void theTimeForTheLockLimitsTheSearch() throws Exception {
+    void lockTimeoutLimitsWaitForServer() throws Exception {
         CommandRun run = CommandRun.at(FreePorts.one(), "--reconnect-timeout=2m", "-o", "20ms", "--", "true");
         assertThat(run.exitStatus()).isEqualTo(99);
         assertThat(run.err()).contains("; looking for a server for 20ms\n");

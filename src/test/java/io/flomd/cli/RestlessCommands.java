@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 
 /**
- * Shells that run the {@code flom} script again and again at nodes that end and freeze: each time it waits, and holds
- * the lock for a while.
+ * A workload of threads that repeatedly run the {@code flom} script, for tests that kill and freeze nodes. Each run
+ * waits for a lock and holds it for ten seconds.
  */
 public final class RestlessCommands implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -37,10 +37,10 @@ public final class RestlessCommands implements AutoCloseable {
     private volatile boolean isOver;
 
     /**
-     * Starts them.
+     * Starts the threads.
      *
-     * @param home of the user, where the command is installed
-     * @param nodes what each shell, by its number, gives the command for the nodes
+     * @param home the directory in which flom is installed
+     * @param nodes returns the value of {@code -a} for the thread with a given number
      */
     public RestlessCommands(Path home, IntFunction<String> nodes, int count) throws IOException {
         this.home = home;
@@ -55,7 +55,7 @@ public final class RestlessCommands implements AutoCloseable {
         }
     }
 
-    /** With a class archive, so that a start takes a third of the processor's time. */
+    /** Installs flom with a class data sharing archive, which cuts the CPU time of each start to a third. */
     private void install() throws IOException {
         Files.copy(Path.of("target", "flom.jar"), jar());
         Path script = FlomScript.PATH.resolveSibling("flom-archive");
@@ -115,19 +115,19 @@ public final class RestlessCommands implements AutoCloseable {
         }
     }
 
-    /** What went wrong. */
+    /** Returns a description of each unexpected outcome. */
     public List<String> failures() {
         return failures;
     }
 
-    /** Ends all threads after their current command. */
+    /** Stops all threads after their current command, and checks that none has failed. */
     public void end() {
         isOver = true;
         await().atMost(PATIENCE).until(() -> threads.stream().noneMatch(Thread::isAlive));
         assertThat(failures).isEmpty();
     }
 
-    /** Ends what still runs. */
+    /** Terminates any commands that are still running. */
     @Override
     public void close() {
         isOver = true;

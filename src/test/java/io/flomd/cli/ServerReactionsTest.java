@@ -20,21 +20,24 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The command does what the original was recorded to do with every behaviour of a server, except where the original is
- * wrong.
+ * Replays recorded server behaviours, and checks that flom reacts as the original FLoM command did, except for its
+ * known bugs.
  */
 @MostlyWaits
 class ServerReactionsTest {
     private static final String RECORDING = "/transcripts/client_reactions_to_fake_server.json";
 
-    /** Where the original takes a refusal for a grant. */
+    /**
+     * The cases in which the original command mistakes a refusal for a grant, with the message that flom prints
+     * instead.
+     */
     private static final Map<String, String> MENDED_REFUSALS =
             Map.of("16/1 then 24/4", "Resource already locked, the lock cannot be obtained\n");
 
-    /** Here the outcome depends on who is quicker; {@link LostLockTest} has it. */
+    /** This case depends on timing, so {@link LostLockTest} covers it instead. */
     private static final String SERVER_CLOSES_WHILE_THE_COMMAND_RUNS = "16/0, server closes while the command runs";
 
-    /** Here the original fails, and this command asks again; {@link RestartedServerTest} has it. */
+    /** In this case the original command fails but flom retries, so {@link RestartedServerTest} covers it instead. */
     private static final String SERVER_CLOSES_WHILE_THE_COMMAND_WAITS = "16/1 then close";
 
     private static final Set<String> ELSEWHERE =
@@ -44,7 +47,7 @@ class ServerReactionsTest {
     Path dir;
 
     @TestFactory
-    Stream<DynamicTest> reactsAsRecorded() throws IOException {
+    Stream<DynamicTest> reactsToEachRecordedServerLikeOriginalFlom() throws IOException {
         JsonNode recording;
         try (var in = getClass().getResourceAsStream(RECORDING)) {
             recording = JsonMapper.builder().build().readTree(in);
@@ -82,7 +85,7 @@ class ServerReactionsTest {
         }
         List<String> expected = new ArrayList<>();
         for (JsonNode message : row.get("client_sent")) {
-            // The recording also has what happened to the socket afterwards.
+            // Skip the recording's notes on socket events, which are not messages.
             if (message.asString().startsWith("<")) {
                 expected.add(message.asString());
             }
@@ -105,8 +108,8 @@ class ServerReactionsTest {
     }
 
     /**
-     * The request asks for a fencing token and says who asks, which the original does not know; all other bytes are the
-     * same.
+     * Removes the attributes that only flomd's client sends: token, process and task. All other bytes must match the
+     * recording.
      */
     private static List<String> withoutOurAttributes(List<String> messages) {
         return withoutPeerId(messages).stream()

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What {@code --verbose} prints: every row of the table of options, from every source. */
+/** Sets each option from the command line and from files, and checks the result in the output of {@code --verbose}. */
 class SettingsTest {
     private static final String DEFAULTS = """
             [Trace]/DaemonTraceFile=''
@@ -119,7 +119,7 @@ class SettingsTest {
                 "-T /tmp/none/c.log | [Trace]/CommandTraceFile | /tmp/none/c.log | '/tmp/none/c.log'",
                 "--append-trace-file=yes | [Trace]/AppendTraceFile | yes | 1",
             })
-    void everyOptionAndItsKeyInAFileMeanTheSame(String args, String key, String fileValue, String shown)
+    void optionAndConfigurationKeyHaveSameEffect(String args, String key, String fileValue, String shown)
             throws IOException {
         assertThat(run(args.split(" ")).out()).isEqualTo(changed(key, shown));
         String section = key.substring(0, key.indexOf('/'));
@@ -163,7 +163,7 @@ class SettingsTest {
                 "--tcp-keepalive-probes=6 | [Network]/TcpKeepaliveProbes | 7",
                 "--append-trace-file=no | [Trace]/AppendTraceFile | yes",
             })
-    void whatIsGivenCountsEvenIfItIsTheDefault(String args, String key, String fileValue) throws IOException {
+    void explicitDefaultValueOverridesConfigurationFile(String args, String key, String fileValue) throws IOException {
         String section = key.substring(0, key.indexOf('/'));
         Files.writeString(
                 home.resolve(".flom"), section + "\n" + key.substring(key.indexOf('/') + 1) + "=" + fileValue);
@@ -175,7 +175,7 @@ class SettingsTest {
     }
 
     @Test
-    void laterSourcesReplaceEarlierOnesKeyByKey() throws IOException {
+    void laterSourcesOverrideEarlierOnesPerKey() throws IOException {
         Files.writeString(
                 home.resolve("flom.conf"), "[Network]\nDiscoveryAttempts=3\nDiscoveryTTL=3\n[Daemon]\nLifespan=3\n");
         Files.writeString(home.resolve(".flom"), "[Network]\nDiscoveryTTL=4\n[Daemon]\nLifespan=4\n");
@@ -189,7 +189,7 @@ class SettingsTest {
                         "[Resource]/Timeout=6");
     }
 
-    /** Without it the command might run under a lock of another server. */
+    /** If the file were skipped, flom might lock on the wrong server. */
     @ParameterizedTest
     @ValueSource(strings = {".flom", "flom.conf"})
     void aMalformedDefaultFileIsNotSkipped(String name) throws IOException {
@@ -211,7 +211,7 @@ class SettingsTest {
     }
 
     @Test
-    void whatSeemsToBeACommentIsNamed() throws IOException {
+    void warnsAboutCommentInsideValue() throws IOException {
         Files.writeString(home.resolve(".flom"), "[Resource]\nName=/print/room   # nightly\n");
         CommandRun run = run();
         assertThat(run.out()).contains("[Resource]/Name='/print/room   # nightly'\n");
@@ -219,7 +219,7 @@ class SettingsTest {
     }
 
     @Test
-    void blanksBehindANameAreNamedAndThoseBehindAnAddressDropped() throws IOException {
+    void warnsAboutTrailingSpacesInNameAndTrimsThemFromAddress() throws IOException {
         Files.writeString(home.resolve(".flom"), "[Resource]\nName=/room \n[Daemon]\nUnicastAddress=127.0.0.1 \n");
         CommandRun run = run();
         assertThat(run.out()).contains("[Resource]/Name='/room '\n", "[Daemon]/UnicastAddress='127.0.0.1'\n");
@@ -230,18 +230,18 @@ class SettingsTest {
         assertThat(run().err()).doesNotContain("Warning");
     }
 
-    /** With it ignored the command runs under a lock of another server. */
+    /** If the key were ignored silently, flom would lock on the wrong server. */
     @ParameterizedTest
     @ValueSource(strings = {"[Daemon]\nUnicastAdress=192.0.2.1", "[daemon]\nUnicastAddress=192.0.2.1"})
-    void aKeyThatFlomDoesNotHaveIsNamed(String text) throws IOException {
+    void warnsAboutUnknownKey(String text) throws IOException {
         Files.writeString(home.resolve(".flom"), text);
         assertThat(run().err()).contains(".flom line 2: FLoM has no key [");
     }
 
-    /** As of a variable without a value: Java takes no host for this one. */
+    /** An unset shell variable produces such a value, and Java would resolve an empty host to localhost. */
     @ParameterizedTest
     @CsvSource({"unicast-address, ''", "unicast-address, '192.0.2.1,'", "multicast-address, ' '", "socket-name, ''"})
-    void aPlaceIsNotEmpty(String option, String value) {
+    void rejectsEmptyServerAddress(String option, String value) {
         CommandRun run = run("--" + option + "=" + value);
         assertThat(run.exitStatus()).isEqualTo(99);
         assertThat(run.asTheOriginal().err()).startsWith(option + ": '" + value + "' is an invalid value\n");
@@ -278,7 +278,7 @@ class SettingsTest {
                 "[Resource]/Lease | -1",
                 "[Resource]/Lease | 30s",
             })
-    void aBadValueInAFileEndsTheCommandAndSaysWhere(String key, String value) throws IOException {
+    void failsWithFileAndLineOfInvalidValue(String key, String value) throws IOException {
         Path file = home.resolve(".flom");
         Files.writeString(
                 file, key.substring(0, key.indexOf('/')) + "\n" + key.substring(key.indexOf('/') + 1) + "=" + value);
@@ -291,7 +291,7 @@ class SettingsTest {
     }
 
     @Test
-    void aBadEscapeCountsWhereItsValueDoes() throws IOException {
+    void ignoresInvalidEscapeInUnknownOrOverriddenKey() throws IOException {
         Files.writeString(
                 home.resolve(".flom"),
                 "[Mine]\nKey=a\\qb\n[Resource]\nTimeout=\\d5\nTimeout=5\n[Daemon]\nLifespan=7\n");
@@ -301,7 +301,7 @@ class SettingsTest {
     }
 
     @Test
-    void theGivenFileMustExistAndBeAKeyFile() throws IOException {
+    void failsWhenExplicitFileIsMissingOrMalformed() throws IOException {
         Path none = home.resolve("none");
         CommandRun missing = run("-c", none.toString());
         assertThat(missing.exitStatus()).isEqualTo(99);

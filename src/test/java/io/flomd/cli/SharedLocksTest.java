@@ -50,7 +50,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** What people who share locks ask for, by the command and the Java client against a running service. */
+/** End-to-end scenarios of teams that share locks, using flom and the Java client against a running service. */
 @MostlyWaits
 class SharedLocksTest {
     @TempDir
@@ -94,7 +94,7 @@ class SharedLocksTest {
         return flom(Map.of(), words);
     }
 
-    /** Runs a command until the returned file is deleted; returns when it holds its lock. */
+    /** Starts a command that runs until its marker file is deleted, and returns once it holds its lock. */
     private Job job(String... options) {
         Path file = dir.resolve("job" + System.nanoTime());
         List<String> words = new ArrayList<>(List.of(options));
@@ -125,7 +125,7 @@ class SharedLocksTest {
     }
 
     @Test
-    void aTerminalShowsTheServicesListAsATableAndAReleaseInWords() throws Exception {
+    void terminalShowsListingAsTableAndReleaseAsSentences() throws Exception {
         Job job = job("-r", "/terminal", "--reason=new disks");
         Map<String, String> environment = Map.of("FLOM_SHOW_URL", url);
 
@@ -146,12 +146,12 @@ class SharedLocksTest {
     }
 
     @Test
-    void theServerLimitsAKeepTimeOfManyDays() {
+    void serverRefusesKeepTimeAboveItsLimit() {
         assertThat(flom("-r", "/monthly", "--keep=30d", "--", "true").err()).contains("flom.lease.max-hold is 7d");
     }
 
     @Test
-    void aScriptTellsALostLockFromAMissingServer() throws Exception {
+    void statusOptionDistinguishesLostLockFromMissingServer() throws Exception {
         String[] statuses = {"--status=no-server=75,lost=76"};
         assertThat(flom("-p", "1", "-r", "/lost", statuses[0], "--", "true").exitStatus())
                 .isEqualTo(75);
@@ -161,7 +161,7 @@ class SharedLocksTest {
     }
 
     @Test
-    void aCheckTellsAJobFromALockThatIsKeptOrFree() throws Exception {
+    void showStatusDistinguishesHeldKeptAndFreeLocks() throws Exception {
         String statuses = "--status=held=0,kept=3,free=4";
         assertThat(flom("--show", "/state", statuses).exitStatus()).isEqualTo(4);
         Job job = job("-r", "/state", "--keep=1h");
@@ -176,14 +176,14 @@ class SharedLocksTest {
 
     @ParameterizedTest
     @CsvSource({"busy=256", "busy", "lost=-1", "late=1", "'busy=0,'"})
-    void aStatusIsACaseWithANumber(String list) {
+    void rejectsMalformedStatusOption(String list) {
         CommandRun run = flom("--status", list, "--", "true");
         assertThat(run.exitStatus()).isEqualTo(99);
         assertThat(run.err()).contains("as busy=0,no-server=75").endsWith("is an invalid value\n");
     }
 
     @Test
-    void aBackupRunsAlthoughNoServerAnswers() throws IOException {
+    void withoutServerRunExecutesCommandWhenNoServerAnswers() throws IOException {
         Path ran = dir.resolve("ran");
         CommandRun run = flom(
                 "-p",
@@ -207,7 +207,7 @@ class SharedLocksTest {
     }
 
     @Test
-    void anotherHostRepeatsAFailedJobButNoOther() {
+    void keepIfSuccessAllowsRetryOfFailedJobOnly() {
         String[] job = {"-r", "/once", "-o", "0", "--keep=1h", "--keep-if=success", "--", "sh", "-c", "exit 5"};
         assertThat(flom(job).exitStatus()).isEqualTo(5);
         job[job.length - 1] = "exit 0";
@@ -220,7 +220,7 @@ class SharedLocksTest {
     }
 
     @Test
-    void aLockIsReleasedByItsName() throws Exception {
+    void releaseRevokesLockByNameUnlessItHasSeveralHolders() throws Exception {
         assertThat(flom("-r", "my-env", "--take").exitStatus()).isZero();
         assertThat(flom("--release", "my-env", "--reason=its runner died").exitStatus())
                 .isZero();
@@ -242,7 +242,7 @@ class SharedLocksTest {
     }
 
     @Test
-    void aCommandRunsUnderItsOwnReservation() throws Exception {
+    void runsCommandUnderReservationUntilItIsReleased() throws Exception {
         String key = flom("-r", "/prod", "--take").out();
         Job deploy = job("-r", "/prod/db", "--under", key);
         assertThat(Files.readString(deploy.file())).contains("FLOM_RESOURCE=/prod/db\n");
@@ -265,7 +265,7 @@ class SharedLocksTest {
     }
 
     @Test
-    void aCommandDoesNotBeginAfterItsReservation() throws Exception {
+    void refusesWaitingCommandWhenItsReservationIsReleased() throws Exception {
         String key = flom("-r", "/stage", "--take").out();
         String inner = "/stage~" + token("/stage") + "/db";
         Job first = job("-r", "/stage/db", "--under", key);
@@ -281,9 +281,9 @@ class SharedLocksTest {
         assertThat(ran).doesNotExist();
     }
 
-    /** Otherwise they would wait for the command that has started them. */
+    /** Otherwise a nested command would wait forever for the command that started it. */
     @Test
-    void commandsWithinACommandThatHasTakenALockOverRunUnderIt() throws Exception {
+    void nestedCommandsRunUnderLockThatWasTakenOver() throws Exception {
         Job urgent = job("-r", "/within", "--take-over", "--reason=test", "--keep=1h");
         assertThat(Files.readString(urgent.file())).contains("FLOM_UNDER=");
         String key = Files.readString(urgent.file()).replaceFirst("(?s).*FLOM_UNDER=(\\S+).*", "$1");
@@ -294,7 +294,7 @@ class SharedLocksTest {
     }
 
     @Test
-    void aLockThatWasTakenOverEndsAfterItsHoldTime() throws Exception {
+    void takenOverLockExpiresAfterHoldTime() throws Exception {
         Job urgent = job("-r", "/brief", "--take-over", "--reason=test", "--hold=1s", "--on-lost=continue");
 
         assertThat(flom("-r", "/brief", "--", "true").exitStatus()).isZero();
@@ -303,7 +303,7 @@ class SharedLocksTest {
     }
 
     @Test
-    void aTakeOverThatAccessRulesDenyLeavesTheHolderAlone() throws Exception {
+    void takeOverDeniedByAccessRulesDoesNotRevokeHolder() throws Exception {
         LockSession holder = Objects.requireNonNull(service.getBean(LockEngine.class)
                 .open(new SessionInfo("tcp", "192.0.2.1:4711", null, 0), effect -> {}));
         holder.acquire(new AcquireRequest(ResourceName.of("/operators"), LockMode.EX, 1, false, true, 0));
@@ -329,7 +329,7 @@ class SharedLocksTest {
                 "--show /a true | --show runs no command, but 'true' is one",
                 "-x -r /backup -- true | -x shuts the server down"
             })
-    void anActionRefusesACommandAndAnotherAction(String line, String message) {
+    void rejectsActionCombinedWithCommandOrSecondAction(String line, String message) {
         CommandRun run = flom(line.split(" "));
 
         assertThat(run.exitStatus()).isEqualTo(99);
@@ -338,7 +338,7 @@ class SharedLocksTest {
     }
 
     @Test
-    void aKeyThatCannotBeUsedIsRefused() {
+    void rejectsMalformedKeyAndUnderWithTakeOver() {
         assertThat(flom(Map.of("FLOM_UNDER", "key"), "-r", "/plain", "--", "true")
                         .err())
                 .isEqualTo("flom: FLOM_UNDER: 'key' is an invalid value; allowed is what --take has printed\n");
@@ -355,13 +355,13 @@ class SharedLocksTest {
     }
 
     @Test
-    void anEmptyKeyIsNoReservation() {
+    void ignoresEmptyFlomUnderVariable() {
         assertThat(flom(Map.of("FLOM_UNDER", ""), "--show-url=http://127.0.0.1:1", "-r", "/plain", "--", "true"))
                 .isEqualTo(new CommandRun(0, "", ""));
     }
 
     @Test
-    void aCommandUnderAReservationMayRunWithoutAService() {
+    void withoutServerRunWorksWhenFlomUnderIsSet() {
         String[] words = {"-p", "1", "--show-url=http://127.0.0.1:1", "-r", "/plain", "--without-server=run", "true"};
         CommandRun run = flom(Map.of("FLOM_UNDER", "key"), words);
         assertThat(run.exitStatus()).isZero();
@@ -370,9 +370,9 @@ class SharedLocksTest {
                 .endsWith("; running the command without a lock\n");
     }
 
-    /** Until then it may still write. */
+    /** The command may keep writing until it exits, so its remaining locks must stay held. */
     @Test
-    void aCommandKeepsItsOtherLocksUntilItHasEnded() throws Exception {
+    void holdsRemainingLocksUntilCommandExitsAfterOneIsRevoked() throws Exception {
         Path begun = dir.resolve("begun");
         Path warned = dir.resolve("warned");
         Path done = dir.resolve("done");
@@ -391,7 +391,7 @@ class SharedLocksTest {
     }
 
     @Test
-    void optionsThatWouldDoNothingAreRefused() {
+    void rejectsElementWithoutSetAndTakeOverOfSeveralLocks() {
         assertThat(flom("-r", "/a", "-r", "/b", "--element=red", "--", "true").err())
                 .contains("resource '/a' has no element 'red'");
         assertThat(flom("-r", "/a", "-r", "/b", "--take-over", "--reason=test", "--", "true")
@@ -400,7 +400,7 @@ class SharedLocksTest {
     }
 
     @Test
-    void aCopyLocksBothDatabases() throws Exception {
+    void holdsAllNamedLocksWhileCommandRuns() throws Exception {
         Job copy = job("-r", "/dbB", "-r", "/dbA");
         assertThat(Files.readString(copy.file())).contains("FLOM_RESOURCE=/dbB\n", "FLOM_RESOURCE_2=/dbA\n");
         for (String name : List.of("/dbA", "/dbB")) {
@@ -413,7 +413,7 @@ class SharedLocksTest {
     }
 
     @Test
-    void aTestGetsTwoOfThreePhonesOrThisOne() throws Exception {
+    void locksSeveralElementsOrOneNamedElementOfSet() throws Exception {
         String phones = "phone1.phone2.phone3";
         Job two = job("-r", phones, "-q", "2");
         assertThat(Files.readString(two.file())).contains("FLOM_ELEMENT=phone1 phone2\n");
@@ -428,7 +428,7 @@ class SharedLocksTest {
     }
 
     @Test
-    void othersReadWhyALockIsTaken() {
+    void showsReasonToOtherClients() {
         String key =
                 flom("-r", "/staging", "--take", "--reason=demo until 5 pm").out();
         assertThat(flom("-r", "/staging", "-o", "0", "--", "true").err()).contains("demo until 5 pm");
@@ -436,7 +436,7 @@ class SharedLocksTest {
         assertThat(flom("--release-key", key).exitStatus()).isZero();
     }
 
-    /** Starts a command that has to wait. */
+    /** Starts a command and returns once it is queued behind the given number of waiters. */
     private CompletableFuture<CommandRun> waiter(String name, int before, String... options) {
         List<String> words = new ArrayList<>(List.of("-r", name));
         words.addAll(List.of(options));
@@ -446,7 +446,7 @@ class SharedLocksTest {
     }
 
     @Test
-    void onlyTheNewestDeploymentWaits() throws Exception {
+    void newerRequestOfGroupReplacesWaitingOne() throws Exception {
         Job running = job("-r", "/production");
         CompletableFuture<CommandRun> old = waiter("/production", 0, "--group=web", "--", "true");
         CompletableFuture<CommandRun> next = CompletableFuture.supplyAsync(
@@ -461,7 +461,7 @@ class SharedLocksTest {
     }
 
     @Test
-    void aHotfixGoesBeforeWaitingDeployments() throws Exception {
+    void higherPriorityRunsBeforeEarlierWaiter() throws Exception {
         Path order = dir.resolve("order");
         Job running = job("-r", "/hot");
         String write = "echo $0 >> " + order;
@@ -476,7 +476,7 @@ class SharedLocksTest {
     }
 
     @Test
-    void aPoolOfAnotherSizeIsNamed() throws Exception {
+    void warnsWhenSemaphoreOfSameNameHasAnotherSize() throws Exception {
         Job old = job("-r", "seats[2]");
         CommandRun run = flom("-r", "seats[3]", "--", "true");
         assertThat(run.exitStatus()).isZero();
@@ -485,7 +485,7 @@ class SharedLocksTest {
     }
 
     @Test
-    void aPipelineReadsWhoHasTheLock() throws Exception {
+    void printsHolderWhileWaitingInCi() throws Exception {
         Job running = job("-r", "/busy");
         String[] waiter = {"-r", "/busy", "-o", "1s", "--", "true"};
         String news = "flom: resource '/busy': waiting for ";
@@ -503,7 +503,7 @@ class SharedLocksTest {
     }
 
     @Test
-    void aReservationIsExtended() {
+    void extendProlongsReservation() {
         String key = flom("-r", "/demo", "--take=1m").out().strip();
         assertThat(flom("--extend", key + "=2h")).isEqualTo(new CommandRun(0, "", ""));
         assertThat(flom("--show", "/demo").out()).contains("(lease, 119 min left)");
@@ -515,7 +515,7 @@ class SharedLocksTest {
     }
 
     @Test
-    void anOperatorTakesALockOverBeforeTheQueue() throws Exception {
+    void takeOverRevokesHolderAndOvertakesQueue() throws Exception {
         Path order = dir.resolve("order");
         Job running = job("-r", "/live", "--lease");
         CompletableFuture<CommandRun> waiting = waiter("/live", 0, "--", "sh", "-c", "echo usual >> " + order);
@@ -537,7 +537,7 @@ class SharedLocksTest {
     }
 
     @Test
-    void aProgramTakesALockOverBeforeTheQueue() throws Exception {
+    void clientTakeOverRevokesHolderAndOvertakesQueue() throws Exception {
         Job running = job("-r", "/batch", "--lease");
         CompletableFuture<CommandRun> waiting = waiter("/batch", 0, "--", "true");
         LockRequest request = LockRequest.ofText("/batch").withReason("site is down");
@@ -562,9 +562,9 @@ class SharedLocksTest {
         }
     }
 
-    /** Only the client knows that the lease may have the lock. */
+    /** The service may have granted the lock without answering, so the client must release it. */
     @Test
-    void aLockThatMayHaveBeenTakenOverIsReleased() throws Exception {
+    void releasesLockWhenTakeOverGetsNoAnswer() throws Exception {
         List<String> requests = new CopyOnWriteArrayList<>();
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(
@@ -600,7 +600,7 @@ class SharedLocksTest {
     }
 
     @Test
-    void aProgramExtendsAReservationAndWorksUnderIt() throws Exception {
+    void clientLocksUnderReservationAndExtendsIt() throws Exception {
         String key;
         try (FlomClient client = client()) {
             HeldLock stage = client.acquire(LockRequest.ofText("/program"));

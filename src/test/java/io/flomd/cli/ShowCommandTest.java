@@ -73,7 +73,7 @@ class ShowCommandTest {
     }
 
     @Test
-    void printsWhatTheServiceShows() {
+    void printsListingFromService() {
         assertThat(CommandRun.of("--show-url", url, "--show")).isEqualTo(new CommandRun(0, "answer to /locks\n", ""));
         assertThat(CommandRun.of("--show-url", url + "/", "--show", "/a/b[%]", "--json")
                         .exitStatus())
@@ -88,9 +88,9 @@ class ShowCommandTest {
                         "/locks/%2Fa application/json");
     }
 
-    /** The certificate is for the name by which other hosts know the service. */
+    /** The service's certificate names its public host, which does not match a loopback address. */
     @Test
-    void takesAnyCertificateFromThisHostUnlessTheUserSendsAToken(@TempDir Path folder) throws Exception {
+    void acceptsAnyLocalCertificateUnlessUserSuppliesToken(@TempDir Path folder) throws Exception {
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(
                 TlsIdentity.load(new TestAuthority(folder).files("flomd"))
@@ -118,7 +118,7 @@ class ShowCommandTest {
     }
 
     @Test
-    void showsWhatThisUserHoldsFromThisHost() {
+    void mineFiltersByCurrentUserAndHost() {
         CommandRun.of("--show-url", url, "--show", "--mine");
         CommandRun.of("--show-url", url, "--show", "/a", "--mine");
         String user = System.getProperty("user.name") + "@";
@@ -127,7 +127,7 @@ class ShowCommandTest {
     }
 
     @Test
-    void watchesUntilThereIsNothingToShow() {
+    void watchRepeatsUntilRequestFails() {
         answersLeft.set(1);
         CommandRun run = CommandRun.of("--show-url", url, "--show", "--watch");
         assertThat(run.exitStatus()).isEqualTo(99);
@@ -136,7 +136,7 @@ class ShowCommandTest {
     }
 
     @Test
-    void releasesALockForAReasonWithTheTokenOfTheEnvironment() {
+    void releaseSendsReasonAndTokenFromEnvironment() {
         Map<String, String> environment = Map.of("FLOM_SHOW_URL", url, "FLOM_TOKEN", "\uFEFFan-operator-token\n");
         CommandRun run = CommandRun.in(home, environment, "--release", "17", "--reason", "it hangs & more");
         assertThat(run).isEqualTo(new CommandRun(0, "{\"released\":17}\n", ""));
@@ -163,7 +163,7 @@ class ShowCommandTest {
     }
 
     @Test
-    void saysWhyThereIsNothingToShow() {
+    void explainsUnknownResourceAndHttpFailures() {
         CommandRun none = CommandRun.of("--show-url", url, "--show", "none");
         assertThat(none)
                 .isEqualTo(new CommandRun(
@@ -183,7 +183,7 @@ class ShowCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"http://127.0.0.1:99999", "http://127.0.0.1:x", "http://[::1", "http://", "http://a b:1"})
-    void anAddressThatIsNoneIsSaidWithoutAStackTrace(String bad) {
+    void reportsInvalidUrlWithoutStackTrace(String bad) {
         CommandRun run = CommandRun.of("--show-url", bad, "--show");
         assertThat(run.exitStatus()).isEqualTo(99);
         assertThat(run.err())
@@ -194,7 +194,7 @@ class ShowCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"secret\nsecret", "secret secret", "secr\u00e9t", "secret\u0000"})
-    void aTokenThatIsNoneIsSaidWithoutShowingIt(String token) {
+    void reportsMalformedTokenWithoutPrintingIt(String token) {
         Map<String, String> environment = Map.of("FLOM_SHOW_URL", url, "FLOM_TOKEN", token);
         for (String[] words : new String[][] {{"--show"}, {"--console"}, {"--release=17", "--reason=x"}}) {
             CommandRun run = CommandRun.in(home, environment, words);
@@ -220,7 +220,7 @@ class ShowCommandTest {
                 "http://127.0.0.1:1/#token=secret",
                 "http://127.0.0.1:1/?token=secret"
             })
-    void noMessageShowsASecretOfTheAddress(String address) {
+    void neverPrintsPasswordOrTokenOfUrl(String address) {
         for (String action : List.of("--show", "--console", "--release=17 --reason=x")) {
             CommandRun run = CommandRun.of(("--show-url " + address + " --verbose " + action).split(" "));
             assertThat(run.exitStatus()).isEqualTo(99);
@@ -233,7 +233,7 @@ class ShowCommandTest {
     }
 
     @Test
-    void userAndPasswordOfTheAddressAreForAProxy() {
+    void sendsUrlCredentialsAsBasicAuthorization() {
         String withPassword = url.replace("//", "//ops:secret@");
         assertThat(CommandRun.of("--show-url", withPassword, "--release=17", "--reason=x")
                         .exitStatus())
@@ -242,7 +242,7 @@ class ShowCommandTest {
     }
 
     @Test
-    void nodesAreAskedInTurnUntilOneIsThere() {
+    void triesUrlsInOrderUntilOneIsReachable() {
         CommandRun run = CommandRun.of("--show-url", "http://127.0.0.1:1," + url + ",http://127.0.0.1:2", "--show");
         assertThat(run).isEqualTo(new CommandRun(0, "answer to /locks\n", ""));
         assertThat(requests).hasSize(1);
@@ -262,7 +262,7 @@ class ShowCommandTest {
                 "127.0.0.2 | http://127.0.0.1:8080 http://127.0.0.2:8080",
                 " | http://127.0.0.1:8080"
             })
-    void theHostsOfTheServersAreThoseOfTheirHttp(String hosts, String urls) throws CommandFailure {
+    void derivesDefaultUrlsFromServerHosts(String hosts, String urls) throws CommandFailure {
         CommandSettings settings = new CommandSettings(CommandLine.parse(), Action.SHOW);
         settings.unicastAddress = hosts;
         CommandContext context = CommandContext.ofProcess();
@@ -273,7 +273,7 @@ class ShowCommandTest {
 
     @Test
     @Timeout(value = 1, unit = TimeUnit.MINUTES)
-    void watchingEndsWhenItsReaderIsGone() {
+    void watchStopsWhenStdoutIsClosed() {
         OutputStream pipe = new OutputStream() {
             private int lines;
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Servers that the command starts when none answers, also after one was killed. */
+/** Tests the servers that flom starts itself when none is reachable. */
 @Tag("slow")
 class StartedServerIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -32,9 +32,9 @@ class StartedServerIT {
     void choosePort() {
         port = Integer.toString(FreePorts.one());
         variables = List.of(
-                // Taken apart, because it then starts with less work.
+                // Use the extracted jar, which starts faster.
                 "FLOMD_JAR=" + PackagedService.jar(),
-                // Meant for another service with Spring.
+                // This variable is meant for another Spring application, and the server must not inherit it.
                 "MANAGEMENT_SERVER_PORT=" + port);
     }
 
@@ -59,7 +59,7 @@ class StartedServerIT {
     }
 
     @Test
-    void concurrentStartsEndWithOneServerWhoseDeathTakesTheWholeCommandWithIt() throws Exception {
+    void concurrentCommandsStartOneServerWhoseDeathTerminatesHolder() throws Exception {
         List<FlomProcess> starters = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             starters.add(flom("-d", "60000", "-r", "foo", "--", "echo", "ran"));
@@ -87,9 +87,9 @@ class StartedServerIT {
         }
     }
 
-    /** The script has its JVM ignore signals. */
+    /** The script makes its JVM ignore signals, and the server must not inherit that. */
     @Test
-    void aSignalEndsAServerThatTheScriptHasStarted() throws Exception {
+    void serverStartedByScriptRespondsToSignals() throws Exception {
         CommandRun run = new FlomScript(dir, Integer.parseInt(port))
                 .run("export FLOMD_JAR=" + PackagedService.jar(), "flom -d 600000 -- true");
         assertThat(run.exitStatus()).as(run.err()).isZero();
@@ -98,7 +98,7 @@ class StartedServerIT {
     }
 
     @Test
-    void aServerEndsWhenItIsUnusedAndACommandThatComesMeanwhileStartsAnother() throws Exception {
+    void startsNewServerWhileIdleOneIsShuttingDown() throws Exception {
         Path log = dir.resolve("server.log");
         assertThat(flom("-d", "2000", "-t", log.toString(), "--", "true")
                         .await()
@@ -108,10 +108,10 @@ class StartedServerIT {
         await().pollInterval(Duration.ofMillis(5))
                 .atMost(LIMIT)
                 .until(() -> Files.readString(log).contains("shutting down"));
-        // The moment lasts until the next command has sent its request.
+        // Freeze the server in mid-shutdown until the next command has sent its request.
         signal("STOP", server);
         assertThat(log).content().contains("listening for locks on tcp 127.0.0.1:" + port);
-        // This time the jar is beside that of the command.
+        // Without FLOMD_JAR, flom must find flomd.jar next to flom.jar.
         variables = List.of();
         try (FlomProcess next = flom("-d", "900", "--", "echo", "ran")) {
             await().atMost(LIMIT)
@@ -123,10 +123,10 @@ class StartedServerIT {
         assertThat(flom("-d", "0", "--", "true").await().exitStatus()).isEqualTo(99);
     }
 
-    /** Whether the kernel has something for the server on its port that the server has not read. */
+    /** Whether a connection to the server's port has data that the server has not read yet. */
     private boolean hasUnreadRequest() throws IOException {
         String place = ":%04X ".formatted(Integer.parseInt(port));
-        // A server that listens for IPv6, too, has its connections in the second file.
+        // A dual-stack server has its connections in the IPv6 table.
         for (Path table : List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"))) {
             if (Files.exists(table)
                     && Files.readAllLines(table).stream()

@@ -20,9 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * flom in a terminal, which the program {@code script} of util-linux makes: keys, and what they do to loops of a shell.
- */
+/** Runs flom in a pseudo-terminal, created by util-linux's {@code script}, to test Ctrl-C and Ctrl-\. */
 @Tag("system")
 @Tag("together")
 class TerminalIT {
@@ -51,7 +49,7 @@ class TerminalIT {
         }
     }
 
-    /** Runs a shell script in a terminal; what it writes goes into the file {@code out}. */
+    /** Runs a shell script in a terminal. Its output goes to the file {@code out}. */
     private void start(String... lines) throws IOException {
         Path script = new FlomScript(dir, server.address().getPort()).write("test.sh", lines);
         terminal = new ProcessBuilder("script", "-q", "-c", "exec bash " + script, "/dev/null")
@@ -80,14 +78,14 @@ class TerminalIT {
 
     @ParameterizedTest
     @CsvSource({"3, INT", "28, QUIT"})
-    void aKeyEndsTheLoopAroundFlom(int key, String signal) throws Exception {
+    void interruptKeyStopsShellLoopAroundFlom(int key, String signal) throws Exception {
         start(
                 "cd " + dir,
                 "for i in 1 2 3; do (flom -- sh -c 'echo > started; exec sleep 600'); echo $i >> ended; done",
                 "echo > after");
         awaitFile("started");
         press(key);
-        // Shells do not end at SIGQUIT themselves: the loop goes on then.
+        // Shells ignore SIGQUIT themselves, so after that signal the loop continues.
         if (signal.equals("INT")) {
             awaitEnd();
             assertThat(dir.resolve("ended")).doesNotExist();
@@ -99,7 +97,7 @@ class TerminalIT {
     }
 
     @Test
-    void aKeyReachesWhatHasLeftTheForegroundGroup() throws Exception {
+    void ctrlCReachesProcessesOutsideForegroundGroup() throws Exception {
         start("cd " + dir, "flom -r foo -- timeout 600 sh -c 'echo $$ > pid; echo > started; exec sleep 600'");
         awaitFile("started");
         ProcessHandle sleep = ProcessHandle.of(
@@ -114,14 +112,14 @@ class TerminalIT {
     }
 
     @Test
-    void aKeyIsToldOnceToWhatIsInTheForegroundGroup() throws Exception {
+    void ctrlCReachesForegroundGroupOnlyOnce() throws Exception {
         start(
                 "cd " + dir,
                 "flom -- sh -c 'trap \"echo int >> ints\" INT; echo > started; while ! test -e go; do sleep 0.05; done'");
         awaitFile("started");
         press(3);
         awaitFile("ints");
-        // The second key comes after whatever the first one has caused.
+        // Press Ctrl-C again. Any duplicate of the first signal would arrive before this one.
         press(3);
         await().atMost(LIMIT)
                 .until(() -> Files.readAllLines(dir.resolve("ints")).size() >= 2);

@@ -70,7 +70,7 @@ class TerminalViewsTest {
     }
 
     @Test
-    void countsTheEntriesBeyondItsLimit() throws IOException {
+    void reportsNumberOfOmittedEntries() throws IOException {
         String[] claims = Collections.nCopies(LockListing.MAX_ENTRIES + 2, claim("/a", ""))
                 .toArray(String[]::new);
         assertThat(table(holding(claims), 80))

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the command makes of a name, and what it says of it. */
+/** Tests how flom interprets resource names, and its hints about them. */
 class TypedNameTest {
     @TempDir
     Path home;
@@ -40,7 +40,7 @@ class TypedNameTest {
         "_s_invoice[1], _s_invoice[1]",
         "_t_%H:%M[1], _t_%H:%M[1]",
     })
-    void isANameOfTheGrammarOrElseOneLock(String typed, String name) {
+    void usesFlomGrammarAndOtherwiseTreatsNameAsSingleLock(String typed, String name) {
         assertThat(UserInputName.mistake(typed)).isNull();
         assertThat(UserInputName.of(typed)).isEqualTo(ResourceName.of(name));
     }
@@ -68,12 +68,12 @@ class TypedNameTest {
                 "-o | '-o' looks like an option | one lock of this name is '/-o'",
                 "_RESOURCE | '_RESOURCE' is what commands without a name lock | leave it out",
             })
-    void saysWhatIsWrongAndWhatToWrite(String typed, String beginning, String end) {
+    void explainsInvalidNameAndSuggestsCorrection(String typed, String beginning, String end) {
         assertThat(CommandSettings.mistakeIn(typed)).startsWith(beginning).endsWith(end);
     }
 
     @Test
-    void namesInvisibleCharacters() {
+    void warnsAboutInvisibleCharacters() {
         assertThat(errOf("/backup\r"))
                 .startsWith(
                         "Warning: the name is '/backup\\r', with blanks at its end, which make another name of it\n");
@@ -85,7 +85,7 @@ class TypedNameTest {
 
     @ParameterizedTest
     @CsvSource({"-r --, --", "-r -o0, -o0", "--resource-name -d0, -d0"})
-    void anOptionIsNotTakenForAName(String options, String refused) {
+    void rejectsOptionInPlaceOfName(String options, String refused) {
         List<String> args = new ArrayList<>(List.of(options.split(" ")));
         args.addAll(List.of("echo", "ran"));
         CommandRun run = CommandRun.of(args.toArray(new String[0]));
@@ -104,7 +104,7 @@ class TypedNameTest {
                 "IO.flomd.Server",
                 "a.b.SH",
             })
-    void aSetThatLooksLikeOneThingIsExplained(String set) {
+    void warnsWhenFileOrHostNameIsParsedAsSet(String set) {
         int elements = set.split("\\.").length;
         assertThat(SetHint.of(set))
                 .isEqualTo("flom: '" + set + "' is a set of " + elements + " elements: " + elements
@@ -117,7 +117,7 @@ class TypedNameTest {
         "emulator-5554.emulator-5556, emulator5554.emulator5556",
         "pixel_6.pixel_7.pixel_7a, pixel6.pixel7.pixel7a"
     })
-    void aLockThatLooksLikeASetIsExplained(String name, String set) {
+    void warnsWhenSetLikeNameIsParsedAsSingleLock(String name, String set) {
         assertThat(SetHint.of(name))
                 .isEqualTo("flom: '" + name
                         + "' is one lock, because elements of a set have only letters and digits; -r " + set
@@ -137,12 +137,12 @@ class TypedNameTest {
                 "192.0.2.1",
                 "/emulator-5554.emulator-5556"
             })
-    void nothingIsSaidOfOtherNames(String name) {
+    void givesNoHintForUnambiguousNames(String name) {
         assertThat(SetHint.of(name)).isNull();
     }
 
     @Test
-    void anOptionOrAKeyHidesTheHint() throws IOException {
+    void nameHintSettingSuppressesHint() throws IOException {
         String hint = SetHint.of("backup.lock") + "\n";
         assertThat(errOf("backup.lock")).startsWith(hint);
         assertThat(errOf("backup.lock", "--name-hint=no")).doesNotContain("set of");
@@ -151,7 +151,7 @@ class TypedNameTest {
         assertThat(errOf("backup.lock", "--name-hint=yes")).startsWith(hint);
     }
 
-    /** What the command says before it finds no server. */
+    /** Runs flom with this name and no server, and returns its stderr. */
     private String errOf(String name, String... options) {
         List<String> args = new ArrayList<>(List.of(options));
         args.addAll(List.of("-r", name, "-s", home.resolve("none").toString(), "-d", "0", "--", "true"));

@@ -17,10 +17,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Terminates a waiting flom, which must cancel its request, although a lease would keep it in the queue. */
+/**
+ * Checks that a waiting flom withdraws its request when it is terminated, although its lease would keep the request
+ * queued.
+ */
 class WithdrawnRequestIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    /** Much longer than the test. */
+    /** The lease is much longer than the test, so its expiry cannot be what removes the request. */
     private static final String LEASE = "--lease=1h";
 
     @TempDir
@@ -40,7 +43,7 @@ class WithdrawnRequestIT {
                 .sum();
     }
 
-    /** Holds the lock while flom waits, and ends that. */
+    /** Terminates flom once it is queued, and checks that its request disappears. */
     private void assertThatItIsWithdrawn(Process flom) throws Exception {
         try {
             await().atMost(LIMIT).until(() -> waiters() == 1);
@@ -61,7 +64,7 @@ class WithdrawnRequestIT {
     }
 
     @Test
-    void ofTheScript() throws Exception {
+    void withdrawsRequestWhenScriptIsTerminated() throws Exception {
         try (FlomClient holder = holder();
                 HeldLock lock = hold(holder)) {
             assertThatItIsWithdrawn(
@@ -70,7 +73,7 @@ class WithdrawnRequestIT {
     }
 
     @Test
-    void ofAJvmWithoutTheScript() throws Exception {
+    void withdrawsRequestWhenJvmWithoutScriptIsTerminated() throws Exception {
         try (FlomClient holder = holder();
                 HeldLock lock = hold(holder)) {
             String[] words = {

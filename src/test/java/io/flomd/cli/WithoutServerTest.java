@@ -51,7 +51,7 @@ class WithoutServerTest {
     @CsvSource(
             delimiter = '|',
             value = {"-r /a | /a,,,", "-r /a -r n[2] --lease | /a,n[2],,", "-r a.b --element=b | a.b,,,b"})
-    void givesTheCommandItsNamesButNoToken(String options, String variables) {
+    void passesResourceNamesButNoTokenToUnlockedCommand(String options, String variables) {
         assertThat(flom(FreePorts.one(), options).exitStatus()).isZero();
         assertThat(result()).hasContent(variables);
     }
@@ -68,7 +68,7 @@ class WithoutServerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "--lease"})
-    void doesNotRunBesideTheHolderOfADrainingServer(String lease) throws Exception {
+    void doesNotRunUnlockedWhileServerIsDraining(String lease) throws Exception {
         try (TestServer server = server();
                 TestClient holder = server.connect()) {
             int port = server.address().getPort();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Locks that are acquired without blocking the caller, by clients with a lease and without one. */
+/** Tests {@link FlomClient#acquireAsync}, with and without a lease. */
 @MostlyWaits
 class AsyncLocksTest extends ServedClients {
     private static final LockRequest REQUEST = LockRequest.of("r");
@@ -40,7 +40,7 @@ class AsyncLocksTest extends ServedClients {
             }
             await().atMost(LIMIT).until(() -> waiters() == 20);
             assertThat(all).noneMatch(CompletableFuture::isDone);
-            // Without a lease, the order in the queue is that of the threads.
+            // Without a lease each request has its own thread, so the queue order is unpredictable.
             List<CompletableFuture<Void>> released =
                     all.stream().map(one -> one.thenAccept(HeldLock::release)).toList();
             busy.release();
@@ -52,7 +52,7 @@ class AsyncLocksTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aRefusalHasAReason(boolean hasLease) throws Exception {
+    void failsFutureWithReasonWhenLockIsRefused(boolean hasLease) throws Exception {
         try (FlomClient client = client(hasLease)) {
             HeldLock busy = other.acquire(REQUEST);
             for (LockRequest refused : List.of(
@@ -73,7 +73,7 @@ class AsyncLocksTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aRequestIsWithdrawnWithItsFuture(boolean hasLease) throws Exception {
+    void withdrawsRequestWhenFutureIsCancelledOrTimesOut(boolean hasLease) throws Exception {
         try (FlomClient client = client(hasLease)) {
             HeldLock busy = other.acquire(REQUEST);
             CompletableFuture<HeldLock> cancelled = client.acquireAsync(REQUEST);
@@ -90,7 +90,7 @@ class AsyncLocksTest extends ServedClients {
     }
 
     @Test
-    void aWaiterGoesOnInTheNextLease() throws Exception {
+    void repeatsWaitingRequestInNewLeaseAfterServerRestart() throws Exception {
         try (ServerPlace place = new ServerPlace(server.address().getPort());
                 FlomClient client =
                         new FlomClient(ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", place.port()))
@@ -108,7 +108,7 @@ class AsyncLocksTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void waitersEndWithTheirClient(boolean hasLease) throws Exception {
+    void failsWaitingFuturesWhenClientCloses(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         other.acquire(REQUEST);
         CompletableFuture<HeldLock> waiter = client.acquireAsync(REQUEST);

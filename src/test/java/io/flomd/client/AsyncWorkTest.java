@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Asynchronous work leaks no lock, however it ends, and delays no other request. */
+/** Checks that asynchronous work never leaks its lock, however it completes, and never delays other requests. */
 @MostlyWaits
 class AsyncWorkTest extends ServedClients {
     private static final LockRequest REQUEST = LockRequest.of("r");
@@ -50,7 +50,7 @@ class AsyncWorkTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aChainThatEndsEarlyWithdrawsItsRequest(boolean hasLease) throws Exception {
+    void withdrawsRequestWhenDependentStageIsCancelledOrTimesOut(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         List<Supplier<CompletableFuture<?>>> chains = List.of(
                 () -> client.acquireAsync(REQUEST),
@@ -79,7 +79,7 @@ class AsyncWorkTest extends ServedClients {
     }
 
     @Test
-    void aRequestWaitsWhileAnyStageCanReceiveTheLock() throws Exception {
+    void keepsRequestQueuedWhileAnyStageCanReceiveLock() throws Exception {
         FlomClient client = client(true);
         List<Function<CompletableFuture<HeldLock>, CompletableFuture<?>>> receivers = List.of(
                 lock -> lock.thenAccept(this::work),
@@ -97,7 +97,7 @@ class AsyncWorkTest extends ServedClients {
     }
 
     @Test
-    void aLockThatTheCallerHasIsNeverReleasedForAStage() {
+    void keepsJoinedLockWhenDependentStageIsCancelled() {
         CompletableFuture<HeldLock> future = client(true).acquireAsync(REQUEST);
         HeldLock lock = future.join();
         future.thenAcceptAsync(this::work, never -> {}).cancel(true);
@@ -106,7 +106,7 @@ class AsyncWorkTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aLockIsReleasedIfItsWorkNeverLeavesTheExecutor(boolean isRunAsync) throws Exception {
+    void releasesLockWhenExecutorNeverRunsWork(boolean isRunAsync) throws Exception {
         FlomClient client = client(true);
         Function<Executor, CompletableFuture<Integer>> start = executor -> isRunAsync
                 ? client.runAsync(REQUEST, this::work, executor)
@@ -130,7 +130,7 @@ class AsyncWorkTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aCancellationAtTheMomentOfTheGrantLeaksNothing(boolean hasLease) throws Exception {
+    void leaksNoLockWhenCancellationRacesWithGrant(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         for (int i = 0; i < 100; i++) {
             client.acquireAsync(REQUEST).thenAccept(this::work).orTimeout(i * 20L, TimeUnit.MICROSECONDS);
@@ -142,7 +142,7 @@ class AsyncWorkTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void workEndsWithItsResultItsFailureOrTheLoss(boolean hasLease) throws Exception {
+    void runAsyncReportsResultFailureOrLockLoss(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         assertThat(client.runAsync(REQUEST, HeldLock::isHeld))
                 .succeedsWithin(LIMIT)
@@ -163,7 +163,7 @@ class AsyncWorkTest extends ServedClients {
     }
 
     @Test
-    void workThatHasBegunKeepsItsLockToItsEnd() throws Exception {
+    void keepsLockOfRunningWorkWhenResultIsCancelled() throws Exception {
         CompletableFuture<HeldLock> begun = new CompletableFuture<>();
         CompletableFuture<String> work = new CompletableFuture<>();
         CompletableFuture<String> result = client(true).composeAsync(REQUEST, lock -> {
@@ -179,11 +179,11 @@ class AsyncWorkTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void grantsAndTimeLimitsDoNotWaitForCallbacks(boolean hasLease) throws Exception {
+    void blockedCallbacksDelayNeitherGrantsNorTimeouts(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         Object gate = new Object();
         AtomicInteger blocked = new AtomicInteger();
-        // Unlike join, a monitor does not make a pool add threads.
+        // Block on a monitor. Blocking in join() would make a ForkJoinPool add threads and hide the problem.
         Runnable block = () -> {
             blocked.incrementAndGet();
             synchronized (gate) {

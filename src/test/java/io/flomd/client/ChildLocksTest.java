@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Requests under a held lock. */
+/** Tests child locks, which are requested with {@link LockRequest#under}. */
 @MostlyWaits
 class ChildLocksTest extends ServedClients {
     private static final LockRequest PROD = LockRequest.ofText("/prod");
@@ -34,7 +34,7 @@ class ChildLocksTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theParentMustCoverModeAndQuantity(boolean hasLease) throws Exception {
+    void refusesChildWhoseModeOrQuantityExceedsParent(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         HeldLock reader = client.acquire(PROD.withMode(LockMode.PR));
         HeldLock unit = client.acquire(LockRequest.of("n[5]"));
@@ -49,7 +49,7 @@ class ChildLocksTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aReleasedLockHasNoChildren(boolean hasLease) throws Exception {
+    void refusesChildOfReleasedParent(boolean hasLease) throws Exception {
         HeldLock old = client(hasLease).acquire(PROD);
         old.release();
         client(hasLease).acquire(PROD);
@@ -59,7 +59,7 @@ class ChildLocksTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void othersWaitUntilTheChildOfAnEndedParentIsReleased(boolean hasLease) throws Exception {
+    void othersWaitForChildAfterItsParentIsReleased(boolean hasLease) throws Exception {
         HeldLock parent = client(true).acquire(PROD);
         HeldLock child = client(hasLease).acquire(DB.under(parent));
         CompletableFuture<HeldLock> sibling = client(hasLease).acquireAsync(DB.under(parent));
@@ -92,7 +92,7 @@ class ChildLocksTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aChildBehavesLikeALockOnItsOwnName(boolean hasLease) throws Exception {
+    void childUsesElementsAndAccessRulesOfItsOwnName(boolean hasLease) throws Exception {
         LockRequest devices = LockRequest.of("red.green.blue");
         HeldLock green = client(true).acquire(devices.withElement("green"));
         HeldLock parent = client(true).acquire(PROD);
@@ -108,9 +108,9 @@ class ChildLocksTest extends ServedClients {
                 .hasMessageContaining("an access rule denies it");
     }
 
-    /** Clients of earlier releases lock the name under which the server files a child. */
+    /** The server stores a child under the name PARENT~TOKEN/CHILD, which clients of earlier releases lock directly. */
     @Test
-    void aChildAndALockOnItsFiledNameExcludeEachOther() throws Exception {
+    void childConflictsWithDirectLockOnItsInternalName() throws Exception {
         HeldLock parent = client(true).acquire(PROD);
         LockRequest filed = LockRequest.ofText("/prod~" + parent.token().orElseThrow() + "/db");
 
@@ -123,7 +123,7 @@ class ChildLocksTest extends ServedClients {
     }
 
     @Test
-    void aKeptChildKeepsItsOwnNameLockedAfterItsParent() throws Exception {
+    void childWithMinimumHoldTimeStaysLockedAfterParentIsReleased() throws Exception {
         FlomClient client = client(true);
         HeldLock parent = client.acquire(PROD);
         client.acquire(DB.under(parent).keepFor(Duration.ofHours(1))).release();
@@ -134,7 +134,7 @@ class ChildLocksTest extends ServedClients {
     }
 
     @Test
-    void childrenOfSeveralLocksAndOfOneOfThemExcludeEachOther() throws Exception {
+    void childrenOfCompoundLockAndOfItsPartExcludeEachOther() throws Exception {
         FlomClient client = client(true);
         HeldLock both = client.acquire(PROD.and(LockRequest.ofText("/stage")));
         client.acquire(DB.under(both).withReason("first"));
@@ -145,7 +145,7 @@ class ChildLocksTest extends ServedClients {
     }
 
     @Test
-    void anOptionalKeyAppliesOnlyToNamesThatItHolds() throws Exception {
+    void underKeyIfHeldLocksUncoveredNamesNormally() throws Exception {
         FlomClient owner = client(true);
         owner.acquire(PROD);
         String key = owner.key().orElseThrow();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Interrupts reach threads that wait, and never a connection; on both kinds of sockets. */
+/** Checks that an interrupt aborts a wait but never closes a connection, over both TCP and Unix domain sockets. */
 class ClientInterruptsTest {
     private static final int ROUNDS = 300;
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -59,7 +59,7 @@ class ClientInterruptsTest {
         return new FlomClient(ClientSettings.of(address));
     }
 
-    /** Interrupts the calling thread again and again until it is closed. */
+    /** Keeps interrupting a thread until it is closed. */
     private static final class Interrupter implements AutoCloseable {
         private final AtomicBoolean ended = new AtomicBoolean();
         private final CountDownLatch begun = new CountDownLatch(1);
@@ -96,11 +96,11 @@ class ClientInterruptsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"unix", "tcp"})
-    void aReleaseIsNotInterrupted(String kind) throws Exception {
+    void releaseSucceedsWhileThreadIsInterrupted(String kind) throws Exception {
         try (FlomClient client = client(kind)) {
             for (int round = 1; round <= ROUNDS; round++) {
                 HeldLock lock = client.acquire(LockRequest.of("_S_x[1]"));
-                // A value that was rolled back would be handed out again.
+                // If the previous release had been lost, the sequence would roll back and repeat its value.
                 assertThat(lock.element()).isEqualTo(Integer.toString(round));
                 try (Interrupter interrupter = new Interrupter(Thread.currentThread())) {
                     lock.release();
@@ -112,7 +112,7 @@ class ClientInterruptsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"unix", "tcp"})
-    void lockAndTryLockAreNotInterrupted(String kind) throws Exception {
+    void lockAndTryLockSucceedWhileThreadIsInterrupted(String kind) throws Exception {
         for (int round = 1; round <= ROUNDS / 10; round++) {
             try (FlomClient client = client(kind);
                     Interrupter interrupter = new Interrupter(Thread.currentThread())) {
@@ -128,7 +128,7 @@ class ClientInterruptsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"unix", "tcp"})
-    void anInterruptEndsAcquireWithTheExceptionThatItPromises(String kind) throws Exception {
+    void interruptedAcquireThrowsOnlyInterruptedException(String kind) throws Exception {
         try (FlomClient client = client(kind)) {
             int interrupted = 0;
             for (int round = 1; round <= ROUNDS; round++) {
@@ -152,7 +152,7 @@ class ClientInterruptsTest {
     }
 
     @Test
-    void anInterruptDoesNotCostLockItsPlaceInLine() throws Exception {
+    void lockKeepsQueuePositionWhenInterrupted() throws Exception {
         try (FlomClient client = client("unix");
                 FlomClient other = client("unix")) {
             HeldLock held = other.acquire(LockRequest.of("r"));
@@ -187,7 +187,7 @@ class ClientInterruptsTest {
     }
 
     @Test
-    void lockInterruptiblyIsInterrupted() throws Exception {
+    void onlyInterruptibleMethodsThrowWhenInterruptIsPending() throws Exception {
         try (FlomClient client = client("unix")) {
             Lock lock = client.lock("r");
             Thread.currentThread().interrupt();

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Limits of what a client keeps and how long it blocks callers, whatever servers do. */
+/** Checks that a client's connections, threads and blocking times stay bounded when servers misbehave. */
 @MostlyWaits
 class ClientLimitsTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -29,7 +29,7 @@ class ClientLimitsTest {
     }
 
     @Test
-    void closeWaitsForAllServersAtOnce() throws Exception {
+    void closeWaitsForAllConnectionsConcurrently() throws Exception {
         try (ScriptedServer server = new ScriptedServer(ScriptedServer.first(0), new Linger(600_000))) {
             FlomClient client = new FlomClient(
                     settings(server.port()).closeTimeout(Duration.ofSeconds(2)).build());
@@ -49,7 +49,7 @@ class ClientLimitsTest {
     }
 
     @Test
-    void repeatedSearchesForAServerKeepNoMoreConnectionsThanAllowed() {
+    void repeatedConnectKeepsAtMostMaxIdleConnections() {
         try (ScriptedServer server = new ScriptedServer(ScriptedServer.granted(1));
                 FlomClient client = new FlomClient(
                         settings(server.port()).maxIdleConnections(3).build())) {
@@ -61,7 +61,7 @@ class ClientLimitsTest {
     }
 
     @Test
-    void connectionsThatEndAtOnceAreForgotten() throws Exception {
+    void removesConnectionsThatServerClosesImmediately() throws Exception {
         try (ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             Thread closer = new Thread(() -> closeAll(listener));
             closer.setDaemon(true);
@@ -89,7 +89,7 @@ class ClientLimitsTest {
     }
 
     @Test
-    void connectingThatIsGivenUpDoesNotGoOn() throws Exception {
+    void stopsConnectorThreadWhenCallerIsInterrupted() throws Exception {
         Set<Thread> ofOtherTests = connectors();
         List<Socket> line = new ArrayList<>();
         try (ServerSocket full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
@@ -111,7 +111,7 @@ class ClientLimitsTest {
                 asking.add(thread);
                 thread.start();
             }
-            // Threads of other tests may end meanwhile.
+            // Count only new threads, because those of other tests may exit at any time.
             await().atMost(LIMIT)
                     .until(() -> connectors().stream()
                                     .filter(thread -> !ofOtherTests.contains(thread))

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a process says of itself: who it is, and no argument. */
+/** Checks that the process description has user, host, program and process id, but no arguments. */
 class ClientProcessTest {
     @ParameterizedTest
     @CsvSource({
@@ -17,19 +17,19 @@ class ClientProcessTest {
         "' ', java",
         ", java"
     })
-    void aProgramIsItsMainClassOrJar(String javaCommand, String program) {
+    void namesProgramAfterMainClassOrJar(String javaCommand, String program) {
         assertThat(ClientProcess.programOf(javaCommand)).isEqualTo(program);
     }
 
     @Test
-    void aProcessIsUserHostProgramAndNumber() {
+    void describesProcessByUserHostProgramAndPid() {
         assertThat(ClientProcess.running("nightly report"))
                 .matches("[^ ]+@[^ ]+ nightly_report\\["
                         + ProcessHandle.current().pid() + "]");
     }
 
     @Test
-    void aClientThatWantsTheOriginalsBytesSaysNothing() {
+    void sendsNoDescriptionWhenTokensAreDisabled() {
         ServerAddress server = new ServerAddress.Tcp("127.0.0.1", 1);
         assertThat(ClientSettings.builder(server).withoutTokens().build().process())
                 .isNull();

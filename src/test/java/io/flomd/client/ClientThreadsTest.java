@@ -17,16 +17,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Threads of a client work for all its callers. It goes on after a moment in which the system allowed no more. */
+/** Tests the client's background threads, including its recovery after a thread could not be created. */
 @MostlyWaits
 class ClientThreadsTest extends ServedClients {
-    /** A thread that can start no other one. */
+    /** A thread from which creating another thread fails, as it does at the operating system's limit. */
     private static final class LimitedThread extends Thread {
         LimitedThread(ThreadGroup group, Runnable work) {
             super(group, work);
         }
 
-        /** Fails as {@link Thread#start} does. A new thread asks the one that makes it. */
+        /** Throws the error of {@link Thread#start}. The client calls this method whenever it creates a thread. */
         @Override
         public ClassLoader getContextClassLoader() {
             throw new OutOfMemoryError("unable to create native thread");
@@ -51,7 +51,7 @@ class ClientThreadsTest extends ServedClients {
     }
 
     @Test
-    void theNextRequestOpensALease() throws Exception {
+    void opensLeaseOnNextRequestAfterThreadCreationFailed() throws Exception {
         FlomClient client = client(true);
         assertFailsAtLimit(() -> client.acquire(LockRequest.of("r")));
         client.acquire(LockRequest.of("r").waitingAtMost(Duration.ofSeconds(30)))
@@ -59,7 +59,7 @@ class ClientThreadsTest extends ServedClients {
     }
 
     @Test
-    void theNextRequestStartsTheHeartbeat() throws Exception {
+    void heartbeatIsNotMarkedRunningWhenThreadCreationFails() throws Exception {
         ClientSettings settings =
                 ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", 1)).build();
         ConnectionPool pool = new ConnectionPool(1, 1, new UnresponsiveServers(ClientObserver.NONE));
@@ -73,7 +73,7 @@ class ClientThreadsTest extends ServedClients {
     }
 
     @Test
-    void eachHolderLearnsOfItsLoss() throws Exception {
+    void runsLossListenersInlineWhenThreadCreationFails() throws Exception {
         List<String> calls = new ArrayList<>();
         Runnable failing = () -> {
             throw new IllegalStateException("a listener that fails");
@@ -86,7 +86,7 @@ class ClientThreadsTest extends ServedClients {
     }
 
     @Test
-    void aConnectionWithoutAReaderIsClosed() throws Exception {
+    void closesSocketWhenReaderThreadCannotBeCreated() throws Exception {
         try (Socket socket = new Socket("127.0.0.1", server.address().getPort())) {
             TcpTransport transport = new TcpTransport(socket, socket, "server", null);
             assertFailsAtLimit(() -> Connection.start(transport, 1, ClientObserver.NONE));
@@ -94,9 +94,9 @@ class ClientThreadsTest extends ServedClients {
         }
     }
 
-    /** Another thread writes for a virtual one, which the name of the group tells. */
+    /** The client recognizes a virtual thread by its group name, and delegates its writes to a platform thread. */
     @Test
-    void aVirtualThreadLearnsOfAnyFailure() throws Exception {
+    void propagatesWriteFailureToVirtualThread() throws Exception {
         try (Socket socket = new Socket() {
             @Override
             public OutputStream getOutputStream() {
@@ -114,10 +114,10 @@ class ClientThreadsTest extends ServedClients {
         }
     }
 
-    /** Otherwise they would keep the user or the trace of the first request as long as the client lives. */
+    /** Inherited values would keep the user or trace of the first request alive for as long as the client. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theyInheritNothingFromTheirCaller(boolean hasLease) throws Exception {
+    void clientThreadsDoNotInheritThreadLocals(boolean hasLease) throws Exception {
         AtomicInteger heirs = new AtomicInteger();
         InheritableThreadLocal<String> user = new InheritableThreadLocal<>() {
             @Override
@@ -127,7 +127,7 @@ class ClientThreadsTest extends ServedClients {
             }
         };
         FlomClient client = client(hasLease);
-        // A pool, as that of the tests, replaces a thread that waits.
+        // Use a plain thread. A pool might create a replacement thread, which would inherit the value.
         Thread caller = new Thread(() -> {
             user.set("anna");
             client.acquireUninterruptibly(LockRequest.of("r")).release();

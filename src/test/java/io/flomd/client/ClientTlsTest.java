@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The client library over TLS, and what it says when that fails (client, TLS). */
+/** Tests the client over TLS, including its error messages. */
 @MostlyWaits
 class ClientTlsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -101,7 +101,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void manyThreadsShareItsConnections() throws Exception {
+    void manyThreadsShareTlsConnections() throws Exception {
         try (TestServer server = TlsTestServer.start(serverFiles, false);
                 FlomClient client = client(server, ClientTls.of(good))) {
             ExecutorService threads = Executors.newFixedThreadPool(16);
@@ -124,7 +124,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void aServerOfAnotherAuthorityIsRefused() {
+    void rejectsServerCertificateFromUntrustedAuthority() {
         TestAuthority other = new TestAuthority(otherFolder);
         TlsFiles foreign = TestAuthority.believing(other.files(TestServer.PEER_ID), good);
         try (TestServer server = TlsTestServer.start(foreign, false)) {
@@ -136,7 +136,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void aServerThatRefusesThisClientEndsTheFirstRequest() {
+    void failsFirstRequestWhenServerRejectsClientCertificate() {
         TestAuthority other = new TestAuthority(otherFolder);
         TlsFiles distrustful = TestAuthority.believing(serverFiles, other.files("x"));
         try (TestServer server = TlsTestServer.start(distrustful, false)) {
@@ -145,7 +145,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void certificatesOutOfTheirTimeAreRefused() {
+    void rejectsExpiredAndNotYetValidCertificates() {
         Instant now = Instant.now();
         TlsFiles expired =
                 authority.files(certificate -> certificate.subject("CN=x").notAfter(now.minus(Duration.ofHours(1))));
@@ -160,7 +160,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void aCertificateForAnotherHostIsRefusedIfThatIsChecked() throws Exception {
+    void rejectsCertificateOfOtherHostWhenHostNameIsChecked() throws Exception {
         TlsFiles elsewhere = authority.files(
                 certificate -> certificate.subject("CN=" + TestServer.PEER_ID).addSanIpAddress("192.0.2.1"));
         try (TestServer server = TlsTestServer.start(elsewhere, false)) {
@@ -174,7 +174,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void aServerWhoseIdIsNotItsNameIsRefusedIfThatIsChecked() {
+    void rejectsMachineIdThatDiffersFromCommonNameWhenChecked() {
         try (TestServer server = TlsTestServer.start(authority.files("somebody else"), false)) {
             FlomException failure = failure(server, ClientTls.of(good).checkingPeerId());
             assertThat(failure.code()).isEqualTo(ReturnCode.UNIQUE_ID_DOES_NOT_MATCH);
@@ -183,7 +183,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void aServerWithoutANameIsRefusedIfThatIsChecked() {
+    void rejectsCertificateWithoutCommonNameWhenPeerIdIsChecked() {
         TlsFiles nameless = authority.files(certificate -> certificate.subject("O=nobody"));
         try (TestServer server = TlsTestServer.start(nameless, false)) {
             assertThat(failure(server, ClientTls.of(good).checkingPeerId()).code())
@@ -192,7 +192,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void everyAddressOfAHostIsTried() {
+    void triesNextAddressWhenHandshakeFails() {
         try (TestServer plain = new TestServer();
                 TestServer server = TlsTestServer.start(serverFiles, false)) {
             Connector connector = new Connector(
@@ -211,7 +211,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void aNodeThatIsFrozenIsPassedOver() throws Exception {
+    void skipsNodeThatHangsDuringHandshake() throws Exception {
         try (ScriptedServer frozen = new ScriptedServer(new ScriptedServer.Pause(600_000));
                 TestServer server = TlsTestServer.start(serverFiles, false);
                 FlomClient client = new FlomClient(ClientSettings.builder(ServerAddress.tcp(
@@ -226,14 +226,14 @@ class ClientTlsTest {
     }
 
     @Test
-    void aPlainServerIsNotTakenForOne() {
+    void tlsClientFailsAgainstPlainServer() {
         try (TestServer server = new TestServer()) {
             assertThat(failure(server, ClientTls.of(good)).code()).isEqualTo(ReturnCode.SSL_CONNECT_ERROR);
         }
     }
 
     @Test
-    void aPlainClientIsNotServed() {
+    void plainClientReportsThatServerRequiresTls() {
         try (TestServer server = TlsTestServer.start(serverFiles, false)) {
             try (FlomClient client =
                     new FlomClient(settings(server.address().getPort()).build())) {
@@ -245,9 +245,9 @@ class ClientTlsTest {
         }
     }
 
-    /** Nodes that are not ready may be soon, but these will never do. */
+    /** Retrying makes sense for nodes that are not ready yet, but a TLS mismatch never goes away. */
     @Test
-    void aPlainClientDoesNotAskNodesWithTlsAgain() {
+    void plainClientDoesNotRetryTlsNodes() {
         try (TestServer one = TlsTestServer.start(serverFiles, false);
                 TestServer other = TlsTestServer.start(serverFiles, false)) {
             ServerAddress both = ServerAddress.tcp(
@@ -268,7 +268,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void aPlainClientPassesOverANodeWithTls() throws Exception {
+    void plainClientSkipsTlsNodeAndUsesPlainOne() throws Exception {
         try (TestServer server = TlsTestServer.start(serverFiles, false);
                 TestServer plain = new TestServer();
                 FlomClient client = new FlomClient(ClientSettings.of(ServerAddress.tcp(
@@ -280,7 +280,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void aSilentServerCostsTheLimitAndNoMore() {
+    void handshakeTimesOutAgainstSilentServer() {
         try (ScriptedServer server = new ScriptedServer(new ScriptedServer.Pause(600_000));
                 FlomClient client = new FlomClient(settings(server.port())
                         .tls(ClientTls.of(good))
@@ -293,9 +293,9 @@ class ClientTlsTest {
         }
     }
 
-    /** On a busy machine it may take as long as that until the client has said a word. */
+    /** On a busy machine, the timeout can expire before the client has sent its first byte. */
     @Test
-    void aLimitThatIsOverBeforeTheHandshakeBeginsIsNamedAsWell() throws IOException {
+    void reportsTimeoutThatExpiresBeforeHandshakeStarts() throws IOException {
         try (ScriptedServer server = new ScriptedServer(new ScriptedServer.Pause(600_000))) {
             TcpTransport tcp = TcpTransport.connect(
                     new InetSocketAddress("127.0.0.1", server.port()),
@@ -309,7 +309,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void filesThatCannotBeUsedAreNamed() throws IOException {
+    void namesUnusableTlsFileInError() throws IOException {
         Path garbage = Files.writeString(folder.resolve("garbage.pem"), "nothing");
         try (TestServer server = TlsTestServer.start(serverFiles, false)) {
             check(server, new TlsFiles(garbage, good.privateKey(), good.caCertificate()), -403, garbage);
@@ -327,7 +327,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void replacedFilesAreUsedForTheNextConnectionAndBrokenOnesAreReported() throws Exception {
+    void usesRotatedFilesForNextConnectionAndReportsBrokenOnes() throws Exception {
         TestAuthority next = new TestAuthority(otherFolder);
         AtomicReference<SslContext> context = new AtomicReference<>(TlsTestServer.context(serverFiles));
         List<String> reported = new CopyOnWriteArrayList<>();
@@ -367,7 +367,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void theEndOfTheServerIsALoss() throws Exception {
+    void reportsLossWhenTlsServerStops() throws Exception {
         TestServer server = TlsTestServer.start(serverFiles, false);
         try (FlomClient client = client(server, ClientTls.of(good))) {
             HeldLock lock = client.acquire(LockRequest.of("r"));
@@ -382,7 +382,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void closingEndsWaits() throws Exception {
+    void closeAbortsWaitingRequest() throws Exception {
         try (TestServer server = TlsTestServer.start(serverFiles, false);
                 FlomClient holder = client(server, ClientTls.of(good))) {
             holder.acquire(LockRequest.of("r"));

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every wait of a client has its limit, is interrupted, and ends with the client. */
+/** Checks that every wait of a client can time out, can be interrupted, and is aborted when the client closes. */
 @MostlyWaits
 class ClientWaitsTest {
     private static final LockRequest REQUEST = LockRequest.of("r");
@@ -39,7 +39,7 @@ class ClientWaitsTest {
     @TempDir
     Path folder;
 
-    /** Places where a client waits before it has a connection. */
+    /** An address at which a connection attempt hangs. */
     private final class Place implements AutoCloseable {
         private final ServerAddress address;
         private final AutoCloseable server;
@@ -73,7 +73,7 @@ class ClientWaitsTest {
         }
     }
 
-    /** What a thread that acquires ends with. */
+    /** A thread that tries to acquire a lock, and the exception with which it fails. */
     private static final class Waiter {
         final CompletableFuture<Throwable> end = new CompletableFuture<>();
         final Thread thread;
@@ -105,7 +105,7 @@ class ClientWaitsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"tcp", "unix", "discovery"})
-    void aServerThatIsBusyIsWaitedForAsLongAsTheSettingsSay(String kind) throws Exception {
+    void connectTimesOutWhenServerDoesNotAccept(String kind) throws Exception {
         try (Place place = new Place(kind);
                 FlomClient client = place.client(Duration.ofMillis(300))) {
             assertThat(new Waiter(client).end()).isInstanceOf(ServerUnavailableException.class);
@@ -114,7 +114,7 @@ class ClientWaitsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"tcp", "unix"})
-    void aLimitOfANanosecondIsShortAndNotNone(String kind) throws Exception {
+    void nanosecondTimeoutIsNotTreatedAsUnlimited(String kind) throws Exception {
         try (Place place = new Place(kind);
                 FlomClient client = new FlomClient(ClientSettings.builder(place.address)
                         .connectTimeout(Duration.ofNanos(1))
@@ -125,7 +125,7 @@ class ClientWaitsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"tcp", "unix", "discovery"})
-    void anInterruptEndsTheWaitForAServer(String kind) throws Exception {
+    void interruptAbortsConnecting(String kind) throws Exception {
         try (Place place = new Place(kind);
                 FlomClient client = place.client(HOUR)) {
             Waiter waiter = new Waiter(client);
@@ -137,7 +137,7 @@ class ClientWaitsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"tcp", "unix", "discovery"})
-    void closeEndsTheWaitForAServer(String kind) throws Exception {
+    void closeAbortsConnecting(String kind) throws Exception {
         try (Place place = new Place(kind);
                 FlomClient client = place.client(HOUR)) {
             Waiter waiter = new Waiter(client);
@@ -147,9 +147,9 @@ class ClientWaitsTest {
         }
     }
 
-    /** With locks to release, it would look for a server. */
+    /** The client holds no locks. If it did, close() would wait for a server in order to release them. */
     @Test
-    void closeEndsTheWaitForALease() throws Exception {
+    void closeAbortsOpeningLease() throws Exception {
         try (Place place = new Place("tcp")) {
             FlomClient client = new FlomClient(ClientSettings.builder(place.address)
                     .lease(HOUR)
@@ -163,7 +163,7 @@ class ClientWaitsTest {
     }
 
     @Test
-    void aRequestThatIsRepeatedWaitsForItsNewConnectionNoLongerThanItsLimit() throws Exception {
+    void retriedRequestTimesOutWhileReconnecting() throws Exception {
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 FlomClient client = new FlomClient(
                         ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", listener.getLocalPort()))
@@ -177,7 +177,7 @@ class ClientWaitsTest {
                     awaitMessage(socket);
                     awaitMessage(socket);
                     socket.close();
-                    // The line stays full until the client has gone.
+                    // Keep the accept backlog full until the client is closed.
                     assertThat(new Waited().until(client)).isTrue();
                     full.port();
                 } catch (Exception e) {
@@ -227,7 +227,7 @@ class ClientWaitsTest {
     }
 
     @Test
-    void everyDurationWorks() throws Exception {
+    void acceptsExtremeDurationsWithoutOverflow() throws Exception {
         try (TestServer server = new TestServer();
                 FlomClient client = new FlomClient(ClientSettings.builder(new ServerAddress.Tcp(
                                 "127.0.0.1", server.address().getPort()))
@@ -256,7 +256,7 @@ class ClientWaitsTest {
     }
 
     @Test
-    void discoveryWaitsAsLongAsItMay() throws Exception {
+    void discoveryAcceptsHugeTimeoutAndRejectsTinyOne() throws Exception {
         String answer =
                 HEADER + "<msg level=\"3\" verb=\"4\" step=\"16\"><network address=\"127.0.0.1\" port=\"7\"/></msg>";
         try (ScriptedResponder responder = new ScriptedResponder(List.of(List.of(answer)))) {
@@ -273,7 +273,7 @@ class ClientWaitsTest {
     }
 
     @Test
-    void anObserverThatFailsLeavesNoConnectionBehind() {
+    void closesNewConnectionWhenObserverThrows() {
         ClientObserver failing = new ClientObserver() {
             @Override
             public void onConnected(String server) {
@@ -293,7 +293,7 @@ class ClientWaitsTest {
     }
 
     @Test
-    void aSlowObserverBlocksNoThread() throws Exception {
+    void observerRunsWithoutHoldingConnectionMonitor() throws Exception {
         CompletableFuture<Boolean> answered = new CompletableFuture<>();
         CompletableFuture<Connection> known = new CompletableFuture<>();
         ClientObserver asking = new ClientObserver() {

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A client that knows several servers gets its locks from one that is there and ready. */
+/** Checks that a client with several server addresses uses a server that is reachable and ready. */
 class ClusterAddressTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final LockRequest REQUEST = LockRequest.of("r");
@@ -40,7 +40,7 @@ class ClusterAddressTest {
     }
 
     @Test
-    void aNodeThatIsNotReadyIsPassedOver() throws Exception {
+    void skipsNodeThatIsNotReady() throws Exception {
         first.engine.close();
         try (FlomClient client = client()) {
             client.connect();
@@ -56,7 +56,7 @@ class ClusterAddressTest {
     }
 
     @Test
-    void theNextLockComesFromAnotherNodeWhenOneGoesAway() throws Exception {
+    void usesAnotherNodeAfterFirstOneStops() throws Exception {
         try (FlomClient client = client()) {
             HeldLock lost = client.acquire(REQUEST);
             assertThat(lost.server()).endsWith(":" + firstPort);
@@ -70,7 +70,7 @@ class ClusterAddressTest {
     }
 
     @Test
-    void whenAllTurnItAwayForTheTimeOfAnAnswerItSaysSo() {
+    void failsWhenNoNodeIsReadyWithinAnswerTimeout() {
         first.engine.close();
         second.engine.close();
         ClientSettings settings = ClientSettings.builder(
@@ -87,7 +87,7 @@ class ClusterAddressTest {
     }
 
     @Test
-    void whenNoNodeAnswersTheMessageNamesEach() {
+    void namesEachNodeWhenNoneIsReachable() {
         first.close();
         second.close();
         try (FlomClient client = client()) {
@@ -99,7 +99,7 @@ class ClusterAddressTest {
     }
 
     @Test
-    void aServerAloneIsAskedOnce() {
+    void doesNotRetrySingleServerThatClosesConnection() {
         try (ScriptedServer server = new ScriptedServer(new Close());
                 FlomClient client =
                         new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", server.port())))) {
@@ -109,7 +109,7 @@ class ClusterAddressTest {
     }
 
     @Test
-    void discoveryPassesOverANodeThatIsNotReady() throws Exception {
+    void discoverySkipsNodeThatIsNotReady() throws Exception {
         first.engine.close();
         try (ScriptedResponder responder = new ScriptedResponder(
                         List.of(List.of(answer(firstPort)), List.of(answer(firstPort), answer(secondPort))));
@@ -122,7 +122,7 @@ class ClusterAddressTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost", "127.0.0.1", "::ffff:127.0.0.1", "127.1", ""})
-    void aServerThatIsNotReadyIsTheSameUnderEachSpellingOfItsAddress(String spelling) throws Exception {
+    void discoverySkipsUnreadyNodeUnderAnySpellingOfItsAddress(String spelling) throws Exception {
         first.engine.close();
         String notReady = answer(spelling, firstPort);
         try (ScriptedResponder responder =
@@ -164,7 +164,7 @@ class ClusterAddressTest {
                 "a,b:2, [::1]:3 | a:1,b:2,[::1]:3",
                 "a,,b | a:1,:1,b:1"
             })
-    void severalHostsStandInOneText(String text, String meaning) {
+    void parsesCommaSeparatedHostsWithOptionalPorts(String text, String meaning) {
         assertThat(ServerAddress.tcp(text, 1)).hasToString(meaning);
     }
 }

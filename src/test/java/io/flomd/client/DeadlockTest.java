@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Threads of one client, and commands within commands, that wait for each other. */
+/** Tests deadlock detection between the threads of one client, and between nested commands. */
 @MostlyWaits
 @Timeout(120)
 class DeadlockTest extends ServedClients {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theThreadThatWaitsLastIsTold(boolean hasLease) throws Exception {
+    void refusesLastRequestOfDeadlockCycle(boolean hasLease) throws Exception {
         try (FlomClient client = client(hasLease)) {
             Lock a = client.lock("a");
             Lock b = client.lock("b");
@@ -40,12 +40,12 @@ class DeadlockTest extends ServedClients {
             a.unlock();
             other.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
         }
-        // The client is told before the observer is.
+        // The server notifies its observer only after it has answered the client.
         await().untilAsserted(() -> assertThat(server.deadlocks).hasSize(1));
     }
 
     @Test
-    void whoWaitsForTheOuterCommandIsTold() throws Exception {
+    void refusesNestedTaskThatWaitsForOuterTask() throws Exception {
         try (FlomClient outer = new FlomClient(settings().task("1.a").build());
                 FlomClient inner = new FlomClient(settings().task("1.a:2.b").build())) {
             outer.acquire(LockRequest.ofText("a"));
@@ -59,7 +59,7 @@ class DeadlockTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aThreadThatWouldWaitForItselfIsToldAtOnce(boolean hasLease) throws Exception {
+    void throwsImmediatelyWhenThreadWouldWaitForItself(boolean hasLease) throws Exception {
         try (FlomClient client = client(hasLease)) {
             Lock tree = client.lock("/tree");
             tree.lock();
@@ -97,9 +97,9 @@ class DeadlockTest extends ServedClients {
         }
     }
 
-    /** A thread whose lock may be released by another thread is not part of a deadlock. */
+    /** These locks are not owned by a thread, so any thread may release them and the cycle is not a deadlock. */
     @Test
-    void aLockThatAnotherThreadGivesBackIsInNoDeadlock() throws Exception {
+    void reportsNoDeadlockForLocksNotOwnedByThread() throws Exception {
         try (FlomClient client = client(false);
                 FlomClient other = client(false)) {
             HeldLock a = client.acquire(LockRequest.ofText("a"));

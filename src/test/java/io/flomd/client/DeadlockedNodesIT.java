@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients of three nodes that wait for each other: one of them is told, whichever node leads, and the others go on. */
+/**
+ * Creates deadlocks between the clients of three nodes. Exactly one client must be refused, so that the others proceed.
+ */
 @Tag("system")
 @Tag("release")
 class DeadlockedNodesIT {
@@ -25,7 +27,7 @@ class DeadlockedNodesIT {
     private Path root;
 
     @Test
-    void oneClientIsToldAndTheOthersGoOn() throws Exception {
+    void refusesExactlyOneClientOfDeadlockAcrossNodes() throws Exception {
         SystemRequirements.requirePrograms("setsid");
         try (LoopbackNodes nodes = new LoopbackNodes(root)) {
             List<Long> tookMillis = new ArrayList<>();
@@ -36,7 +38,7 @@ class DeadlockedNodesIT {
         }
     }
 
-    /** @return from the last request to the end of the deadlock */
+    /** Creates one deadlock, and returns the milliseconds from the refused request to its exception. */
     private static long lockInACircle(LoopbackNodes nodes) throws Exception {
         CyclicBarrier allHold = new CyclicBarrier(LoopbackNodes.COUNT);
         List<CompletableFuture<Long>> clients = new ArrayList<>();
@@ -56,7 +58,9 @@ class DeadlockedNodesIT {
         return told.stream().mapToLong(Long::longValue).max().orElseThrow();
     }
 
-    /** @return time until the client learned of the deadlock; -1 if it got both locks */
+    /**
+     * Locks two names. Returns the milliseconds until the client was told of a deadlock, or -1 if it got both locks.
+     */
     private static long lockTwo(LoopbackNodes nodes, int number, CyclicBarrier allHold) {
         ServerAddress address = ServerAddress.tcp(nodes.addresses(number), ServerAddress.DEFAULT_PORT);
         try (FlomClient client = new FlomClient(ClientSettings.of(address))) {

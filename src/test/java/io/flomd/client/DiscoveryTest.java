@@ -37,7 +37,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void asksWithTheBytesOfTheOriginalAndTakesTheFirstAnswer() {
+    void sendsSameQueryAsOriginalFlomAndUsesFirstAnswer() {
         try (ScriptedResponder responder = new ScriptedResponder(List.of(List.of(ANSWER, answer("127.0.0.2", 1))))) {
             assertThat(find(responder, 2, 2000)).isEqualTo(new Found("127.0.0.1", 31061, null));
             assertThat(responder.received()).containsExactly(QUERY);
@@ -45,7 +45,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void anEmptyAddressMeansTheSender() {
+    void usesSenderAddressWhenAnswerHasNone() {
         try (ScriptedResponder responder = new ScriptedResponder(List.of(List.of(answer("", 31061))))) {
             assertThat(find(responder, 1, 2000)).isEqualTo(new Found("127.0.0.1", 31061, null));
         }
@@ -65,7 +65,7 @@ class DiscoveryTest {
                 HEADER + "<msg level=\"3\" verb=\"4\" step=\"8\"></msg>",
                 HEADER + "<msg level=\"3\" verb=\"1\" step=\"24\"><answer rc=\"0\"/></msg>"
             })
-    void whatIsNoValidAnswerIsIgnoredWithinTheSameAttempt(String datagram) {
+    void ignoresInvalidAnswerAndKeepsWaiting(String datagram) {
         try (ScriptedResponder responder = new ScriptedResponder(List.of(List.of(datagram, ANSWER)))) {
             assertThat(find(responder, 1, 2000)).isEqualTo(new Found("127.0.0.1", 31061, null));
             assertThat(responder.received()).hasSize(1);
@@ -73,7 +73,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void asksAgainWithoutAnAnswer() {
+    void repeatsQueryWhenNoAnswerArrives() {
         try (ScriptedResponder responder =
                 new ScriptedResponder(List.of(List.of(), List.of("garbage"), List.of(ANSWER)))) {
             assertThat(find(responder, 3, 100)).isNotNull();
@@ -82,7 +82,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void givesUpAfterAttemptsTimesTimeout() {
+    void givesUpWhenAllAttemptsTimeOut() {
         try (ScriptedResponder responder = new ScriptedResponder(List.of())) {
             long begin = System.nanoTime();
             assertThat(find(responder, 4, 100)).isNull();
@@ -92,7 +92,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void findsAServerThroughAGroup() throws Exception {
+    void findsServerInMulticastGroup() throws Exception {
         NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
         try (ScriptedResponder responder =
                 ScriptedResponder.inGroup("239.255.77.1", loopback, List.of(List.of(), List.of(ANSWER)))) {
@@ -107,7 +107,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void aClientLocksOnTheServerThatItFoundAndAsksAgainWhenThatIsGone() throws InterruptedException {
+    void reusesDiscoveredServerUntilItStops() throws InterruptedException {
         List<List<String>> answers = new ArrayList<>();
         try (TestServer first = new TestServer();
                 TestServer second = new TestServer()) {
@@ -129,7 +129,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void aServerWhoseNameIsGoneIsLookedForAgain() throws Exception {
+    void repeatsDiscoveryWhenRememberedHostNoLongerResolves() throws Exception {
         try (TestServer server = new TestServer();
                 ScriptedResponder responder = new ScriptedResponder(
                         List.of(List.of(answer("127.0.0.1", server.address().getPort()))))) {
@@ -145,7 +145,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void saysWhatCannotBeResolvedOrUsed() {
+    void namesUnknownHostOrInterfaceInError() {
         assertThatThrownBy(() -> new Discovery(
                                 new ServerAddress.Multicast("no-such-host.invalid", 1),
                                 null,
@@ -170,7 +170,7 @@ class DiscoveryTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 256})
-    void aTtlIsBetween1And255(int ttl) {
+    void rejectsTtlOutside1To255(int ttl) {
         assertThatThrownBy(() -> new DiscoverySettings(1, Duration.ofMillis(1), ttl))
                 .hasMessageContaining("1 and 255");
         assertThat(new DiscoverySettings(1, Duration.ofMillis(1), 255).ttl()).isEqualTo(255);

@@ -5,14 +5,18 @@ import org.springframework.integration.leader.AbstractCandidate;
 import org.springframework.integration.leader.Context;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 
-/** One program that may lead, by locks of a client of its own. */
+/** A candidate in a leader election, with its own client. */
 final class Elector extends AbstractCandidate implements AutoCloseable {
     final LockRegistryLeaderInitiator initiator;
     volatile boolean leads;
     private final FlomClient client;
     private final List<Elector> leaders;
 
-    /** @param leaders is told who became the leader, in order; thread-safe */
+    /**
+     * Creates a candidate.
+     *
+     * @param leaders a thread-safe list to which each new leader adds itself
+     */
     Elector(int number, ServerAddress server, List<Elector> leaders) {
         super("candidate-" + number, "reports");
         this.leaders = leaders;

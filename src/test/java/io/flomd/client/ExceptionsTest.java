@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests of applications can construct the exceptions that the client throws. */
+/** Checks that applications can construct the client's exceptions in their own tests. */
 class ExceptionsTest extends ServedClients {
     @ParameterizedTest
     @ValueSource(
@@ -27,7 +27,7 @@ class ExceptionsTest extends ServedClients {
     }
 
     @Test
-    void aConstructedRefusalHasTheCodeOfARealOne() throws Exception {
+    void constructedExceptionHasSameCodeAsRealOne() throws Exception {
         LockRequest busy = LockRequest.of("busy");
         client(false).acquire(busy);
         FlomClient client = client(false);
@@ -46,7 +46,7 @@ class ExceptionsTest extends ServedClients {
     }
 
     @Test
-    void constructedSubtypesHaveTheirDetails() {
+    void constructedSubclassesExposeTheirDetails() {
         assertThat(new DeadlockException("/a", "a cycle").reason()).isEqualTo(Reason.BUSY);
         assertThat(new ReplacedException("/a", "anna").successor()).isEqualTo("anna");
         assertThat(new ReplacedException("/a", null).resource()).isEqualTo("/a");

@@ -47,7 +47,7 @@ class FlomClientTest {
     }
 
     @Test
-    void saysWhichTraceARequestBelongsTo() throws InterruptedException {
+    void sendsValidTraceparentAndOmitsInvalidOne() throws InterruptedException {
         AtomicReference<@Nullable String> current = new AtomicReference<>(TRACE);
         try (ScriptedServer server = new ScriptedServer(granted(1), new Await(), new Await(), granted(2));
                 FlomClient client = new FlomClient(
@@ -61,7 +61,7 @@ class FlomClientTest {
     }
 
     @Test
-    void anAsynchronousRequestBelongsToTheTraceOfItsCaller() throws Exception {
+    void asyncRequestCarriesTraceOfCallingThread() throws Exception {
         ThreadLocal<@Nullable String> current = new ThreadLocal<>();
         try (ScriptedServer server = new ScriptedServer(granted(1));
                 FlomClient client = new FlomClient(
@@ -72,9 +72,9 @@ class FlomClientTest {
         }
     }
 
-    /** Once on a connection, and not to a server that might take the request for too long. */
+    /** The description is sent once per connection, and is omitted if the request might be too long for the server. */
     @Test
-    void saysWhichProgramItIs() throws InterruptedException {
+    void sendsProcessDescriptionOncePerConnection() throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(granted(1), new Await(), new Await(), granted(2));
                 FlomClient client =
                         new FlomClient(settings(server).program("job").build())) {
@@ -92,7 +92,7 @@ class FlomClientTest {
     }
 
     @Test
-    void aTracerThatFailsCostsNoLock() throws InterruptedException {
+    void acquiresLockWhenTraceSupplierThrows() throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(granted(1));
                 FlomClient client = new FlomClient(settings(server)
                         .traceparent(() -> {
@@ -103,10 +103,10 @@ class FlomClientTest {
         }
     }
 
-    /** The original closes the connection at a message of 512 bytes. */
+    /** The original FLoM server closes the connection if a message has 512 bytes or more. */
     @ParameterizedTest
     @CsvSource({"180, 511, true", "181, 445, false"})
-    void aServerThatMayNotBeFlomdIsToldNoTraceThatIsTooLongForIt(int letters, int bytes, boolean isTold)
+    void omitsTraceThatWouldExceedSizeLimitOfOriginalServer(int letters, int bytes, boolean isTold)
             throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(first(0));
                 FlomClient client =
@@ -118,7 +118,7 @@ class FlomClientTest {
     }
 
     @Test
-    void holdsWhatTheServerGrantsAndGivesItBack() throws InterruptedException {
+    void exposesGrantAndReleasesLockOnce() throws InterruptedException {
         Send grant = new Send(HEADER
                 + "<msg level=\"3\" verb=\"1\" step=\"16\"><answer rc=\"0\" element=\"a&amp;b\" token=\"7\"/></msg>");
         try (ScriptedServer server = new ScriptedServer(grant);
@@ -136,7 +136,7 @@ class FlomClientTest {
     }
 
     @Test
-    void sendsTheBytesOfTheOriginalWhenItAsksForNoToken() throws InterruptedException {
+    void sendsSameBytesAsOriginalFlomWhenTokensAreDisabled() throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(first(0));
                 FlomClient client =
                         new FlomClient(settings(server).withoutTokens().build())) {
@@ -151,7 +151,7 @@ class FlomClientTest {
     }
 
     @Test
-    void sendsEverythingThatARequestSays() throws InterruptedException {
+    void sendsModeQuantityAndLifespanOfRequest() throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(first(0));
                 FlomClient client = client(server)) {
             client.acquire(LockRequest.of("/a/b")
@@ -173,7 +173,7 @@ class FlomClientTest {
         "6, IMPOSSIBLE, LOCK_IMPOSSIBLE",
         "-14, INVALID_NAME, INVALID_RESOURCE_NAME"
     })
-    void tellsWhyItWasRefused(int rc, LockNotAcquiredException.Reason reason, ReturnCode code) {
+    void mapsReturnCodeToRefusalReason(int rc, LockNotAcquiredException.Reason reason, ReturnCode code) {
         try (ScriptedServer server = new ScriptedServer(first(rc));
                 FlomClient client = client(server)) {
             assertThatThrownBy(() -> client.acquire(REQUEST))
@@ -194,7 +194,7 @@ class FlomClientTest {
         "32, 1, OTHER, LOCK_CANT_LOCK",
         "24, 9, OTHER, LOCK_CANT_LOCK"
     })
-    void neverTakesALateRefusalForAGrant(int step, int rc, LockNotAcquiredException.Reason reason, ReturnCode code) {
+    void treatsRefusalAfterWaitAsFailure(int step, int rc, LockNotAcquiredException.Reason reason, ReturnCode code) {
         try (ScriptedServer server = new ScriptedServer(first(2), later(step, rc));
                 FlomClient client = client(server)) {
             assertThatThrownBy(() -> client.acquire(REQUEST))
@@ -207,7 +207,7 @@ class FlomClientTest {
     }
 
     @Test
-    void triesWithoutAnException() throws InterruptedException {
+    void tryAcquireReturnsEmptyForBusyLockButThrowsForImpossibleOne() throws InterruptedException {
         try (ScriptedServer busy = new ScriptedServer(first(4));
                 ScriptedServer impossible = new ScriptedServer(first(6));
                 FlomClient client = client(busy);
@@ -218,7 +218,7 @@ class FlomClientTest {
     }
 
     @Test
-    void countsTheTimeLimitFromTheSendingHoweverManyAnswersCome() {
+    void intermediateAnswersDoNotRestartTimeout() {
         Step[] script = {
             first(2),
             new Pause(150),
@@ -283,7 +283,7 @@ class FlomClientTest {
     }
 
     @Test
-    void saysAtOnceThatALockIsLost() throws Exception {
+    void notifiesListenersWhenServerClosesConnection() throws Exception {
         try (ScriptedServer server = new ScriptedServer(first(0), new Pause(50), new Close());
                 FlomClient client = client(server)) {
             HeldLock lock = client.acquire(REQUEST);
@@ -301,7 +301,7 @@ class FlomClientTest {
     }
 
     @Test
-    void tellsAResetFromAClose() throws InterruptedException {
+    void reportsConnectionResetAsBrokenConnection() throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(first(0), new Pause(20), new Reset());
                 FlomClient client = client(server)) {
             HeldLock lock = client.acquire(REQUEST);
@@ -311,7 +311,7 @@ class FlomClientTest {
     }
 
     @Test
-    void usesAConnectionAgainOnlyIfItsServerGivesTokens() throws InterruptedException {
+    void reusesConnectionOnlyWhenServerIsFlomd() throws InterruptedException {
         try (ScriptedServer flomd = new ScriptedServer(granted(1), new Await(), new Await(), granted(2));
                 ScriptedServer original = new ScriptedServer(first(0));
                 FlomClient client = client(flomd);
@@ -328,7 +328,7 @@ class FlomClientTest {
     }
 
     @Test
-    void replacesAConnectionThatEndedWhileIdle() throws InterruptedException {
+    void replacesIdleConnectionThatServerClosed() throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(granted(1), new Await(), new Await(), new Close());
                 FlomClient client = client(server)) {
             client.acquire(REQUEST).release();
@@ -338,7 +338,7 @@ class FlomClientTest {
     }
 
     @Test
-    void keepsNoMoreIdleConnectionsThanItMay() throws InterruptedException {
+    void keepsAtMostMaxIdleConnections() throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(granted(1));
                 FlomClient client = new FlomClient(settings(server)
                         .maxIdleConnections(1)
@@ -354,7 +354,7 @@ class FlomClientTest {
     }
 
     @Test
-    void aReleaseDoesNotWaitLongForAServerThatDoesNotClose() throws InterruptedException {
+    void releaseWaitsForCloseTimeoutWhenServerKeepsConnectionOpen() throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(first(0), new ScriptedServer.Linger(3000));
                 FlomClient client = new FlomClient(
                         settings(server).closeTimeout(Duration.ofMillis(200)).build())) {
@@ -389,7 +389,7 @@ class FlomClientTest {
     }
 
     @Test
-    void namesTheServerThatIsNotThere() throws Exception {
+    void namesUnreachableServerInError() throws Exception {
         int port = FreePorts.one();
         try (FlomClient client = new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", port)));
                 FlomClient badPort = new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", 70_000)));
@@ -408,7 +408,7 @@ class FlomClientTest {
     }
 
     @Test
-    void theSocketHasTheKeepaliveOfTheSettings() throws Exception {
+    void appliesKeepaliveSettingsToSocket() throws Exception {
         try (ScriptedServer server = new ScriptedServer(first(0))) {
             TcpTransport transport = TcpTransport.connect(
                     new java.net.InetSocketAddress("127.0.0.1", server.port()),
@@ -436,7 +436,7 @@ class FlomClientTest {
         "3, 4, 128, 3, 4, 127",
         "2147483647, 2147483647, 2147483647, 32767, 32767, 127"
     })
-    void keepaliveTimesThatTheSystemDoesNotCountAreTheLongestThatItDoes(
+    void capsKeepaliveSettingsAtLinuxLimits(
             int time, int interval, int probes, int systemTime, int systemInterval, int systemProbes) throws Exception {
         try (ScriptedServer server = new ScriptedServer(first(0))) {
             TcpTransport transport = TcpTransport.connect(

@@ -12,10 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/**
- * Debian's haproxy on loopback: it leads each connection to the next one of some servers, and cuts those on which
- * nothing is said for a while.
- */
+/** An HAProxy on loopback that distributes connections round-robin and closes idle ones. */
 final class Haproxy implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -23,11 +20,11 @@ final class Haproxy implements AutoCloseable {
     private final RunningProcess process;
 
     /**
-     * Starts it, and waits until it leads to a server.
+     * Starts the proxy and waits until a lock can be acquired through it.
      *
      * @param folder where its configuration is written
-     * @param silence how long a side may say nothing
-     * @param servers their ports
+     * @param silence the idle timeout of connections
+     * @param servers the ports of the servers
      */
     Haproxy(Path folder, Duration silence, List<Integer> servers) throws IOException {
         SystemRequirements.requirePrograms("haproxy");
@@ -58,7 +55,7 @@ final class Haproxy implements AutoCloseable {
         }
     }
 
-    /** Where clients find it. */
+    /** Returns the address to which clients connect. */
     ServerAddress address() {
         return new ServerAddress.Tcp("127.0.0.1", port);
     }

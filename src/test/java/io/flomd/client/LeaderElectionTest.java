@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Spring Integration elects a leader with locks of this client: it locks again and again to know whether it still
+ * Runs Spring Integration's leader election on this client's locks. The leader locks repeatedly to check that it still
  * leads.
  */
 @MostlyWaits
@@ -24,12 +24,12 @@ class LeaderElectionTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int CANDIDATES = 3;
     private static final int HANDOVERS = 20;
-    /** Asked by those who do not lead, in which time the leader has asked as often. */
+    /** The number of requests by followers during which the leader must stay the same. */
     private static final int STEADY_REQUESTS = 200;
 
     private final TestServer server = new TestServer();
     private final ServerPlace place = new ServerPlace(server.address().getPort());
-    /** Who became the leader, in order. */
+    /** The leaders, in the order in which they were elected. */
     private final List<Elector> leaders = new CopyOnWriteArrayList<>();
 
     private final List<Elector> electors = IntStream.range(0, CANDIDATES)
@@ -65,7 +65,7 @@ class LeaderElectionTest {
     }
 
     @Test
-    void thereIsOneLeaderUntilItGivesUp() {
+    void keepsOneLeaderUntilItResigns() {
         Elector first = awaitOneLeader();
         long before = requests();
         await().atMost(LIMIT).until(() -> requests() >= before + STEADY_REQUESTS);
@@ -81,11 +81,11 @@ class LeaderElectionTest {
     }
 
     @Test
-    void thereIsOneLeaderAfterTheServerWasAway() {
+    void electsOneLeaderAfterServerOutage() {
         awaitOneLeader();
         for (int i = 0; i < 5; i++) {
             place.end();
-            // The old leader would still consider itself the leader for a moment.
+            // Wait until the old leader has noticed the loss, so that it is not mistaken for the new one.
             await().atMost(LIMIT).until(() -> electors.stream().noneMatch(elector -> elector.leads));
             place.begin(server.address().getPort());
             long before = requests();

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A client with a lease knows what it holds, whatever its listeners and the network do, and keeps nothing that it does
- * not hold.
+ * Checks that a client with a lease agrees with the server on which locks it holds, despite failing listeners and
+ * network faults.
  */
 @MostlyWaits
 class LeaseHolderTest extends ServedClients {
@@ -41,7 +41,7 @@ class LeaseHolderTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void whatAClientWaitsForIsNotLeftWithItsLocks(boolean isDisconnected) throws Exception {
+    void leaveKeepsHeldLocksAndWithdrawsWaitingRequests(boolean isDisconnected) throws Exception {
         HeldLock busy = other.acquire(REQUEST);
         FlomClient client = new FlomClient(settings(30).build());
         client.acquire(LockRequest.of("left"));
@@ -67,7 +67,7 @@ class LeaseHolderTest extends ServedClients {
     }
 
     @Test
-    void listenersThatFailOrBlockKeepNoneFromLearningOfALoss() throws Exception {
+    void reportsLossDespiteFailingOrBlockingListeners() throws Exception {
         CountDownLatch end = new CountDownLatch(1);
         try (FlomClient client = new FlomClient(settings(3).build())) {
             HeldLock kept = client.acquire(REQUEST);
@@ -75,7 +75,7 @@ class LeaseHolderTest extends ServedClients {
             kept.onLost(told::complete);
             HeldLock ending = client.acquire(LockRequest.of("ending").holdFor(Duration.ofMillis(100)));
             ending.onLost(loss -> {
-                // Other tests would take it for theirs.
+                // Swallow the exception, so that it does not fail an unrelated test that watches for uncaught ones.
                 Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {});
                 throw new IllegalStateException("a listener that fails");
             });
@@ -100,13 +100,14 @@ class LeaseHolderTest extends ServedClients {
     }
 
     @Test
-    void aLeaseIsRenewedOnANewConnectionWhenItsServerVanishesFromTheOnlyAddress() throws Exception {
+    void renewsLeaseOnNewConnectionWhenOldOneHangs() throws Exception {
         try (FlomClient client = new FlomClient(settings(10).build())) {
             HeldLock lock = client.acquire(REQUEST);
             for (int i = 0; i < 2; i++) {
                 long leftMillis = client.leaseLeft().orElseThrow().toMillis();
                 place.strand();
-                // More than the old connection could give.
+                // Wait until the remaining time falls and then rises again, which only a renewal on a new connection
+                // can cause.
                 await().atMost(LIMIT)
                         .until(() -> client.leaseLeft().orElseThrow().toMillis() < leftMillis - 1000);
                 await().atMost(LIMIT)
@@ -116,7 +117,7 @@ class LeaseHolderTest extends ServedClients {
         }
     }
 
-    /** The job runs although nothing reaches the server after the grant, so no other host may repeat it. */
+    /** The network is cut right after the grant. The job still runs, so no other host may repeat it. */
     @Test
     void theServerKnowsTheMinimumHoldTimeWhenItGrantsTheLock() throws Exception {
         ClientObserver cut = new ClientObserver() {
@@ -132,7 +133,7 @@ class LeaseHolderTest extends ServedClients {
         try (FlomClient client = new FlomClient(settings(3).build(), cut)) {
             client.acquire(LockRequest.of("plain"));
             client.acquire(REQUEST.keepFor(Duration.ofHours(1)));
-            // The lock without such a time shows when the lease has ended.
+            // This lock has no minimum hold time, so it becomes free as soon as the lease has expired.
             other.acquire(LockRequest.of("plain").waitingAtMost(LIMIT));
             assertThat(other.tryAcquire(REQUEST.notWaiting())).isEmpty();
             place.thaw();
@@ -140,7 +141,7 @@ class LeaseHolderTest extends ServedClients {
     }
 
     @Test
-    void aLockThatWasExtendedTooLateIsReleased() throws Exception {
+    void releasesLockWhenExtensionIsConfirmedTooLate() throws Exception {
         try (FlomClient client = new FlomClient(settings(60).build())) {
             HeldLock lock = client.acquire(REQUEST.holdFor(Duration.ofSeconds(2)));
             place.holdAnswers();
@@ -152,7 +153,7 @@ class LeaseHolderTest extends ServedClients {
     }
 
     @Test
-    void aHolderLearnsWhetherTheServerAgreesToMoreTime() throws Exception {
+    void tryExtendReportsWhetherServerConfirmed() throws Exception {
         try (FlomClient client =
                 new FlomClient(settings(60).tryTimeout(Duration.ofSeconds(2)).build())) {
             HeldLock lock = client.acquire(REQUEST.holdFor(Duration.ofMinutes(1)));
@@ -170,7 +171,7 @@ class LeaseHolderTest extends ServedClients {
     }
 
     @Test
-    void aViewMayEndByItself() throws Exception {
+    void tryLockWithHoldTimeExpiresUnlessExtended() throws Exception {
         try (FlomClient client = new FlomClient(settings(60).build())) {
             FlomLock lock = client.lock("r");
             assertThat(lock.tryLock(30_000, 500, TimeUnit.MILLISECONDS)).isTrue();
@@ -193,7 +194,7 @@ class LeaseHolderTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aRequestThatDoesNotWaitFailsSoonAtAFrozenServer(boolean hasLease) throws Exception {
+    void tryLockFailsAfterTryTimeoutWhenServerIsFrozen(boolean hasLease) throws Exception {
         ClientSettings.Builder settings = settings(60).tryTimeout(Duration.ofSeconds(1));
         try (FlomClient client = new FlomClient(
                 hasLease ? settings.build() : settings.lease(null).build())) {

@@ -20,15 +20,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Drives the state machine of a leased request with answers, without a server. */
+/** Feeds answers to the state machine of a lease's lock request, without a server. */
 class LeaseLockMachineTest {
     private static final LockRequest PLAIN = LockRequest.of("a");
     private static final LockRequest COMPOUND = PLAIN.and(LockRequest.of("b"));
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     /**
-     * State, answer, the result of a reply to the state's own message, and that of a notification. A result is the next
-     * state and the effects. The last states are missing, because nothing changes them.
+     * The columns are the state, the answer, the result if the answer is a reply, and the result if it is a
+     * notification. A result is the next state followed by the effects. Terminal states are omitted, because they never
+     * change.
      */
     private static final String TRANSITIONS = """
             SENT      | HELD          | HELD                          | HELD
@@ -82,7 +83,7 @@ class LeaseLockMachineTest {
             """;
 
     private LeaseLockMachine machine = new LeaseLockMachine(COMPOUND);
-    /** Negative, as {@link System#nanoTime()} may be. */
+    /** The simulated clock. It starts negative, because {@link System#nanoTime()} can be negative too. */
     private long now = -Duration.ofDays(1).toNanos();
 
     private Message send() {
@@ -119,7 +120,7 @@ class LeaseLockMachineTest {
         return reply(answer);
     }
 
-    /** Brings a new machine into the state, without unanswered messages. */
+    /** Creates a new machine and drives it to the given state, with no unanswered messages. */
     private void reach(State state, LockRequest request) {
         machine = new LeaseLockMachine(request);
         switch (state) {
@@ -146,7 +147,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void eachPairOfStateAndAnswerHasItsResult() {
+    void followsTransitionTableForEveryStateAndAnswer() {
         List<String> rows = new ArrayList<>();
         for (State state : State.values()) {
             for (LeaseAnswer answer : LeaseAnswer.values()) {
@@ -169,7 +170,7 @@ class LeaseLockMachineTest {
 
     @ParameterizedTest
     @EnumSource(State.class)
-    void theEndOfTheLeaseEndsEachStateAndOnlyAHolderLoses(State state) {
+    void leaseLossTerminatesEveryStateAndNotifiesOnlyHolder(State state) {
         reach(state, COMPOUND);
         assertThat(machine.onLeaseLost()).isEqualTo(state == State.HELD);
         assertThat(machine.state())
@@ -178,7 +179,7 @@ class LeaseLockMachineTest {
 
     @ParameterizedTest
     @EnumSource(State.class)
-    void aReleaseIsSentOnceForAllThatAServerMayHave(State state) {
+    void sendsReleaseOnceForPendingOrGrantedRequest(State state) {
         reach(state, COMPOUND);
         assertThat(machine.release()).isEqualTo(state.isOpen() || state.isGranted());
         assertThat(machine.release()).isFalse();
@@ -186,7 +187,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void onlyACompoundRequestOutlivesItsLoss() {
+    void onlyCompoundRequestNeedsReleaseAfterLoss() {
         reach(State.HELD, PLAIN);
         assertThat(result(notification(LeaseAnswer.PART_LOST))).isEqualTo("ENDED LOST");
         reach(State.LOST, COMPOUND);
@@ -208,7 +209,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void aGrantWithAHoldTimeCountsFromItsReplyAndEndsInTime() {
+    void measuresHoldTimeFromMessageThatServerConfirmed() {
         reach(State.QUEUED, PLAIN.holdFor(MINUTE));
         assertThat(result(notification(LeaseAnswer.HELD))).isEqualTo("QUEUED SEND");
         long end = send().nanos() + MINUTE.toNanos();
@@ -220,7 +221,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void aLossJustAfterTheGrantIsDecidedByTheReply() {
+    void waitsForReplyWhenLossFollowsGrantImmediately() {
         reach(State.QUEUED, COMPOUND.holdFor(MINUTE));
         notification(LeaseAnswer.HELD);
         send();
@@ -229,14 +230,14 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void aReplyFromBeforeTheGrantDoesNotEndIt() {
+    void ignoresStaleWaitingReplyAfterGrant() {
         send();
         notification(LeaseAnswer.HELD);
         assertThat(result(reply(LeaseAnswer.WAITING))).isEqualTo("HELD");
     }
 
     @Test
-    void onlyTheReplyToALaterMessageConfirmsATime() {
+    void confirmsExtensionOnlyByReplyToMessageThatCarriedIt() {
         reach(State.HELD, PLAIN.holdFor(MINUTE));
         send();
         machine.extend(MINUTE, ++now);
@@ -246,7 +247,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void aRefusedTimeIsNotSentAgain() {
+    void doesNotResendRefusedHoldTimes() {
         reach(State.HELD, PLAIN.holdFor(MINUTE));
         machine.extend(MINUTE, ++now);
         machine.keepFor(MINUTE, ++now);
@@ -276,7 +277,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void aKeepTimeThatIsOverDoesNotDelayTheRelease() {
+    void releasesImmediatelyWhenMinimumHoldTimeHasPassed() {
         reach(State.KEEPING, PLAIN);
         assertThat(send().keepMillis()).isPositive();
         now += MINUTE.toNanos();

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A thousand locks of leases and their lines survive the end of every node, and of all of them; {@code -Dkills=100} for
- * a long run.
+ * Checks that a thousand locks of leases, and their queues, survive killing single nodes and then all nodes. Use
+ * {@code -Dkills=100} for a long run.
  */
 @Tag("system")
 @Tag("release")
@@ -80,7 +80,7 @@ class LeasedLocksIT {
                 .build());
     }
 
-    /** Waits until each client has taken and released a free lock. The slowest ones show when all are back. */
+    /** Waits until each client has acquired and released a free lock, and records how long that took. */
     private void awaitAll() throws Exception {
         List<Future<Long>> answers = new ArrayList<>();
         for (FlomClient client : clients) {
@@ -113,7 +113,7 @@ class LeasedLocksIT {
     }
 
     @Test
-    void nothingIsLostWithANode() throws Exception {
+    void locksAndQueueOrderSurviveKilledNodes() throws Exception {
         LockRequest contended = LockRequest.ofText("own0x0");
         List<CompletableFuture<HeldLock>> line = new ArrayList<>();
         for (int i = 1; i < CLIENTS; i++) {

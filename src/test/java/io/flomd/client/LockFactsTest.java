@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a client learns about holders, lost locks and the locks that it has left. */
+/** Tests what a client can find out about holders, revoked locks and detached locks. */
 @MostlyWaits
 class LockFactsTest extends ServedClients {
     private static final LockRequest JOB = LockRequest.ofText("/job");
 
     @Test
-    void theHolderIsTheOneThatBlocksTheRequest() throws Exception {
+    void holderReturnsClientThatBlocksTheRequest() throws Exception {
         LockRequest devices = LockRequest.of("d1.d2.d3");
         LockRequest units = LockRequest.of("n[3]");
         client(false).acquire(devices.withElement("d1").withReason("has d1"));
@@ -33,7 +33,7 @@ class LockFactsTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aHolderLearnsTheOperatorsReason(boolean hasLease) throws Exception {
+    void revokedHolderReceivesOperatorsReason(boolean hasLease) throws Exception {
         HeldLock lock = client(hasLease).acquire(JOB);
 
         revoke(JOB);
@@ -45,7 +45,7 @@ class LockFactsTest extends ServedClients {
     }
 
     @Test
-    void extendingAndReleasingARevokedLockReportThatItIsGone() throws Exception {
+    void extendAndReleaseByKeyReturnFalseAfterRevocation() throws Exception {
         FlomClient owner = client(true);
         owner.acquire(JOB.and(LockRequest.ofText("/other")));
         String key = owner.leave(Duration.ofHours(1));
@@ -58,7 +58,7 @@ class LockFactsTest extends ServedClients {
     }
 
     @Test
-    void aShorterTimeShortensALeftLock() throws Exception {
+    void extendByKeyCanShortenDetachedLock() throws Exception {
         FlomClient owner = client(true);
         owner.acquire(JOB);
         String key = owner.leave(Duration.ofHours(1));

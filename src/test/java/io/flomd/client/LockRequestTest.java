@@ -11,7 +11,7 @@ class LockRequestTest {
     private static final LockRequest PLAIN = LockRequest.of("red.green");
 
     @Test
-    void hasEachOption() {
+    void exposesOptionsInGettersEqualsAndToString() {
         LockRequest request =
                 PLAIN.withPriority(9).withGroup("deploy").withElement("green").withReason("hotfix");
         assertThat(request.priority()).isEqualTo(9);
@@ -30,7 +30,7 @@ class LockRequestTest {
     }
 
     @Test
-    void takesWhatTheLockTableTakes() {
+    void enforcesSameOptionLimitsAsLockTable() {
         assertThat(LockRequest.MAX_PRIORITY).isEqualTo(AcquireOptions.MAX_PRIORITY);
         assertThat(LockRequest.MAX_GROUP_LENGTH).isEqualTo(AcquireOptions.MAX_LABEL_LENGTH);
         assertThat(LockRequest.MAX_REASON_LENGTH).isEqualTo(AcquireOptions.MAX_REASON_LENGTH);
@@ -61,7 +61,7 @@ class LockRequestTest {
 
     @Test
     @SuppressWarnings("deprecation")
-    void deprecatedNamesMakeTheSameRequests() {
+    void deprecatedMethodsBuildSameRequests() {
         LockRequest request = LockRequest.of("r");
         Duration time = Duration.ofSeconds(3);
         assertThat(request.endingAfter(time)).isEqualTo(request.holdFor(time));

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A view is a lock as {@link Lock} and {@link java.util.concurrent.locks.ReentrantLock} describe it. */
+/**
+ * Checks that {@link FlomLock} follows the contracts of {@link Lock} and
+ * {@link java.util.concurrent.locks.ReentrantLock}.
+ */
 @MostlyWaits
 class LockViewTest extends ServedClients {
     private final ServerPlace place = new ServerPlace(server.address().getPort());
@@ -35,7 +38,7 @@ class LockViewTest extends ServedClients {
     }
 
     @Test
-    void aThreadMayLockAgainAndGivesBackWithTheLastUnlock() throws Exception {
+    void isReentrantAndReleasesOnLastUnlock() throws Exception {
         Lock lock = client.lock("r");
         lock.lock();
         assertThat(lock.tryLock()).isTrue();
@@ -54,7 +57,7 @@ class LockViewTest extends ServedClients {
     }
 
     @Test
-    void anInterruptEndsAnAttemptToLockAgain() {
+    void reentrantInterruptibleLockThrowsWhenInterrupted() {
         Lock lock = client.lock("r");
         lock.lock();
         Thread.currentThread().interrupt();
@@ -87,9 +90,9 @@ class LockViewTest extends ServedClients {
         assertThatThrownBy(lock::unlock).isInstanceOf(IllegalMonitorStateException.class);
     }
 
-    /** As elections of a leader do, which ask by locking again whether they still lead. */
+    /** Leader elections do this: they lock again to check whether they still lead. */
     @Test
-    void aLockThatIsLockedAgainAfterALossIsHeldUntilTheLastUnlock() {
+    void lockReacquiredAfterLossIsHeldUntilLastUnlock() {
         FlomLock lock = client.lock("r");
         lock.lock();
         place.end();
@@ -108,7 +111,7 @@ class LockViewTest extends ServedClients {
     }
 
     @Test
-    void everyLevelLearnsThatTheLockWasLost() {
+    void everyNestedUnlockReportsLoss() {
         FlomLock lock = client.lock("r");
         lock.lock();
         lock.lock();
@@ -121,7 +124,7 @@ class LockViewTest extends ServedClients {
 
     @ParameterizedTest
     @EnumSource(LockMode.class)
-    void aHolderMayAskForLessButNotForMore(LockMode held) {
+    void allowsReentryInWeakerModeButNotStronger(LockMode held) {
         LockRequest request = LockRequest.of("r");
         Lock outer = client.lock(request.withMode(held));
         outer.lock();
@@ -146,7 +149,7 @@ class LockViewTest extends ServedClients {
     }
 
     @Test
-    void unitsAreMoreOrLessAsWell() {
+    void allowsReentryWithFewerUnitsButNotMore() {
         LockRequest request = LockRequest.of("n[5]").withQuantity(3);
         client.lock(request).lock();
         assertThat(client.lock(request.withQuantity(2)).tryLock()).isTrue();
@@ -156,7 +159,7 @@ class LockViewTest extends ServedClients {
     }
 
     @Test
-    void viewsThatDifferInTheLifespanAreOneLock() {
+    void viewsWithDifferentLifespansAreSameLock() {
         LockRequest request = LockRequest.of("r");
         Lock longer = client.lock(request.keepingUnusedFor(Duration.ofHours(1)));
         Lock plain = client.lock(request.waitingAtMost(LIMIT));
@@ -168,7 +171,7 @@ class LockViewTest extends ServedClients {
     }
 
     @Test
-    void aThreadThatWouldWaitForItselfGetsAnException() throws Exception {
+    void timeoutMessageSaysWhenClientItselfHoldsLock() throws Exception {
         LockRequest request = LockRequest.of("/a").waitingAtMost(Duration.ofMillis(20));
         try (HeldLock held = client.acquire(request.waitingForever());
                 FlomClient other = client()) {
@@ -181,7 +184,7 @@ class LockViewTest extends ServedClients {
     }
 
     @Test
-    void readersShareALockThatAWriterHasAlone() throws Exception {
+    void readersShareLockAndWriterExcludesThem() throws Exception {
         FlomReadWriteLock lock = client.readWriteLock("/rw");
         try (FlomClient other = client()) {
             FlomReadWriteLock same = other.readWriteLock("/rw");
@@ -201,7 +204,7 @@ class LockViewTest extends ServedClients {
     }
 
     @Test
-    void theHolderIsKnownWithoutAnAttempt() throws Exception {
+    void holderQueryDoesNotAcquireLock() throws Exception {
         LockRequest request = LockRequest.ofText("/a/b");
         assertThat(client.holder(request)).isEmpty();
         assertThat(server.view().resources()).isEmpty();
@@ -219,7 +222,7 @@ class LockViewTest extends ServedClients {
     }
 
     @Test
-    void programsThatKnowPlainLocksFindTheMethods() throws Exception {
+    void keepsBridgeMethodsThatReturnPlainLock() throws Exception {
         for (Class<?> parameter : List.of(String.class, LockRequest.class)) {
             assertThat(FlomClient.class.getMethods())
                     .filteredOn(method ->

@@ -10,17 +10,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A server ends the connection of a request that is longer than it allows. That costs the client only this request. */
+/** A server closes the connection if a request is too long. Checks that only this request fails as a result. */
 @MostlyWaits
 class LongRequestTest extends ServedClients {
     private static final LockRequest REQUEST = LockRequest.of("r");
-    /** The hosts of a large site. */
+    /** A set of a thousand host names, which exceeds the server's message size. */
     private static final LockRequest TOO_LONG =
             LockRequest.of(IntStream.range(0, 1000).mapToObj(i -> "host" + i).collect(Collectors.joining(".")));
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void itFailsAndOthersAreGranted(boolean hasLease) throws Exception {
+    void oversizedRequestFailsWithoutAffectingOtherLocks(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         HeldLock held = client.acquire(REQUEST);
         for (LockRequest request : new LockRequest[] {TOO_LONG, TOO_LONG.withPriority(1), TOO_LONG.notWaiting()}) {
@@ -36,7 +36,7 @@ class LongRequestTest extends ServedClients {
     }
 
     @Test
-    void aClientWithALeaseSaysWhy() {
+    void leaseClientReportsThatRequestMayBeTooLong() {
         assertThat(client(true).acquireAsync(TOO_LONG))
                 .failsWithin(LIMIT)
                 .withThrowableThat()

@@ -18,7 +18,7 @@ class MachineIdTest {
         "0123456789abcdef0123456789abcdeg, false",
         "uninitialized, false"
     })
-    void anIdHas32HexadecimalDigitsInLowerCase(String text, boolean isId, @TempDir Path folder) throws IOException {
+    void acceptsOnly32LowerCaseHexDigits(String text, boolean isId, @TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("machine-id"), text + "\n");
         assertThat(MachineId.readFile(file)).isEqualTo(isId ? text : null);
     }

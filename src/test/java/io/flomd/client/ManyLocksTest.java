@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The client against a running flomd. */
+/** Tests the client against a real server, mostly with many locks or threads. */
 @MostlyWaits
 class ManyLocksTest {
     private static final int LOCKS = 1000;
@@ -77,7 +77,7 @@ class ManyLocksTest {
     }
 
     @Test
-    void aThousandLocksAreLostWithTheirServer() throws InterruptedException {
+    void reportsLossOfThousandLocksWhenServerStops() throws InterruptedException {
         List<CompletableFuture<LockLoss>> losses = new ArrayList<>();
         for (int i = 0; i < LOCKS; i++) {
             CompletableFuture<LockLoss> loss = new CompletableFuture<>();
@@ -89,9 +89,9 @@ class ManyLocksTest {
                 .succeedsWithin(Duration.ofSeconds(10));
     }
 
-    /** The monitor of the first lock stops the thread that reports the loss. */
+    /** The test holds the monitor of the first lock, so that reporting the loss must not depend on it. */
     @Test
-    void aLockThatIsNoLongerHeldKnowsWhy() throws InterruptedException {
+    void lossIsAvailableAsSoonAsIsHeldReturnsFalse() throws InterruptedException {
         HeldLock first = client.acquire(LockRequest.of("r"));
         HeldLock single = client.acquire(LockRequest.of("s"));
         HeldLock several = client.acquire(LockRequest.of("t").and(LockRequest.of("u")));
@@ -106,7 +106,7 @@ class ManyLocksTest {
     }
 
     @Test
-    void theLockViewExcludesOtherThreads() throws Exception {
+    void flomLockExcludesOtherThreads() throws Exception {
         int threads = 8;
         int rounds = 50;
         int[] counter = {0};
@@ -131,9 +131,9 @@ class ManyLocksTest {
     }
 
     @Test
-    void everyTextIsOneExclusiveLock() {
+    void mapsEveryTextToItsOwnExclusiveLock() {
         Set<String> texts = NamedThings.texts(new Random(30), LOCKS);
-        // A path meets what is above and below it, and the text without its slash.
+        // Leave out paths, because they conflict with related paths and with the same text without the slash.
         texts.removeIf(text -> text.startsWith("/"));
         for (String text : texts) {
             assertThat(client.lock(text).tryLock()).as("first '%s'", text).isTrue();
@@ -148,7 +148,7 @@ class ManyLocksTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"com.example.ReportJob", "nightly.sh", "x[3]", "_s_x[2]", "order-42", "lock:order:42"})
-    void aNameThatPeopleHaveExcludes(String name) throws InterruptedException {
+    void treatsTypicalNamesAsSingleLocks(String name) throws InterruptedException {
         LockRequest reading = LockRequest.ofText(name).withMode(LockMode.PR).notWaiting();
         client.lock(name).lock();
         try (FlomClient other = client()) {
@@ -178,7 +178,7 @@ class ManyLocksTest {
     }
 
     @Test
-    void theLockViewKeepsToTheContractOfLocks() throws Exception {
+    void flomLockFollowsLockContract() throws Exception {
         Lock lock = client.lock("r");
         assertThat(lock.tryLock()).isTrue();
         assertThatThrownBy(lock::newCondition).isInstanceOf(UnsupportedOperationException.class);
@@ -202,7 +202,7 @@ class ManyLocksTest {
     }
 
     @Test
-    void aRefusedRequestLeavesTheConnectionForTheNextOne() throws InterruptedException {
+    void reusesConnectionAfterRefusalButNotAfterTimeout() throws InterruptedException {
         client.acquire(LockRequest.of("r")).release();
         try (FlomClient other = client();
                 HeldLock held = other.acquire(LockRequest.of("r"))) {
@@ -216,7 +216,7 @@ class ManyLocksTest {
     }
 
     @Test
-    void refusalsLeaveNoConnectionBehind() throws Exception {
+    void leaksNoConnectionsAfterConcurrentRefusals() throws Exception {
         try (FlomClient other = client();
                 HeldLock held = other.acquire(LockRequest.of("r"))) {
             List<CompletableFuture<Void>> all = new ArrayList<>();
@@ -224,7 +224,8 @@ class ManyLocksTest {
             for (int t = 0; t < 64; t++) {
                 all.add(CompletableFuture.runAsync(
                         () -> {
-                            // Only who was granted a lock before knows that it talks to flomd, and keeps a connection.
+                            // Acquire a lock first. A connection is reused only after a grant has shown that the server
+                            // is flomd.
                             String own = "own" + Thread.currentThread().getId();
                             for (int i = 0; i < 10; i++) {
                                 try (HeldLock mine = client.acquire(LockRequest.of(own))) {
@@ -261,7 +262,7 @@ class ManyLocksTest {
     }
 
     @Test
-    void closeTellsThoseWhoHold() throws Exception {
+    void closeNotifiesHoldersBeforeReleasingTheirLocks() throws Exception {
         List<LockLoss> losses = new CopyOnWriteArrayList<>();
         HeldLock lock = client.acquire(LockRequest.of("r"));
         HeldLock released = client.acquire(LockRequest.of("s"));
@@ -287,7 +288,7 @@ class ManyLocksTest {
     }
 
     @Test
-    void closeEndsThoseWhoWait() throws Exception {
+    void closeAbortsWaitingRequests() throws Exception {
         try (FlomClient other = client();
                 HeldLock held = other.acquire(LockRequest.of("r"))) {
             client.acquire(LockRequest.of("other")).release();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A writer becomes a reader, or a reader a writer, and no other client comes between. */
+/** Checks that downgrades and upgrades are atomic, so that no other client gets the lock in between. */
 @MostlyWaits
 class ModeChangesTest extends ServedClients {
     private static final LockRequest WRITE = LockRequest.ofText("/pkg");
@@ -50,7 +50,7 @@ class ModeChangesTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aParentKeepsAModeThatCoversItsChildren(boolean hasLease) throws Exception {
+    void refusesDowngradeBelowModeOfChild(boolean hasLease) throws Exception {
         HeldLock parent = client(hasLease).acquire(WRITE);
         HeldLock child = client(hasLease).acquire(WRITE.under(parent));
 
@@ -65,7 +65,7 @@ class ModeChangesTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aThreadWritesBesideItsOwnReadLockWhenOtherReadersHaveLeft(boolean hasLease) throws Exception {
+    void upgradeIsGrantedWhenOtherReadersHaveReleased(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         HeldLock own = client.acquire(READ.ownedByThread());
         HeldLock other = client(false).acquire(READ);
@@ -89,7 +89,7 @@ class ModeChangesTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theLaterOfTwoThreadsThatUpgradeIsRefused(boolean hasLease) throws Exception {
+    void refusesSecondOfTwoConcurrentUpgrades(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         HeldLock own = client.acquire(READ.ownedByThread());
         CompletableFuture<Void> earlier = CompletableFuture.runAsync(() -> {
@@ -106,7 +106,7 @@ class ModeChangesTest extends ServedClients {
     }
 
     @Test
-    void aLockOfAnotherOwnerCannotBeNamedAsOwn() throws Exception {
+    void refusesUpgradeOfLockOwnedByAnotherTask() throws Exception {
         HeldLock foreign = client(false).acquire(READ);
 
         assertThatThrownBy(() -> client(false).acquire(WRITE.ownedByThread().beside(foreign)))

@@ -5,19 +5,19 @@ import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 
-/** Usual and unusual texts as names of locks. */
+/** Generates ordinary and unusual texts for use as lock names. */
 final class NamedThings {
     private static final String[] WORDS = {
         "report", "Nightly", "db1", "a", "x-2", "order_42", "t\u00e4glich", "\u65e5\u672c", "", "v1.2", "100%", "%2F"
     };
     private static final String[] TOP = {"com", "org", "example", "local", "sh"};
-    /** One character each of what names treat differently, halves of pairs among them. */
+    /** Characters that need special treatment in names, including unpaired surrogates. */
     private static final String SPECIAL =
             "/\\%~[]._- \n\0\t\u007f\u0085\u00a0\u2028\u202e\u00df\ud834\udd1e\ud800\udc00aZ09'\"&<";
 
     private NamedThings() {}
 
-    /** Returns this number of different texts that are not empty. */
+    /** Returns about this many distinct, non-empty texts. */
     static Set<String> texts(Random random, int count) {
         Set<String> texts = new LinkedHashSet<>();
         while (texts.size() < count) {

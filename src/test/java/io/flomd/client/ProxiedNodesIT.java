@@ -22,13 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Three real nodes behind a proxy that leads each connection to the next one, and cuts those on which nothing is said
- * for five seconds.
- */
+/** Tests three real nodes behind a round-robin proxy that closes connections after five idle seconds. */
 @Tag("system")
 @Tag("release")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS) // it takes a while until three nodes run
+@TestInstance(TestInstance.Lifecycle.PER_CLASS) // starting three nodes is slow
 class ProxiedNodesIT {
     private static final Duration SILENCE = Duration.ofSeconds(5);
     private static final Duration HEARTBEAT = Duration.ofSeconds(2);
@@ -39,10 +36,10 @@ class ProxiedNodesIT {
 
     private LoopbackNodes nodes;
     private Haproxy proxy;
-    /** One for each node. */
+    /** One user for each node. */
     private List<User> users;
 
-    /** Holds its own lock, and waits for one that another client holds. */
+    /** A client that holds a lock of its own and waits for one that another client holds. */
     private final class User implements AutoCloseable {
         final AtomicInteger connections = new AtomicInteger();
         final FlomClient client = new FlomClient(
@@ -97,7 +94,7 @@ class ProxiedNodesIT {
         users.forEach(User::close);
     }
 
-    /** Creates a client of this node with the lock for which all users wait. */
+    /** Acquires the contended lock at this node, starts the users that wait for it, and returns the holder. */
     private FlomClient holderAt(int node) {
         FlomClient holder = new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", nodes.port(node))));
         holder.acquireUninterruptibly(LockRequest.of("busy"));
@@ -114,7 +111,7 @@ class ProxiedNodesIT {
     }
 
     @Test
-    void locksAndWaitsOfAMinuteOutliveItsLimit() throws Exception {
+    void locksAndWaitsOutlastIdleTimeoutOfProxy() throws Exception {
         try (FlomClient holder = holderAt(0)) {
             await().during(LONG)
                     .atMost(LONG.multipliedBy(2))
@@ -126,7 +123,7 @@ class ProxiedNodesIT {
     }
 
     @Test
-    void theHolderWhoseNodeIsFrozenIsToldAndItsWaitGoesOn() throws Exception {
+    void frozenNodeLosesItsLocksAndItsWaitersFailOver() throws Exception {
         int frozen = 1;
         try (FlomClient holder = holderAt(0)) {
             long begun = System.nanoTime();

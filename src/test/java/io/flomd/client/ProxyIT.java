@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A proxy that cuts connections on which nothing is said for five seconds. {@code -Dbeats=30} waits there for a minute,
- * {@code -Dheartbeat=20} says how soon a server that hangs is noticed by default.
+ * Tests heartbeats through a proxy that closes connections after five idle seconds. Use {@code -Dbeats=30} to wait for
+ * a minute, and {@code -Dheartbeat=20} to measure how soon the default settings detect a hung server.
  */
 @Tag("system")
 @Tag("together")
@@ -61,7 +61,7 @@ class ProxyIT {
     }
 
     @Test
-    void locksAndWaitsOutliveItsLimit() throws Exception {
+    void locksAndWaitsOutlastIdleTimeoutOfProxy() throws Exception {
         AtomicInteger heard = new AtomicInteger();
         ClientObserver counting = new ClientObserver() {
             @Override
@@ -84,7 +84,7 @@ class ProxyIT {
     }
 
     @Test
-    void aHolderIsToldWhenNothingComesThroughAnyMore() throws Exception {
+    void notifiesHolderWhenProxyHangs() throws Exception {
         try (FlomClient holder = client(ClientObserver.NONE)) {
             HeldLock lock = holder.acquire(LockRequest.of("/backup"));
             CompletableFuture<LockLoss> told = new CompletableFuture<>();

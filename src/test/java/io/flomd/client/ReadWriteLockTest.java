@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A {@link FlomReadWriteLock} behaves like the one of the JDK. */
+/** Checks that a {@link FlomReadWriteLock} behaves like the JDK's {@link ReentrantReadWriteLock}. */
 class ReadWriteLockTest extends ServedClients {
     private static final LockRequest REQUEST = LockRequest.ofText("/rw");
 
@@ -43,7 +43,7 @@ class ReadWriteLockTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void randomCallsHaveTheResultsOfTheJdk(boolean hasLease) {
+    void matchesJdkLockForRandomCalls(boolean hasLease) {
         FlomReadWriteLock lock = client(hasLease).readWriteLock("/rw");
         ReentrantReadWriteLock model = new ReentrantReadWriteLock();
         Random random = new Random(7);
@@ -75,7 +75,7 @@ class ReadWriteLockTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void noWriterComesBetweenWritingAndReading(boolean hasLease) throws Exception {
+    void downgradesFromWriteToReadAtomically(boolean hasLease) throws Exception {
         FlomReadWriteLock lock = client(hasLease).readWriteLock("/rw");
         lock.writeLock().lock();
         var writer = client(false).acquireAsync(REQUEST);
@@ -89,7 +89,7 @@ class ReadWriteLockTest extends ServedClients {
     }
 
     @Test
-    void bothSidesLearnOfALoss() {
+    void readAndWriteLockBothReportLoss() {
         FlomReadWriteLock lock = client(true).readWriteLock("/rw");
         lock.writeLock().lock();
         lock.readLock().lock();
@@ -101,7 +101,7 @@ class ReadWriteLockTest extends ServedClients {
     }
 
     @Test
-    void aPlainViewIsNotHeldInAWeakerMode() {
+    void isHeldIsFalseWhenThreadHoldsOnlyWeakerMode() {
         FlomClient client = client(false);
         client.lock(REQUEST.withMode(LockMode.PR)).lock();
         assertThat(client.lock(REQUEST).isHeld()).isFalse();
@@ -110,7 +110,7 @@ class ReadWriteLockTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theUnlockOfALostChildFreesItsParent(boolean hasLease) throws Exception {
+    void unlockingLostChildUnblocksNameOfItsParent(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         HeldLock parent = client.acquire(REQUEST);
         FlomLock child = client.lock(LockRequest.ofText("/rw/child").under(parent));

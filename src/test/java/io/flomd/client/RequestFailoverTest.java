@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How long a request goes on, to the nanosecond. */
+/** Tests the timeouts and retry decisions of {@link RequestFailover} with a simulated clock. */
 class RequestFailoverTest {
     private static final LockRequest REQUEST = LockRequest.of("r");
     private static final long BEGIN = 1_000;
@@ -40,7 +40,7 @@ class RequestFailoverTest {
 
     @ParameterizedTest
     @CsvSource({
-        // places, limit of the request, time of the first server
+        // number of addresses, timeout of the request, expected timeout for the first server
         "1, -1, 20000",
         "3, -1, 3000",
         "1, 0, 6000",
@@ -54,7 +54,7 @@ class RequestFailoverTest {
         "3, 9003, 3000",
         "1, 30000, 20000"
     })
-    void oneOfSeveralServersHasItsShareOfTheTime(int addressCount, long limitMillis, long expectedMillis) {
+    void dividesTimeoutAmongServers(int addressCount, long limitMillis, long expectedMillis) {
         LockRequest request =
                 limitMillis < 0 ? REQUEST.waitingForever() : REQUEST.waitingAtMost(Duration.ofMillis(limitMillis));
         assertThat(sent(request).answerLimitNanos(addressCount, BEGIN))
@@ -62,7 +62,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void serversThatAreAllSlowHaveTwiceTheTimeInTheNextRound() {
+    void doublesTimeoutPerServerInNextRound() {
         RequestFailover failover = sent(REQUEST);
         failover.onNoAnswer("a", 2, BEGIN + seconds(3));
         assertThat(failover.skipped()).containsExactly("a");
@@ -73,7 +73,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void noServerIsAskedWhenNoneHasAnsweredForTheWholeTime() {
+    void failsWhenAnswerTimeoutExpires() {
         RequestFailover failover = sent(REQUEST.notWaiting());
         failover.onNoAnswer("a", 1, BEGIN + seconds(6) - 1);
         assertThatThrownBy(() -> failover.onNoAnswer("a", 1, BEGIN + seconds(6)))
@@ -83,7 +83,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void aRequestThatDoesNotWaitHasOneLimitForConnectingAndAnswers() {
+    void nonWaitingRequestSharesOneTimeoutForConnectAndAnswer() {
         RequestFailover failover = new RequestFailover(REQUEST.notWaiting(), SETTINGS, CALL);
         assertThat(failover.connectDeadlineNanos(BEGIN)).isEqualTo(BEGIN + seconds(6));
         long connected = BEGIN + seconds(4);
@@ -96,7 +96,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void aShortLimitForAnswersIsSharedByTheServers() {
+    void dividesShortAnswerTimeoutAmongServers() {
         ClientSettings settings = ClientSettings.builder(new ServerAddress.Tcp("x", 1))
                 .answerTimeout(Duration.ofSeconds(2))
                 .build();
@@ -109,7 +109,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void aRequestThatLostItsPlaceInLineGoesOnUntilItsLimit() {
+    void retriesQueuedRequestUntilReconnectTimeout() {
         RequestFailover failover = sent(REQUEST);
         failover.onEnqueued(BEGIN);
         failover.onQueueLost("a", ENDED, BEGIN);
@@ -124,7 +124,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void itsOwnTimeLimitGoesOnMeanwhile() {
+    void requestTimeoutAppliesWhileReconnecting() {
         RequestFailover failover = sent(REQUEST.waitingAtMost(Duration.ofSeconds(5)));
         failover.onEnqueued(BEGIN);
         failover.onQueueLost("a", ENDED, BEGIN + seconds(1));
@@ -136,7 +136,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void aLongTimeInTheQueueResetsTheLimit() {
+    void restartsReconnectTimeoutAfterLongTimeInQueue() {
         RequestFailover failover = sent(REQUEST);
         long now = BEGIN;
         for (int restart = 0; restart < 3; restart++) {
@@ -150,7 +150,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void aServerThatEndsAgainAndAgainIsNotAskedForEver() {
+    void givesUpOnServerInCrashLoop() {
         RequestFailover failover = sent(REQUEST);
         failover.onEnqueued(BEGIN);
         failover.onQueueLost("a", ENDED, BEGIN);
@@ -161,7 +161,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void pausesGrowUpToTheLongest() {
+    void increasesPausesUpToMaximum() {
         RequestFailover failover = sent(REQUEST);
         failover.onEnqueued(BEGIN);
         failover.onQueueLost("a", ENDED, BEGIN);
@@ -175,7 +175,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void aNewRequestFailsAtOnceWithoutAServer() {
+    void newRequestFailsImmediatelyWithoutServer() {
         assertThatThrownBy(() -> new RequestFailover(REQUEST, SETTINGS, CALL).onNoServer(GONE, BEGIN))
                 .isSameAs(GONE);
         RequestFailover turnedAway = sent(REQUEST);
@@ -184,7 +184,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void nodesOfAClusterThatAreNotReadyHaveTheTimeOfAnAnswer() {
+    void retriesUnreadyClusterUntilAnswerTimeout() {
         RequestFailover failover = sent(REQUEST);
         failover.onRejected("a", 3, ENDED, BEGIN);
         failover.onNoServer(GONE, BEGIN + seconds(20) - 1);
@@ -197,7 +197,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void aServerNamesTheRequestItselfWithItsReason() {
+    void recognizesItselfAsHolderWhenRequestHasReason() {
         for (String reason : List.of("hotfix", "new disks ".repeat(20))) {
             RequestFailover failover = sent(REQUEST.withReason(reason).notWaiting());
             failover.onNoAnswer("a", 3, BEGIN);
@@ -213,7 +213,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void aLockThatTheRequestItselfMayHaveIsNeverBusy() {
+    void neverReportsOwnUnansweredGrantAsBusy() {
         LockNotAcquiredException own = busy(Reason.BUSY, SETTINGS.process());
         RequestFailover failover = sent(REQUEST.notWaiting());
         assertThat(failover.isBlockedByOwnGrant(own)).isFalse();
@@ -234,7 +234,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void aServerHasSomeTimeAndAReconnectMayHaveNone() {
+    void requiresPositiveNodeTimeoutAndAllowsZeroReconnectTimeout() {
         ClientSettings.Builder settings = ClientSettings.builder(new ServerAddress.Tcp("x", 1));
         assertThat(settings.build().nodeTimeout()).isEqualTo(Duration.ofSeconds(3));
         assertThat(settings.build().reconnectTimeout()).isEqualTo(Duration.ofMinutes(2));
@@ -248,7 +248,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void aServerThatIsAskedForEverHasNoLessTimeInALaterRound() {
+    void doublingHugeTimeoutsDoesNotOverflow() {
         Duration endless = Duration.ofSeconds(Long.MAX_VALUE);
         RequestFailover failover = new RequestFailover(
                 REQUEST,
@@ -266,7 +266,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void silentServersAreForgottenWhenThereAreTooMany() {
+    void forgetsOldestUnresponsiveServerAtLimit() {
         UnresponsiveServers silent = new UnresponsiveServers(ClientObserver.NONE);
         for (int i = 0; i < UnresponsiveServers.MAX; i++) {
             silent.add("s" + i);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The server obeys the options of requests, with and without a lease. */
+/** Checks that the options of a request take effect at the server, with and without a lease. */
 @MostlyWaits
 class RequestOptionsTest extends ServedClients {
     private static final LockRequest DEPLOY = LockRequest.ofText("deploy");
@@ -67,7 +67,7 @@ class RequestOptionsTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aRequestGetsTheElementsThatItNeeds(boolean hasLease) throws Exception {
+    void grantsRequestedElementOrNumberOfElements(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         LockRequest device = LockRequest.of("red.green.blue");
         HeldLock green = client.acquire(device.withElement("green"));
@@ -83,16 +83,16 @@ class RequestOptionsTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void waitersSeeTheReason(boolean hasLease) throws Exception {
+    void showsHoldersReasonToOtherClients(boolean hasLease) throws Exception {
         client(hasLease).acquire(DEPLOY.withReason("hotfix of the invoice"));
         FlomClient other = client(hasLease);
         assertThat(other.holder(DEPLOY).orElseThrow()).contains("hotfix of the invoice");
         assertThatThrownBy(() -> other.acquire(DEPLOY.notWaiting())).hasMessageContaining("hotfix of the invoice");
     }
 
-    /** The original ends when it reads more than 511 bytes, so the client asks first who answers. */
+    /** The original FLoM server exits when it reads more than 511 bytes, so the client identifies the server first. */
     @Test
-    void anEarlierServerRefusesThemAndGetsNoLongMessage() throws Exception {
+    void oldServerRefusesOptionsAndNeverGetsOversizedMessage() throws Exception {
         for (String reason : List.of("hotfix", "\u7dca\u6025".repeat(100))) {
             try (ScriptedServer old = new ScriptedServer(
                             ScriptedServer.first(ReturnCode.INVALID_RESOURCE_NAME.code()), new ScriptedServer.Close());
@@ -112,14 +112,14 @@ class RequestOptionsTest extends ServedClients {
     }
 
     @Test
-    void aLongReasonKeepsTheNameOfTheClient() throws Exception {
+    void holderDescriptionKeepsProcessDespiteLongReason() throws Exception {
         client(false).acquire(DEPLOY.withReason("\u7dca\u6025".repeat(100)));
         assertThat(client(false).holder(DEPLOY).orElseThrow()).contains("@");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aGrantWarnsOfAnotherPool(boolean hasLease) throws Exception {
+    void warnsWhenSemaphoreOfSameNameHasAnotherSize(boolean hasLease) throws Exception {
         HeldLock five = client(hasLease).acquire(LockRequest.of("licences[5]"));
         assertThat(five.warning()).isNull();
         HeldLock four = client(hasLease).acquire(LockRequest.of("licences[4]"));

@@ -23,15 +23,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Many clients and commands at three real nodes that are restarted, killed and frozen. Every request ends with the lock
- * or at its own limit, holders at such a node are notified, no other client loses a lock, and nothing is left.
- * {@code -Dkills} says how often a node is killed.
+ * Runs many clients and commands against three real nodes that are restarted, killed and frozen. Every request must be
+ * granted or time out, holders at a failed node must be notified, and no lock may be left over. {@code -Dkills} sets
+ * the number of kills.
  */
 @Tag("system")
 @Tag("release")
 class RestartedNodesIT {
     private static final int KILLS = Integer.getInteger("kills", 4);
-    /** Number of kills after which a node is frozen. */
+    /** A node is frozen once in this many kills. */
     private static final int KILLS_PER_FREEZE = 25;
 
     private static final int USERS = 64;
@@ -41,12 +41,12 @@ class RestartedNodesIT {
     /** Time within which a holder must learn that its server hangs. */
     private static final Duration TOLD_LIMIT = Duration.ofSeconds(30);
 
-    /** The longest that a holder was not told, by what had happened to its node. */
+    /** The longest delay before a holder was notified, for each kind of fault. */
     private final Map<String, Long> toldMillis = new ConcurrentSkipListMap<>();
 
     /**
-     * Locks that were lost at other nodes than the one to which something had happened: on a machine with too much to
-     * do a node may miss its lease.
+     * The number of locks lost at healthy nodes. This can happen on an overloaded machine, where a node may fail to
+     * renew its membership lease.
      */
     private long strayLosses;
 
@@ -91,7 +91,7 @@ class RestartedNodesIT {
     }
 
     @Test
-    void everyRequestEndsWithTheLockOrItsLimit() throws InterruptedException {
+    void everyRequestIsGrantedOrTimesOutWhileNodesFail() throws InterruptedException {
         for (int node = 0; node < LoopbackNodes.COUNT; node++) {
             int stopped = node;
             disturb("stopped", node, () -> assertThat(nodes.stop(stopped)).isZero());

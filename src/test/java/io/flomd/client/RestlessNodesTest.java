@@ -16,8 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Many clients of three nodes with one table that end, come back and freeze: every request ends with the lock or with
- * its own limit, and nothing is left.
+ * Runs many clients against three in-process nodes that stop, restart and freeze. Every request must be granted or time
+ * out, and nothing may leak.
  */
 class RestlessNodesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -48,8 +48,8 @@ class RestlessNodesTest {
     }
 
     @Test
-    void everyRequestEndsWithTheLockOrItsLimit() {
-        // Threads of a client belong to the group of the thread that starts them.
+    void everyRequestIsGrantedOrTimesOutWhileNodesFail() {
+        // A client's threads inherit this group, so it shows whether any of them leak.
         ThreadGroup group = new ThreadGroup("restless");
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < CLIENTS; i++) {
@@ -122,7 +122,7 @@ class RestlessNodesTest {
         try {
             lock.get().release();
         } catch (FlomException lost) {
-            // Its node has ended meanwhile, and the connection may have broken with the release.
+            // The node has stopped meanwhile. The client must notice that the lock is lost.
             await().atMost(PATIENCE).until(() -> !lock.get().isHeld());
         }
     }

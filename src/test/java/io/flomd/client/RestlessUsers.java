@@ -16,20 +16,20 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 
 /**
- * Many users of nodes that end and freeze, each with a client of its own. Most ask for locks that others want too, some
- * keep one until it is lost. What may not happen to them is among the {@link #failures}.
+ * A workload of many threads, each with its own client, for tests that kill and freeze nodes. Most threads contend for
+ * shared locks, and some hold one lock until it is lost. Unexpected outcomes are collected in {@link #failures}.
  */
 final class RestlessUsers {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int SHARED_NAMES = 32;
-    /** One in this number of users keeps its lock. */
+    /** One in this many users holds its lock until it is lost. */
     private static final int KEEPERS = 8;
 
     private static final int MAX_HOLD_MILLIS = 1000;
     private static final int MAX_WAIT_MILLIS = 10_000;
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Threads of a client belong to the group of the thread that starts them. */
+    /** A client's threads inherit this group, so it shows whether any of them leak. */
     private final ThreadGroup group = new ThreadGroup("restless");
 
     private final List<Thread> threads = new ArrayList<>();
@@ -41,7 +41,11 @@ final class RestlessUsers {
     private final List<String> failures = new CopyOnWriteArrayList<>();
     private volatile boolean isOver;
 
-    /** @param nodes where each user, by its number, finds the nodes */
+    /**
+     * Starts the users.
+     *
+     * @param nodes returns the server address for the user with a given number
+     */
     RestlessUsers(IntFunction<ServerAddress> nodes, int count, long seed) {
         for (int i = 0; i < count; i++) {
             int number = i;
@@ -53,7 +57,7 @@ final class RestlessUsers {
         }
     }
 
-    /** What went wrong. */
+    /** Returns a description of each unexpected outcome. */
     List<String> failures() {
         return failures;
     }
@@ -68,8 +72,8 @@ final class RestlessUsers {
     }
 
     private void use(ServerAddress nodes, int number, Random random) {
-        // A lock that a killed node has granted without an answer is free when the node is back, or its lease has
-        // ended.
+        // Use long timeouts. A lock that a killed node granted without answering stays held until that node is back or
+        // its membership lease expires.
         FlomClient client = new FlomClient(ClientSettings.builder(nodes)
                 .answerTimeout(PATIENCE)
                 .tryTimeout(PATIENCE)
@@ -97,7 +101,11 @@ final class RestlessUsers {
         kept.remove(lock);
     }
 
-    /** @param fresh name that was never requested before */
+    /**
+     * Acquires and releases one lock, in a random way.
+     *
+     * @param fresh a name that was never requested before
+     */
     private void lockOnce(FlomClient client, Random random, String fresh) throws InterruptedException {
         LockRequest shared = LockRequest.of("shared" + random.nextInt(SHARED_NAMES));
         long holdNanos = TimeUnit.MILLISECONDS.toNanos(random.nextInt(MAX_HOLD_MILLIS));
@@ -112,7 +120,7 @@ final class RestlessUsers {
         }
     }
 
-    /** Null if the time limit was over. */
+    /** Acquires the lock with a timeout. Returns null if the request times out. */
     private HeldLock acquireInTime(FlomClient client, LockRequest request, int limitMillis)
             throws InterruptedException {
         long begun = System.nanoTime();
@@ -129,7 +137,7 @@ final class RestlessUsers {
         }
     }
 
-    /** Holds a lock for this time, unless it is lost or all is over before. */
+    /** Holds a lock for this long, or until it is lost or the workload stops, and then releases it. */
     private void hold(HeldLock lock, long nanos) throws InterruptedException {
         granted.incrementAndGet();
         CountDownLatch told = new CountDownLatch(1);
@@ -143,13 +151,13 @@ final class RestlessUsers {
         try {
             lock.release();
         } catch (FlomException e) {
-            // Its node has ended meanwhile, and the connection may have broken with the release.
+            // The node has stopped meanwhile. The client must notice that the lock is lost.
             await().atMost(PATIENCE).until(() -> !lock.isHeld());
             lost.incrementAndGet();
         }
     }
 
-    /** Ends all users, and requires that nothing is left of their clients. */
+    /** Stops all users, and checks that none has failed and that their clients have left no threads behind. */
     void end() {
         isOver = true;
         await().atMost(PATIENCE).until(() -> threads.stream().noneMatch(Thread::isAlive));

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 
-/** A server that allows leases, and its clients. */
+/** A base class that provides a server with leases enabled, and creates clients for it. */
 abstract class ServedClients {
     static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -50,7 +50,7 @@ abstract class ServedClients {
                 .sum();
     }
 
-    /** Returns the names under which the server has filed all locks. */
+    /** Returns the names of all locks that the server holds. */
     List<String> held() {
         return server.view().resources().stream()
                 .flatMap(resource -> resource.holders().stream())

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What requests for several locks do, whether the server or the client acquires them. */
+/**
+ * The behaviour that requests for several locks must have, whether the server grants them at once or the client
+ * acquires them one at a time.
+ */
 abstract class SeveralLocksContract extends ServedClients {
     static final LockRequest A = LockRequest.ofText("a");
     static final LockRequest B = LockRequest.ofText("b");
@@ -41,7 +44,7 @@ abstract class SeveralLocksContract extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aBusyLockReleasesTheOthers(boolean hasLease) throws Exception {
+    void holdsNoLockAfterFailingOnOneBusyLock(boolean hasLease) throws Exception {
         HeldLock busy = client(false).acquire(B);
         FlomClient client = client(hasLease);
         assertThat(client.tryAcquire(A.and(B).notWaiting())).isEmpty();
@@ -57,7 +60,7 @@ abstract class SeveralLocksContract extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void clientsThatNameLocksInAnyOrderDoNotWaitForEachOther(boolean hasLease) throws Exception {
+    void oppositeLockOrdersDoNotDeadlock(boolean hasLease) throws Exception {
         List<CompletableFuture<Void>> all = new ArrayList<>();
         for (LockRequest request : List.of(A.and(B), B.and(A), A.and(B), B.and(A))) {
             FlomClient client = client(hasLease);
@@ -70,10 +73,10 @@ abstract class SeveralLocksContract extends ServedClients {
         CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).get(60, TimeUnit.SECONDS);
     }
 
-    /** Without its first lock, the request would wait behind the client that waits for that lock. */
+    /** A waiter for the whole tree is blocked by the request's first lock, and is queued ahead of its third. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aRequestThatWouldWaitForItsOwnLockBeginsAgain(boolean hasLease) throws Exception {
+    void completesWhenWaiterForWholeTreeQueuesBetweenItsLocks(boolean hasLease) throws Exception {
         HeldLock second = client(false).acquire(LockRequest.ofText("/t/b"));
         CompletableFuture<HeldLock> both = client(hasLease)
                 .acquireAsync(LockRequest.ofText("/t/a").and(LockRequest.ofText("/t/b"), LockRequest.ofText("/t/c")));
@@ -92,7 +95,7 @@ abstract class SeveralLocksContract extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aRequestForTheTreeWithAHigherPriorityDoesNotStopBoth(boolean hasLease) throws Exception {
+    void completesWhenHigherPriorityRequestWaitsForWholeTree(boolean hasLease) throws Exception {
         HeldLock second = client(false).acquire(LockRequest.ofText("/t/b"));
         CompletableFuture<HeldLock> both =
                 client(hasLease).acquireAsync(LockRequest.ofText("/t/a").and(LockRequest.ofText("/t/b")));
@@ -108,7 +111,7 @@ abstract class SeveralLocksContract extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theLossOfOneLockIsTheLossOfAll(boolean hasLease) throws Exception {
+    void losingOneLockReportsLossOfWholeRequest(boolean hasLease) throws Exception {
         HeldLock lock = client(hasLease).acquire(A.and(B));
         List<LockLoss> losses = new CopyOnWriteArrayList<>();
         lock.onLost(losses::add);
@@ -116,7 +119,7 @@ abstract class SeveralLocksContract extends ServedClients {
         await().atMost(LIMIT).until(() -> !losses.isEmpty());
         assertThat(losses.get(0).detail()).startsWith("with resource 'a': ").endsWith(": a test says so");
         assertThat(lock.isHeld()).isFalse();
-        // The work under the locks may not have ended yet.
+        // The other lock stays held, because the work under it may still be running.
         assertThat(client(false).tryAcquire(B.notWaiting())).isEmpty();
         assertThatThrownBy(lock::release).isInstanceOf(LockLostException.class).hasMessageContaining("'a'");
         await().atMost(LIMIT).untilAsserted(() -> assertThat(held()).doesNotContain("b"));
@@ -124,7 +127,7 @@ abstract class SeveralLocksContract extends ServedClients {
     }
 
     @Test
-    void closingTheClientTellsTheHolderOnce() throws Exception {
+    void closeNotifiesHolderOnlyOnce() throws Exception {
         FlomClient client = client(false);
         HeldLock lock = client.acquire(A.and(B));
         List<LockLoss.Kind> losses = new ArrayList<>();
@@ -152,7 +155,7 @@ abstract class SeveralLocksContract extends ServedClients {
     }
 
     @Test
-    void leavingTheClientWithdrawsARequestThatStillWaits() throws Exception {
+    void leaveWithdrawsRequestThatStillWaits() throws Exception {
         client(false).acquire(B);
         FlomClient client = client(true);
         client.acquire(LockRequest.ofText("mine"));
@@ -168,7 +171,7 @@ abstract class SeveralLocksContract extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aRefusalAndAQuestionNameTheHolderOfTheLockThatIsBusy(boolean hasLease) throws Exception {
+    void refusalAndHolderQueryNameHolderOfBusyLock(boolean hasLease) throws Exception {
         client(false).acquire(B.withReason("has b"));
         FlomClient client = client(hasLease);
 

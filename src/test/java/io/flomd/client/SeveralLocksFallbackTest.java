@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** With a server below table level 4, the client acquires several locks itself, or refuses the request. */
+/**
+ * Checks that, with a server below table level 4, the client acquires several locks one at a time or refuses the
+ * request.
+ */
 @MostlyWaits
 class SeveralLocksFallbackTest extends SeveralLocksContract {
     SeveralLocksFallbackTest() {
@@ -40,7 +43,7 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
     }
 
     @Test
-    void optionsThatOnlyAServerCanApplySafelyAreRefused() throws Exception {
+    void refusesOptionsThatNeedAtomicGrant() throws Exception {
         FlomClient client = client(true);
         HeldLock parent = client.acquire(LockRequest.ofText("/prod"));
         Map<String, LockRequest> unsafe = Map.of(
@@ -64,7 +67,7 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void anUpgradeIsADeadlock(boolean hasLease) throws Exception {
+    void reportsUpgradeAsDeadlock(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         HeldLock read = client.acquire(A.withMode(LockMode.PR).ownedByThread());
 
@@ -74,7 +77,7 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aDowngradeIsRefusedAndTheLockStays(boolean hasLease) throws Exception {
+    void refusesDowngradeAndKeepsLock(boolean hasLease) throws Exception {
         HeldLock lock = client(hasLease).acquire(A);
 
         assertThatThrownBy(() -> lock.downgrade(LockMode.PR)).hasMessageContaining("does not downgrade the lock");
@@ -88,7 +91,7 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
     }
 
     @Test
-    void anOptionalKeyAllowsOnlyLocksThatAreFree() throws Exception {
+    void underKeyIfHeldAcquiresOnlyFreeLocks() throws Exception {
         FlomClient owner = client(true);
         owner.acquire(A);
         String key = owner.key().orElseThrow();
@@ -100,7 +103,7 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
     }
 
     @Test
-    void aShorterTimeForLeftLocksIsRefused() throws Exception {
+    void refusesToShortenDetachedLocks() throws Exception {
         FlomClient client = client(true);
         client.acquire(A);
         String key = client.leave(Duration.ofHours(1));

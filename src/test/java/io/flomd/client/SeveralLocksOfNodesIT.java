@@ -24,9 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Callers that need the same five locks, name them in random orders, and lose nodes meanwhile. Each caller gets all
- * locks again and again, and a failed call leaves none behind. {@code -Dkills=90 -Dpause=30} kills a node every 30
- * seconds for 45 minutes.
+ * Several callers request the same five locks in random orders while nodes are killed. Each caller must keep getting
+ * all locks, and a failed call must leave none behind. {@code -Dkills=90 -Dpause=30} kills a node every 30 seconds for
+ * 45 minutes.
  */
 @Tag("system")
 @Tag("release")
@@ -63,7 +63,7 @@ class SeveralLocksOfNodesIT {
     }
 
     @Test
-    void nobodyWaitsForEverAndNothingIsLeft() throws InterruptedException {
+    void allCallersProgressAndNoLockLeaksWhileNodesAreKilled() throws InterruptedException {
         List<Thread> callers = new ArrayList<>();
         for (int i = 0; i < CALLERS; i++) {
             int number = i;
@@ -95,7 +95,7 @@ class SeveralLocksOfNodesIT {
         }
     }
 
-    /** Waits until each caller has had all locks again. */
+    /** Waits until each caller has acquired all locks once more. */
     private void awaitRounds() {
         int[] before = new int[CALLERS];
         for (int i = 0; i < CALLERS; i++) {
@@ -107,7 +107,7 @@ class SeveralLocksOfNodesIT {
         }
     }
 
-    /** Every other caller has a lease, which survives the death of a node. */
+    /** Runs one caller. Callers with an even number use a lease, which survives the death of a node. */
     private void call(int number) {
         ServerAddress address =
                 ServerAddress.tcp(nodes.addresses(number % LoopbackNodes.COUNT), ServerAddress.DEFAULT_PORT);

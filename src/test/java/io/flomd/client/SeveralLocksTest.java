@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The server decides a request for several locks as a whole. */
+/** Tests requests for several locks that the server grants atomically. */
 @MostlyWaits
 class SeveralLocksTest extends SeveralLocksContract {
     SeveralLocksTest() {
@@ -24,7 +24,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void holdingTimesBeginWhenAllAreGranted() throws Exception {
+    void holdTimesApplyToAllLocks() throws Exception {
         FlomClient client = client(true);
         HeldLock lock = client.acquire(A.and(B).holdFor(Duration.ofMinutes(1)).keepFor(Duration.ofSeconds(30)));
         assertThat(lock.tryExtend(Duration.ofMinutes(2))).isTrue();
@@ -34,7 +34,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void theHoldTimeEndsAllLocks() throws Exception {
+    void allLocksExpireAfterMaximumHoldTime() throws Exception {
         HeldLock lock = client(true).acquire(A.and(B).holdFor(Duration.ofMillis(100)));
 
         await().atMost(LIMIT).until(() -> held().isEmpty());
@@ -44,7 +44,7 @@ class SeveralLocksTest extends SeveralLocksContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void anOperatorWhoRevokesAPartOfAWaitingRequestEndsTheRequest(boolean hasLease) throws Exception {
+    void revokingOnePartFailsWaitingRequest(boolean hasLease) throws Exception {
         client(false).acquire(B);
         CompletableFuture<HeldLock> both = client(hasLease).acquireAsync(A.and(B));
         await().atMost(LIMIT).until(() -> waiters() == 1);
@@ -94,7 +94,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void aConnectionServesOneRequestAfterTheOther() throws Exception {
+    void reusesOneConnectionForSuccessiveCompoundRequests() throws Exception {
         FlomClient client = client(false);
         for (int i = 0; i < 3; i++) {
             client.acquire(A.and(B)).release();
@@ -103,7 +103,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void theLongestElementsOfAllPartsReachTheClient() throws Exception {
+    void receivesGrantWithLongElementsOfAllParts() throws Exception {
         LockRequest sets = LockRequest.of("a" + "x".repeat(399) + ".y");
         for (String first : List.of("b", "c")) {
             sets = sets.and(LockRequest.of(first + "x".repeat(399) + ".y"));
@@ -113,7 +113,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void modesBelongToOneLockAndOtherOptionsToAll() {
+    void modeAppliesToOneLockAndOtherOptionsToAll() {
         LockRequest both = A.and(B.withPriority(3).withReason("second"))
                 .withMode(LockMode.PR)
                 .withGroup("main");
@@ -129,7 +129,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void anOversizedRequestCannotHaveTimes() {
+    void rejectsOversizedRequestWithHoldTime() {
         LockRequest large = A.and(LockRequest.ofText("/" + "x".repeat(2_200))).keepFor(Duration.ofMinutes(1));
 
         assertRefused(
@@ -137,7 +137,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void namesThatAreOneLockAreRefused() {
+    void rejectsDuplicateOrOverlappingNames() {
         assertRefused(() -> A.and(A), "resource 'a' is named twice: name it once");
         assertRefused(
                 () -> LockRequest.of("n[5]").and(LockRequest.of("n[5]").withQuantity(2)),

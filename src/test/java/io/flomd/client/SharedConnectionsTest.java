@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Many locks of one client on few connections, and each request as if it had its own. */
+/** Checks that many locks share a few connections, and that sharing does not change the outcome of any request. */
 @MostlyWaits
 class SharedConnectionsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -62,7 +62,7 @@ class SharedConnectionsTest {
     }
 
     @Test
-    void tenThousandLocksAreOnSixteenConnections() throws Exception {
+    void holdsTenThousandLocksOnSixteenConnections() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(CONNECTIONS);
         List<CompletableFuture<List<HeldLock>>> all = new ArrayList<>();
         for (int t = 0; t < CONNECTIONS; t++) {
@@ -96,7 +96,7 @@ class SharedConnectionsTest {
     }
 
     @Test
-    void aWaitThatEndsLeavesTheOtherLocksOfItsConnection() throws Exception {
+    void timeoutKeepsOtherLocksOfSameConnection() throws Exception {
         try (FlomClient other = client()) {
             HeldLock own = acquire("own");
             HeldLock foreign = other.acquire(LockRequest.of("foreign"));
@@ -120,7 +120,7 @@ class SharedConnectionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"same", "/tree/branch/leaf", "/tree", "_s_q[1]", "_S_q[1]", "_t_%S#ffffff[1]"})
-    void whatConnectionsCannotShareHasItsOwn(String second) throws Exception {
+    void usesSeparateConnectionForRequestsThatCannotShare(String second) throws Exception {
         HeldLock plain = acquire("plain");
         HeldLock same = acquire("same");
         HeldLock branch = acquire("/tree/branch");
@@ -150,7 +150,7 @@ class SharedConnectionsTest {
     }
 
     @Test
-    void whoGivesBackFindsItFree() throws Exception {
+    void canReacquireLockImmediatelyAfterRelease() throws Exception {
         HeldLock other = acquire("other");
         for (int i = 0; i < 1_000; i++) {
             Optional<HeldLock> lock = client.tryAcquire(LockRequest.of("r").notWaiting());

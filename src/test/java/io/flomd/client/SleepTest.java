@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * After its host slept, a client takes a lock for held only when a server has confirmed it. A wall clock that is set
- * costs no lock.
+ * Checks that, after its host has slept, a client considers a lock held only once a server has confirmed it. Merely
+ * setting the wall clock must not lose a lock.
  */
 @MostlyWaits
 class SleepTest extends ServedClients {
@@ -43,7 +43,7 @@ class SleepTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aClockThatIsSetCostsNoLock(boolean hasLease) throws Exception {
+    void keepsLockWhenWallClockIsAdjusted(boolean hasLease) throws Exception {
         try (FlomClient client = client(hasLease)) {
             HeldLock lock = client.acquire(REQUEST);
             for (long millis : new long[] {3_600_000, 3_600_050, 0, -3_600_000, 7_200_000}) {
@@ -56,7 +56,7 @@ class SleepTest extends ServedClients {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aLockIsNotTakenForHeldWhileNoServerConfirmsIt(boolean hasLease) throws Exception {
+    void lockIsNotHeldAfterSleepUntilServerConfirmsIt(boolean hasLease) throws Exception {
         try (FlomClient client = client(hasLease)) {
             HeldLock lock = client.acquire(REQUEST);
             place.freeze();
@@ -72,7 +72,7 @@ class SleepTest extends ServedClients {
     }
 
     @Test
-    void aLockThatHasEndedMeanwhileIsNotHeld() throws Exception {
+    void lockLostDuringSleepIsNotHeld() throws Exception {
         try (FlomClient client = client(false)) {
             HeldLock lock = client.acquire(REQUEST);
             place.freeze();
@@ -83,9 +83,9 @@ class SleepTest extends ServedClients {
         }
     }
 
-    /** The thread has a new lock then, and the old one must not stay with the server. */
+    /** The thread gets a new lock, and the old one must not stay held at the server. */
     @Test
-    void aReaderThatLocksAgainBeforeItsLockIsConfirmedHoldsOne() throws Exception {
+    void relockingAfterSleepReleasesUnconfirmedLock() throws Exception {
         try (FlomClient client = client(false);
                 FlomClient other = new FlomClient(ClientSettings.of(
                         new ServerAddress.Tcp("127.0.0.1", server.address().getPort())))) {
@@ -104,7 +104,7 @@ class SleepTest extends ServedClients {
     }
 
     @Test
-    void aLeaseIsRenewedSoonWithoutARequest() throws Exception {
+    void renewsLeasePromptlyAfterSleep() throws Exception {
         try (FlomClient client = client(true)) {
             client.acquire(REQUEST);
             place.freeze();
@@ -116,7 +116,7 @@ class SleepTest extends ServedClients {
     }
 
     @Test
-    void onlyAJumpBeyondTheToleranceCounts() {
+    void detectsOnlyForwardClockJumpsAboveTolerance() {
         AtomicLong wall = new AtomicLong();
         SleepDetector sleep = new SleepDetector(() -> System.nanoTime() / 1_000_000 + wall.get());
         long begin = sleep.lastWakeNanos();

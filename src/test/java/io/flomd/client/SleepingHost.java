@@ -3,7 +3,7 @@ package io.flomd.client;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A host whose clients find that it has slept when a test says so. */
+/** Creates clients whose wall clock a test can advance, to simulate that their host has slept. */
 public final class SleepingHost {
     private final AtomicLong sleptMillis = new AtomicLong();
 

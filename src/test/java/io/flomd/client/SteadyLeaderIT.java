@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Spring Integration, as it comes, elects a leader with locks of three real nodes: one for a whole minute, and then one
- * after the other as each gives up.
+ * Runs Spring Integration's leader election with its default settings on three real nodes. The leader must stay the
+ * same for a minute, and must be replaced each time it resigns.
  */
 @Tag("system")
 @Tag("release")
@@ -26,7 +26,7 @@ class SteadyLeaderIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final int HANDOVERS = 20;
 
-    /** Who became the leader, in order. */
+    /** The leaders, in the order in which they were elected. */
     private final List<Elector> leaders = new CopyOnWriteArrayList<>();
 
     @TempDir
@@ -58,7 +58,7 @@ class SteadyLeaderIT {
     }
 
     @Test
-    void thereIsOneLeaderForAMinuteAndAfterEachHandover() {
+    void keepsOneLeaderForAMinuteAndAfterEachResignation() {
         await().atMost(LIMIT).until(() -> leading() == 1);
         await().during(Duration.ofMinutes(1))
                 .atMost(Duration.ofMinutes(2))

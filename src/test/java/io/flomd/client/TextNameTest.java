@@ -17,13 +17,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which lock a text is. */
+/** Tests how arbitrary texts are mapped to resource names. */
 class TextNameTest {
     private static final int TEXTS = 10_000;
-    /** The original server closes the connection at a longer request. */
+    /** The original FLoM server closes the connection after a longer request. */
     private static final int ORIGINAL_MAX_REQUEST_BYTES = 511;
 
-    /** These never change: programs of other releases, and of other languages, lock the same names. */
+    /** These mappings must never change, because clients of other releases and languages lock the same names. */
     @ParameterizedTest
     @CsvSource(
             quoteCharacter = '"',
@@ -48,19 +48,19 @@ class TextNameTest {
                 "/a/, /%2Fa%2F",
                 "/, /%2F",
             })
-    void aTextThatIsNoNameBecomesAPathOfOneLevel(String text, String name) {
+    void mapsArbitraryTextToSingleLevelPath(String text, String name) {
         assertThat(TextName.of(text).text()).isEqualTo(name);
         assertThat(TextName.of("a\nb\0").text()).isEqualTo("/a%0Ab%00");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"backup", "X9", "_RESOURCE", "/backup", "/data/customers/7", "/a b%2F[1]\u00e9", "/a\tb"})
-    void aSimpleNameAndAPathStayWhatTheyAre(String text) {
+    void leavesSimpleNamesAndPathsUnchanged(String text) {
         assertThat(TextName.of(text)).isEqualTo(ResourceName.of(text));
     }
 
     @Test
-    void eachLevelOfAPathMayBeAnyText() {
+    void escapesEachLevelOfPath() {
         assertThat(TextName.path(List.of("jobs", "a/b", "100%")).text()).isEqualTo("/jobs/a%2Fb/100%25");
         assertThat(TextName.path(List.of("a")).text()).isEqualTo("/a");
         assertThat(TextName.path(List.of("jobs", "-".repeat(300))).text())
@@ -76,7 +76,7 @@ class TextNameTest {
     }
 
     @Test
-    void aLongTextIsCutBeforeTheHashOfAllOfIt() {
+    void truncatesLongTextAndAppendsItsHash() {
         assertThat(name("-", 199)).isEqualTo("/" + "-".repeat(199));
         assertThat(name("-", 200))
                 .isEqualTo(
@@ -104,7 +104,7 @@ class TextNameTest {
     }
 
     @Test
-    void aTextThatFlomDoesNotKnowIsRefusedWithWhatTakesIt() {
+    void invalidResourceNameErrorSuggestsOfText() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> LockRequest.of("order-42"))
                 .withMessageStartingWith("'order-42' is not a resource name")
@@ -112,7 +112,7 @@ class TextNameTest {
     }
 
     @Test
-    void everyTextIsALockOfItsOwn() {
+    void mapsDistinctTextsToDistinctLocks() {
         Seeds.checkEach(3, random -> {
             Map<ResourceName, String> texts = new HashMap<>();
             for (String text : NamedThings.texts(random, TEXTS)) {
@@ -132,7 +132,7 @@ class TextNameTest {
     }
 
     @Test
-    void theOriginalServerReadsEveryRequestForAText() {
+    void longestTextFitsMessageLimitOfOriginalServer() {
         FlomMessage.LockRequest longest = new FlomMessage.LockRequest(
                 "5f0c1e2d3b4a59687766554433221100",
                 TextName.of("-".repeat(TextName.MAX_BYTES)).bytesAsText(),

@@ -31,14 +31,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Handshakes and replaced certificates do not disturb the clients that are served. */
+/** Checks that TLS handshakes and certificate rotation do not disturb connected clients. */
 class TlsUnderLoadTest {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
-    /** As many handshakes at once take long on a machine that has other things to do. */
+    /** Generous, because many concurrent handshakes are slow on a busy machine. */
     private static final Duration HANDSHAKE_LIMIT = Duration.ofMinutes(5);
 
     private static final int CLIENTS = 64;
-    /** As many as one likes with {@code -Dreplaced.certificates=50} and {@code -Daborted.handshakes=10000}. */
+    /** For a longer run, use {@code -Dreplaced.certificates=50} and {@code -Daborted.handshakes=10000}. */
     private static final int REPLACEMENTS = Integer.getInteger("replaced.certificates", 5);
 
     private static final int ABORTED_HANDSHAKES = Integer.getInteger("aborted.handshakes", 200);
@@ -72,7 +72,11 @@ class TlsUnderLoadTest {
         server.close();
     }
 
-    /** @param idleConnections 0 makes each lock need a new handshake */
+    /**
+     * Creates a TLS client.
+     *
+     * @param idleConnections with 0, each lock needs a new handshake
+     */
     private FlomClient client(int idleConnections) {
         return new FlomClient(ClientSettings.builder(
                         new ServerAddress.Tcp("127.0.0.1", server.address().getPort()))
@@ -152,8 +156,8 @@ class TlsUnderLoadTest {
     }
 
     /**
-     * Sends all of the first message or a part of it, and goes away: in order or with a reset, waiting for the answer
-     * or not.
+     * Sends all or part of a ClientHello and disconnects. The variant decides whether to read the answer first, and
+     * whether to reset the connection.
      */
     private void abort(byte[] hello, int variant) throws IOException {
         try (Socket socket = new Socket()) {

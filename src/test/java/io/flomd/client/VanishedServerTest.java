@@ -16,7 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** A server that vanishes silently is noticed in time, even after a message that has no answer. */
+/** Checks that heartbeats detect a server that has stopped answering. */
 @MostlyWaits
 class VanishedServerTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -29,7 +29,7 @@ class VanishedServerTest {
     }
 
     @Test
-    void aServerThatHangsIsNoticedByHolders() throws Exception {
+    void holderDetectsHungServer() throws Exception {
         try (ScriptedServer server = new ScriptedServer(ScriptedServer.granted(1));
                 FlomClient client = new FlomClient(settings(server.port()))) {
             HeldLock lock = client.acquire(LockRequest.of("held"));
@@ -39,9 +39,9 @@ class VanishedServerTest {
         }
     }
 
-    /** The answer that it waits says that the server is flomd. */
+    /** The "queued" answer has a holder attribute, which identifies the server as flomd and so enables heartbeats. */
     @Test
-    void aServerThatHangsIsNoticedByWaiters() throws Exception {
+    void waiterDetectsHungServer() throws Exception {
         String enqueued =
                 ScriptedServer.HEADER + "<msg level=\"3\" verb=\"1\" step=\"16\"><answer rc=\"1\" holder=\"\"/></msg>";
         try (ScriptedServer server = new ScriptedServer(new ScriptedServer.Send(enqueued));
@@ -58,7 +58,7 @@ class VanishedServerTest {
     }
 
     @Test
-    void withoutAHeartbeatNoServerIsAsked() {
+    void startsNoThreadWhenHeartbeatIsZero() {
         ClientSettings.Builder settings = ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", 1));
         ConnectionPool pool = new ConnectionPool(1, 1, new UnresponsiveServers(ClientObserver.NONE));
         Heartbeat none = new Heartbeat(
@@ -76,7 +76,7 @@ class VanishedServerTest {
     }
 
     @Test
-    void aReleaseThatIsNotReadEndsTheOtherLocksOfItsConnection() throws Exception {
+    void losesRemainingLocksWhenServerHangsAfterRelease() throws Exception {
         try (ScriptedServer server =
                         new ScriptedServer(ScriptedServer.granted(1), new Await(), ScriptedServer.granted(2));
                 FlomClient client = new FlomClient(settings(server.port()))) {
@@ -92,9 +92,11 @@ class VanishedServerTest {
         }
     }
 
-    /** The heartbeat is so slow that it cannot end the connection first: the request would go to a new one. */
+    /**
+     * The heartbeat is slow on purpose. If it closed the connection first, the request would be retried on a new one.
+     */
     @Test
-    void anUnansweredRequestEndsTheOtherLocksOfItsConnection() throws Exception {
+    void losesOtherLocksOfConnectionWhenRequestIsNeverAnswered() throws Exception {
         try (ScriptedServer server = new ScriptedServer(ScriptedServer.granted(1));
                 FlomClient client =
                         new FlomClient(ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", server.port()))
@@ -108,7 +110,7 @@ class VanishedServerTest {
     }
 
     @Test
-    void aServerThatIsThereSaysSoAndNothingElseHappens() throws Exception {
+    void heartbeatToHealthyServerHasNoSideEffects() throws Exception {
         List<Object> received = new CopyOnWriteArrayList<>();
         ClientObserver observer = new ClientObserver() {
             @Override

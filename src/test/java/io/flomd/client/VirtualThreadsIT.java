@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Many more virtual threads wait for locks than there are carriers, with monitors that keep a carrier. Threads with a
- * lock continue nevertheless.
+ * Runs far more virtual threads than carriers, on a JVM where monitors pin the carrier. The threads that hold a lock
+ * must still make progress.
  */
 @Tag("system")
 @Tag("together")
@@ -33,14 +33,14 @@ class VirtualThreadsIT {
     private static final int NAMES = 20;
     private static final int LIMIT_SECONDS = 300;
 
-    /** The program that the other JDK runs: the port of the server is its argument. */
+    /** A program for the newer JDK. Its arguments are the server's port and the number of threads. */
     static final class Program {
         private Program() {}
 
         public static void main(String[] arguments) throws Exception {
             ServerAddress server = new ServerAddress.Tcp("127.0.0.1", Integer.parseInt(arguments[0]));
             int threads = Integer.parseInt(arguments[1]);
-            // The tests are compiled for a JDK that has none.
+            // Use reflection, because the tests are compiled for a JDK without virtual threads.
             ExecutorService virtual = (ExecutorService)
                     Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
             List<Future<?>> all = new ArrayList<>();
@@ -61,7 +61,7 @@ class VirtualThreadsIT {
         }
     }
 
-    /** Program whose virtual thread is interrupted while a server reads nothing of what it writes. */
+    /** A program that interrupts a virtual thread while it is blocked writing to a socket. */
     static final class InterruptedWriter {
         private static final byte[] BYTES = new byte[50_000_000];
 
@@ -98,7 +98,7 @@ class VirtualThreadsIT {
     }
 
     @Test
-    void anInterruptEndsNoConnectionThatAThreadWritesTo() throws Exception {
+    void interruptingVirtualThreadDuringWriteKeepsConnectionOpen() throws Exception {
         assertThat(run(InterruptedWriter.class)).endsWith("written, interrupted true");
     }
 
@@ -117,7 +117,7 @@ class VirtualThreadsIT {
     }
 
     @Test
-    void allOfThemAreDone() throws Exception {
+    void thousandVirtualThreadsAllGetTheirLocks() throws Exception {
         ServerSettings settings = TestServer.settings(
                 "127.0.0.1", "", new ServerSettings.Keepalive(60, 10, 6), 2 * THREADS, Duration.ofMinutes(2));
         try (TestServer server = new TestServer(settings, EngineClock.WALL)) {

@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Any text is entries or a {@link FlomConfException}, entries written as a file are read as the same, and every key can
- * be asked for.
+ * Fuzzes the parser. Each input must either be parsed or cause a {@link FlomConfException}. Parsed entries must survive
+ * being written and read again, and every key must be readable.
  */
 class FlomConfFuzzTest extends FuzzHarness {
     @Override
@@ -61,7 +61,7 @@ class FlomConfFuzzTest extends FuzzHarness {
     private static void requireSameWhenWritten(FlomConf conf) throws FlomConfException {
         StringBuilder file = new StringBuilder();
         for (FlomConf.Entry entry : conf.entries()) {
-            // The blank keeps a key with a # in front from being a comment.
+            // The leading space keeps a key that starts with # from being read as a comment.
             file.append('[')
                     .append(entry.section())
                     .append("]\n ")

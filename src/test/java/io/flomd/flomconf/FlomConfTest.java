@@ -40,7 +40,7 @@ class FlomConfTest {
     }
 
     @Test
-    void dropsBlanksBeforeAValueAndKeepsThoseBehind() throws FlomConfException {
+    void trimsLeadingButNotTrailingSpacesOfResourceName() throws FlomConfException {
         assertThat(parse("[Resource]\nName=  foo ").text(FlomConfKey.RESOURCE_NAME))
                 .isEqualTo("foo ");
     }
@@ -52,7 +52,7 @@ class FlomConfTest {
                 "[Monitor]\nShowUrl http://ops:secret@locks/",
                 "[Monitor]\nShowUrl=http://ops:secret\\q@locks/"
             })
-    void noMessageHasThePasswordOfAnAddress(String text) {
+    void neverQuotesUrlPasswordInError(String text) {
         assertThatThrownBy(() -> parse(text))
                 .hasMessageContaining("http://locks/")
                 .hasMessageNotContaining("secret");
@@ -82,7 +82,7 @@ class FlomConfTest {
                 "; comment",
                 "\uFEFF[Resource]\n"
             })
-    void refusesALineThatIsNoKeyFile(String text) {
+    void rejectsMalformedLine(String text) {
         assertThatThrownBy(() -> parse(text))
                 .hasMessageContaining("flom.conf line ")
                 .asInstanceOf(type(FlomConfException.class))
@@ -91,7 +91,7 @@ class FlomConfTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a\\b", "a\\"})
-    void aBadEscapeIsABadValueOfItsKey(String value) {
+    void reportsInvalidEscapeAsBadValue(String value) {
         assertThatThrownBy(() -> parse("[Resource]\nName=" + value))
                 .hasMessage("flom.conf line 2: [Resource]/Name is '" + value
                         + "', but must be a text in which each backslash begins one of \\s \\t \\n \\r \\\\")
@@ -100,12 +100,12 @@ class FlomConfTest {
     }
 
     @Test
-    void aBadEscapeOfAValueThatDoesNotCountIsNoMistake() throws FlomConfException {
+    void ignoresInvalidEscapeInUnknownOrOverriddenKey() throws FlomConfException {
         assertThat(parse("[Resource]\nName=a\\b\nName=c\n[Mine]\nKey=a\\b").text(FlomConfKey.RESOURCE_NAME))
                 .isEqualTo("c");
     }
 
-    /** As editors of many systems save it. */
+    /** These are the encodings and line endings that common editors produce. */
     @ParameterizedTest
     @CsvSource({
         "UTF-8, '', '\n'",
@@ -116,7 +116,7 @@ class FlomConfTest {
         "UTF-16BE, '\uFEFF', '\n'",
         "ISO-8859-1, '', '\n'"
     })
-    void aFileMeansTheSameHoweverItIsSaved(String charset, String mark, String lineEnd, @TempDir Path folder)
+    void readsCommonEncodingsAndLineEndings(String charset, String mark, String lineEnd, @TempDir Path folder)
             throws Exception {
         String text = mark + "# Schl\u00fcssel\n[Daemon]\n  # the host\nUnicastAddress=127.0.0.1\nUnicastPort=20560";
         Path file = folder.resolve("flom.conf");
@@ -129,7 +129,7 @@ class FlomConfTest {
 
     @ParameterizedTest
     @CsvSource({"ISO-8859-1, is not UTF-8", "UTF-16LE, save it as UTF-8"})
-    void aFileOfAnotherEncodingIsNamed(String charset, String cause, @TempDir Path folder) throws Exception {
+    void reportsUnsupportedEncoding(String charset, String cause, @TempDir Path folder) throws Exception {
         Path file = folder.resolve("flom.conf");
         Files.write(file, "[Resource]\nName=/gr\u00f6\u00dfe".getBytes(Charset.forName(charset)));
         assertThatThrownBy(() -> FlomConf.read(file))
@@ -139,14 +139,14 @@ class FlomConfTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"10", "+10", "010", "10 # minutes", "10\ttext"})
-    void numbersAreDecimalAndTextBehindThemIsIgnored(String value) throws FlomConfException {
+    void parsesDecimalNumbersAndIgnoresTrailingText(String value) throws FlomConfException {
         assertThat(parse("[Resource]\nTimeout=" + value).integer(FlomConfKey.RESOURCE_TIMEOUT))
                 .isEqualTo(10);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "0x10", "2x", "ten", "2147483648", "-2147483649"})
-    void refusesOtherNumbersAndSaysWhatIsAllowed(String value) {
+    void rejectsNonDecimalAndOutOfRangeNumbers(String value) {
         assertThatThrownBy(() -> parse("[Resource]\nTimeout=" + value).integer(FlomConfKey.RESOURCE_TIMEOUT))
                 .hasMessage("flom.conf line 2: [Resource]/Timeout is '" + value
                         + "', but must be a decimal number between -2147483648 and 2147483647");
@@ -154,7 +154,7 @@ class FlomConfTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"yes", "Y", "YES", "y"})
-    void yesIsYes(String word) throws FlomConfException {
+    void acceptsYesInAnyCase(String word) throws FlomConfException {
         assertThat(parse("[Resource]\nCreate=" + word).yesNo(FlomConfKey.RESOURCE_CREATE))
                 .isTrue();
     }
@@ -173,7 +173,7 @@ class FlomConfTest {
     }
 
     @Test
-    void namesTheKeysThatFlomDoesNotHave() throws FlomConfException {
+    void listsUnknownKeys() throws FlomConfException {
         assertThat(parse("[Network]\nDiscoveryTtl=1\nDiscoveryTTL=1\n[Other]\nx=y\n")
                         .unknownEntries())
                 .extracting(FlomConf.Entry::key)

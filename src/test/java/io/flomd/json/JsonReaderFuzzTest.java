@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Any input is refused with an {@link IOException}, or has the members and strings that Jackson finds in it. */
+/** Fuzzes the reader. Each input must either cause an {@link IOException} or give the same result as Jackson. */
 class JsonReaderFuzzTest extends FuzzHarness {
     @Override
     protected void check(byte[] input) {

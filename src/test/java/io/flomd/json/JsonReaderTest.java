@@ -76,7 +76,7 @@ class JsonReaderTest {
         assertThat(reader.hasNext()).isTrue();
         assertThat(reader.readString()).isEqualTo("next");
         assertThat(reader.hasNext()).isTrue();
-        // The comma counts toward this value.
+        // The preceding comma counts toward this value's length, which puts it over the limit.
         assertThatIOException().isThrownBy(reader::readString).withMessageContaining("longer than");
     }
 
@@ -89,7 +89,7 @@ class JsonReaderTest {
                 "too many listings | '' | too many listings",
                 "<html>Bad Gateway</html> | '' | ''"
             })
-    void findsTheMessageOfAnError(String body, String type, String detail) {
+    void extractsMessageFromErrorBody(String body, String type, String detail) {
         assertThat(Problem.of(body)).isEqualTo(new Problem(type, detail));
     }
 }

@@ -24,13 +24,13 @@ class ProcessSignalsTest {
         assertThat(received.poll(60, TimeUnit.SECONDS)).isEqualTo("WINCH");
         send("WINCH");
         assertThat(received.poll(60, TimeUnit.SECONDS)).isEqualTo("WINCH");
-        // One receiver that waits, as for the end of the hooks, must not keep the next signal from its own.
+        // A handler that blocks, for example on shutdown hooks, must not delay the next signal.
         assertThat(receivers.poll()).isNotSameAs(receivers.poll());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"KILL", "SEGV", "NOPE"})
-    void aSignalThatTheSystemOrTheJvmKeepsIsNotReceived(String name) {
+    void returnsFalseForReservedOrUnknownSignal(String name) {
         assertThat(ProcessSignals.receive(name, received -> {})).isFalse();
     }
 

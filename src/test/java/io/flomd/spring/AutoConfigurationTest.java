@@ -55,15 +55,18 @@ import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 
-/** An application gets the beans for the libraries that it has, and its own go first. */
+/**
+ * Checks that an application gets the beans for the libraries on its class path, and that its own beans take
+ * precedence.
+ */
 class AutoConfigurationTest {
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(AopAutoConfiguration.class))
             .withConfiguration(Starter.configurations());
 
-    /** Spring Boot reads there, and not in the class, whether a library is absent. */
+    /** Spring Boot evaluates class conditions from this metadata file, without loading the auto-configuration. */
     @Test
-    void theJarSaysWhatEachAutoConfigurationNeeds() throws IOException {
+    void metadataFileMatchesConditionsOfAutoConfigurations() throws IOException {
         Properties said = new Properties();
         try (Reader file = Files.newBufferedReader(Starter.FILES.resolve("spring-autoconfigure-metadata.properties"))) {
             said.load(file);
@@ -92,7 +95,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void anApplicationWithEverythingGetsEverythingButALeader() {
+    void configuresAllBeansExceptLeaderElectionByDefault() {
         runner.run(context -> assertThat(context)
                 .hasNotFailed()
                 .hasSingleBean(FlomClient.class)
@@ -102,11 +105,14 @@ class AutoConfigurationTest {
                 .doesNotHaveBean(LockRegistryLeaderInitiator.class));
     }
 
-    /** With class loaders that have never seen it: Spring reads much of a class before its conditions. */
+    /**
+     * Uses a class loader that really lacks the library, because Spring introspects a class before it evaluates its
+     * conditions.
+     */
     @ParameterizedTest
     @ValueSource(
             strings = {"spring-integration", "shedlock", "spring-boot-health|spring-boot-actuator", "micrometer-core"})
-    void anApplicationStartsWithoutALibrary(String missing) throws Exception {
+    void startsWhenOptionalLibraryIsMissing(String missing) throws Exception {
         Pattern left = Pattern.compile(missing);
         List<URL> classPath = new ArrayList<>();
         for (String part : System.getProperty("java.class.path").split(File.pathSeparator)) {
@@ -132,7 +138,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void propertiesSayHowToLock() {
+    void appliesPropertiesToClientAndRegistry() {
         runner.withPropertyValues(
                         "flom.client.server=locks1,locks2:28016",
                         "flom.client.lease=1m",
@@ -180,7 +186,7 @@ class AutoConfigurationTest {
                 "flom.client.tls-bundle=missing",
                 "flom.client.shedlock.at-most=never"
             })
-    void aMistakeEndsTheStart(String property) {
+    void failsStartupOnInvalidProperty(String property) {
         runner.withPropertyValues(property).run(context -> assertThat(context).hasFailed());
     }
 
@@ -197,7 +203,7 @@ class AutoConfigurationTest {
                 "locks1 locks2",
                 "multicast:"
             })
-    void anAddressThatIsNoneEndsTheStart(String server) {
+    void failsStartupOnInvalidServerAddress(String server) {
         runner.withPropertyValues("flom.client.server=" + server)
                 .run(
                         context -> assertThat(context)
@@ -218,7 +224,7 @@ class AutoConfigurationTest {
                 "[fe80::1%eth0]:1 | [fe80::1%eth0]:1",
                 "::ffff:192.0.2.1, locks_2 | [::ffff:192.0.2.1]:28015,locks_2:28015"
             })
-    void everyKindOfAddressIsTaken(String server, String meaning) {
+    void acceptsHostNamesAndIpAddresses(String server, String meaning) {
         runner.withPropertyValues("flom.client.server=" + server)
                 .run(context -> assertThat(
                                 context.getBean(FlomClient.class).settings().server())
@@ -226,7 +232,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void anSslBundleOfFilesIsUsed() {
+    void usesPemFilesOfSslBundle() {
         String bundle = "spring.ssl.bundle.pem.locks.";
         runner.withPropertyValues(
                         "flom.client.tls-bundle=locks",
@@ -249,7 +255,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void theClientHasItsOwnDefaultsUnlessABeanChangesThem() {
+    void usesClientDefaultsUnlessCustomizerChangesThem() {
         runner.run(context -> {
             ClientSettings given = context.getBean(FlomClient.class).settings();
             assertThat(given)
@@ -264,7 +270,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void beansOfTheApplicationGoFirst() {
+    void applicationBeansOverrideAutoConfiguredOnes() {
         runner.withBean(FlomConnectionDetails.class, () -> () -> new ServerAddress.Tcp("test", 1))
                 .withBean(LockRegistry.class, DefaultLockRegistry::new)
                 .withBean(LockProvider.class, () -> configuration -> Optional.empty())
@@ -276,7 +282,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void healthSaysWhetherAServerHasTheLease() {
+    void healthIsUpOnlyWhileServerIsReachable() {
         TestServer server = new TestServer(Instance.LEASES);
         String address = "flom.client.server=127.0.0.1:" + server.address().getPort();
         assertHealth(address, Status.UP);
@@ -294,7 +300,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void aMeterShowsWhatIsLeftOfTheLease() {
+    void gaugeReportsRemainingLeaseTime() {
         MeterRegistry meters = new SimpleMeterRegistry();
         try (TestServer server = new TestServer(Instance.LEASES)) {
             runner.withPropertyValues(
@@ -310,7 +316,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void anApplicationThatLocksNothingMakesNoClient() {
+    void createsNoClientWhenNothingLocks() {
         runner.withClassLoader(new FilteredClassLoader(LockProvider.class))
                 .withPropertyValues("flom.client.server=")
                 .run(context -> {
@@ -320,16 +326,16 @@ class AutoConfigurationTest {
                 });
     }
 
-    /** Its client is made at the start, so that a mistake does not wait for the first call. */
+    /** The client is created at startup, so that invalid settings do not go unnoticed until the first call. */
     @Test
-    void anApplicationWithALockedMethodHasAClient() {
+    void createsClientAtStartupWhenLockedMethodExists() {
         runner.withBean(LockProvider.class, () -> configuration -> Optional.empty())
                 .withBean(Nightly.class)
                 .run(context -> assertThat(context.getBeanFactory().containsSingleton("flomClient"))
                         .isTrue());
     }
 
-    /** An application that locks at two places. */
+    /** A bean of an application that has clients for two servers. */
     static class TwoServers {
         @Locked(value = "/job", client = "second")
         public boolean run(FlomClient client) throws InterruptedException {
@@ -338,7 +344,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void aMethodNamesOneOfSeveralClients() {
+    void lockedMethodSelectsClientByBeanName() {
         try (TestServer one = new TestServer(Instance.LEASES);
                 TestServer other = new TestServer(Instance.LEASES)) {
             runner.withBean("first", FlomClient.class, () -> client(one))
@@ -372,20 +378,20 @@ class AutoConfigurationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"spring.aop.auto=false", "spring.aop.auto=true"})
-    void aMethodIsLockedWhetherOrNotSpringBootMakesProxies(String property) {
+    void proxiesLockedBeanEvenWhenAopAutoIsOff(String property) {
         runner.withPropertyValues(property)
                 .withBean(Nightly.class)
                 .run(context -> assertThat(AopUtils.isCglibProxy(context.getBean(Nightly.class)))
                         .isTrue());
     }
 
-    /** A bean that does not know of the client. */
+    /** A bean with a locked method that does not inject the client. */
     static class Nightly {
         @Locked("/nightly")
         public void run() {}
     }
 
-    /** A job that another thread runs. */
+    /** A bean whose locked method runs asynchronously. */
     @EnableAsync
     static class Background {
         @Async
@@ -396,7 +402,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void anAsyncMethodKeepsItsLockUntilItsFutureEnds() {
+    void asyncMethodHoldsLockUntilItsFutureCompletes() {
         try (TestServer server = new TestServer(Instance.LEASES);
                 Instance other = new Instance(server.address().getPort(), Duration.ofSeconds(30))) {
             runner.withPropertyValues(
@@ -422,7 +428,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void waitsAndHoldsAreObserved() {
+    void recordsWaitAndHoldObservations() {
         List<String> stopped = new ArrayList<>();
         ObservationRegistry observations = ObservationRegistry.create();
         observations.observationConfig().observationHandler(new ObservationHandler<>() {

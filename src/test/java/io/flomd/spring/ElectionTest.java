@@ -18,19 +18,19 @@ import org.springframework.integration.leader.AbstractCandidate;
 import org.springframework.integration.leader.Context;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 
-/** Of several instances one leads, also when it loses the server. */
+/** Checks that only one of several instances is the leader, even when the leader is cut off from the server. */
 @MostlyWaits
 class ElectionTest {
     private static final Duration SHORT_LEASE = Duration.ofSeconds(2);
     private static final Duration LEASE = Duration.ofSeconds(30);
-    /** Losses in each of the elections that go on side by side. */
+    /** How often the leader is cut off in each of the concurrent elections. */
     private static final int LOSSES = Integer.getInteger("losses", 4) / 4;
 
     private static final int ELECTIONS = 4;
-    /** Requests of the one that does not lead, in which nothing else happens; 6000 take ten minutes. */
+    /** The number of requests by the follower during which the leader must stay the same; 6000 take ten minutes. */
     private static final int QUIET_REQUESTS = Integer.getInteger("requests", 20);
 
-    /** Two instances of an application with a server, of which each can lose it. */
+    /** A server and two candidates, each of which can be cut off from it. */
     private static final class Election implements AutoCloseable {
         private final TestServer server = new TestServer(Instance.LEASES);
         final AtomicInteger leaders = new AtomicInteger();
@@ -102,7 +102,7 @@ class ElectionTest {
     }
 
     @Test
-    void thereAreNeverTwoLeadersWhenOneLosesTheServer() throws Exception {
+    void neverHasTwoLeadersWhenLeaderIsCutOff() throws Exception {
         List<CompletableFuture<Integer>> elections = new ArrayList<>();
         for (int i = 0; i < ELECTIONS; i++) {
             elections.add(CompletableFuture.supplyAsync(
@@ -127,7 +127,7 @@ class ElectionTest {
     }
 
     @Test
-    void aLeaderStaysAsLongAsItIsWell() {
+    void keepsLeaderWhileItIsHealthy() {
         try (Election election = new Election(LEASE)) {
             election.awaitLeader();
             long before = election.requests();

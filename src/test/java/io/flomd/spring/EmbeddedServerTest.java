@@ -25,13 +25,13 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** Tests of an application lock without a server. */
+/** Checks that an application's tests can lock against an embedded server. */
 class EmbeddedServerTest {
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(AopAutoConfiguration.class, EmbeddedServerAutoConfiguration.class))
             .withConfiguration(Starter.configurations());
 
-    /** What a user tests. */
+    /** A bean of the application under test. */
     static class Job {
         @Locked("/job")
         public OptionalLong run() {
@@ -45,7 +45,7 @@ class EmbeddedServerTest {
     }
 
     @Test
-    void methodsHaveLocksAndTokens() {
+    void lockedMethodsGetLocksAndFencingTokens() {
         runner.withBean(Job.class).run(context -> {
             Job job = context.getBean(Job.class);
             long first = job.run().orElseThrow();
@@ -80,7 +80,7 @@ class EmbeddedServerTest {
     }
 
     @Test
-    void timesHaveTheLimitsOfTheService() {
+    void enforcesSameLeaseLimitsAsService() {
         FlomProperties.Lease defaults = new Binder().bindOrCreate("flom.lease", FlomProperties.Lease.class);
         assertThat(List.of(
                         EmbeddedServer.DEFAULT_MIN_TTL,
@@ -99,7 +99,7 @@ class EmbeddedServerTest {
     }
 
     @Test
-    void theServiceOutlivesTheBeansAndTheClient() {
+    void serverStopsAfterBeansAndClient() {
         AtomicReference<FlomClient> client = new AtomicReference<>();
         CompletableFuture<LockLoss> loss = new CompletableFuture<>();
         DisposableBean worker =
@@ -113,7 +113,7 @@ class EmbeddedServerTest {
     }
 
     @Test
-    void deadlocksAreEnded() {
+    void detectsDeadlocks() {
         runner.run(context -> {
             FlomClient client = context.getBean(FlomClient.class);
             Phaser bothHold = new Phaser(2);
@@ -136,7 +136,7 @@ class EmbeddedServerTest {
     }
 
     @Test
-    void aPropertyLeadsToARealServer() {
+    void propertyDisablesEmbeddedServer() {
         runner.withPropertyValues("flom.test.embedded=false")
                 .run(context -> assertThat(context).doesNotHaveBean(FlomConnectionDetails.class));
     }

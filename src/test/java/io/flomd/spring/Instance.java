@@ -13,10 +13,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/** One of several processes, as far as a server can tell, with a thread of its own. */
+/** Simulates one application instance: a client and a thread of its own. */
 final class Instance implements AutoCloseable {
     static final Duration LIMIT = Duration.ofSeconds(60);
-    /** Limits of a server for a few instances. */
+    /** Server limits that allow leases for a few instances. */
     static final LockLimits LEASES = LockLimits.INITIAL.with(TableLimit.LEASES, 100);
 
     final FlomClient client;
@@ -33,7 +33,7 @@ final class Instance implements AutoCloseable {
                 .build());
     }
 
-    /** Takes all locks from their holders, as an operator does. */
+    /** Revokes all locks, as an operator would. */
     static void revokeAll(TestServer server) {
         server.view()
                 .resources()
@@ -42,17 +42,17 @@ final class Instance implements AutoCloseable {
                                 holder.session(), holder.name(), holder.request(), "taken by a test")));
     }
 
-    /** Does something on its thread, and waits for that. */
+    /** Runs the work on this instance's thread and returns its result. */
     <T> T call(Callable<T> work) throws Exception {
         return begin(work).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    /** Whether something is so on its thread. */
+    /** Evaluates a condition on this instance's thread. */
     boolean is(Callable<Boolean> work) throws Exception {
         return call(work);
     }
 
-    /** Does something on its thread. */
+    /** Starts the work on this instance's thread. */
     <T> CompletableFuture<T> begin(Callable<T> work) {
         CompletableFuture<T> result = new CompletableFuture<>();
         thread.execute(() -> {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 
-/** Each signature of Spring Integration's registries and locks keeps what it promises. */
+/** Checks {@link FlomLockRegistry} against the contracts of Spring Integration's registries and locks. */
 @MostlyWaits
 class LockRegistryContractTest {
     private static final Duration LEASE = Duration.ofSeconds(30);
@@ -44,7 +44,7 @@ class LockRegistryContractTest {
     private final DistributedLock lock = registry.obtain(KEY);
     private final DistributedLock otherLock = otherRegistry.obtain(KEY);
 
-    /** So that the first look at a short lock comes in time. */
+    /** Connects in advance, so that connecting does not use up the time to live of a short lock. */
     @BeforeEach
     void connect() {
         one.client.connect();
@@ -87,7 +87,7 @@ class LockRegistryContractTest {
     }
 
     @Test
-    void obtainGivesTheLockOfTheKeyWhateverItsText() throws Exception {
+    void obtainReturnsSeparateLockForEachKey() throws Exception {
         lock.lock();
         assertThat(isFree()).isFalse();
         assertThat(isFree("orders/7")).isTrue();
@@ -101,7 +101,7 @@ class LockRegistryContractTest {
     }
 
     @Test
-    void obtainTakesNothingButAText() {
+    void obtainRejectsEmptyAndNonStringKeys() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> registry.obtain(7))
                 .withMessage("the key of a lock is a String, and not a java.lang.Integer");
@@ -127,7 +127,7 @@ class LockRegistryContractTest {
     }
 
     @Test
-    void anotherThreadOfTheSameProcessWaitsToo() throws Exception {
+    void excludesOtherThreadsOfSameProcess() throws Exception {
         lock.lock();
         assertThat(one.is(lock::tryLock)).isFalse();
         assertThat(one.is(() -> lock.tryLock(10, TimeUnit.MILLISECONDS))).isFalse();
@@ -136,7 +136,7 @@ class LockRegistryContractTest {
     }
 
     @Test
-    void lockWaitsForAServerAndTryLockSaysThatThereIsNone() throws Exception {
+    void lockWaitsDuringOutageWhileTryLockThrows() throws Exception {
         place.end();
         assertThatExceptionOfType(FlomException.class).isThrownBy(lock::tryLock);
         assertThatExceptionOfType(FlomException.class).isThrownBy(() -> lock.tryLock(1, TimeUnit.SECONDS));
@@ -150,7 +150,7 @@ class LockRegistryContractTest {
     }
 
     @Test
-    void lockInterruptiblyEndsWithAnInterrupt() throws Exception {
+    void lockInterruptiblyThrowsWhenInterrupted() throws Exception {
         lock.lock();
         Thread waiter = new Thread(() -> {
             try {
@@ -171,7 +171,7 @@ class LockRegistryContractTest {
     }
 
     @Test
-    void lockKeepsAnInterruptForLater() throws Exception {
+    void lockPreservesInterruptStatus() throws Exception {
         lock.lock();
         Thread waiter = new Thread(() -> {
             otherLock.lock();
@@ -188,7 +188,7 @@ class LockRegistryContractTest {
     }
 
     @Test
-    void tryLockWaitsAsLongAsItSays() throws Exception {
+    void tryLockWaitsUpToItsTimeout() throws Exception {
         lock.lock();
         long before = System.nanoTime();
         assertThat(other.is(() -> otherLock.tryLock(200, TimeUnit.MILLISECONDS)))
@@ -201,26 +201,26 @@ class LockRegistryContractTest {
     }
 
     @Test
-    void aLockWithATimeToLiveEnds() throws Exception {
+    void lockExpiresAfterTimeToLive() throws Exception {
         lock.lock(SHORT);
         assertThat(isFree()).isFalse();
         awaitFree();
         assertThatExceptionOfType(ConcurrentModificationException.class).isThrownBy(lock::unlock);
         assertThatExceptionOfType(IllegalStateException.class).isThrownBy(lock::unlock);
-        // The release of the last look may be under way.
+        // Wait for the lock, because the release by awaitFree() may still be in flight.
         assertThat(lock.tryLock(LONG, SHORT)).isTrue();
         assertThat(other.is(() -> otherLock.tryLock(LONG, LONG))).isTrue();
         assertThat(lock.tryLock(Duration.ofMillis(10), LONG)).isFalse();
     }
 
     @Test
-    void aTimeToLiveMayNotBeNothing() {
+    void rejectsZeroAndNegativeTimeToLive() {
         assertThatIllegalArgumentException().isThrownBy(() -> lock.lock(Duration.ZERO));
         assertThatIllegalArgumentException().isThrownBy(() -> lock.tryLock(LONG, Duration.ofSeconds(-1)));
     }
 
     @Test
-    void unlockIsForWhoHasLocked() throws Exception {
+    void unlockThrowsWhenThreadIsNotHolder() throws Exception {
         assertThatExceptionOfType(IllegalStateException.class).isThrownBy(lock::unlock);
         lock.lock();
         assertThatExceptionOfType(ExecutionException.class)
@@ -234,13 +234,13 @@ class LockRegistryContractTest {
     }
 
     @Test
-    void whoLocksAgainAfterALossIsToldOnce() throws Exception {
+    void reportsLossOnceWhenThreadLocksAgain() throws Exception {
         lock.lock();
         Instance.revokeAll(server);
         await().atMost(Instance.LIMIT).until(this::isFree);
-        // The holder may learn of the loss later than the server.
+        // The holder may learn of the revocation a moment after the server has applied it.
         await().pollInSameThread().until(() -> !lock.tryLock());
-        // The server may not have seen yet that the other instance has given it back.
+        // Wait for the lock, because the other instance's release may still be in flight.
         assertThat(lock.tryLock(Instance.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         Instance.revokeAll(server);
         await().atMost(Instance.LIMIT).until(this::isFree);
@@ -253,9 +253,9 @@ class LockRegistryContractTest {
         assertThatExceptionOfType(IllegalStateException.class).isThrownBy(lock::unlock);
     }
 
-    /** As a leader does that has yielded, after its host slept and no server answered for a moment. */
+    /** This happens to a leader that steps down because no server answered just after its host woke from sleep. */
     @Test
-    void aLockThatWasTakenForLostIsFreeAfterItsNextUnlock() throws Exception {
+    void unlockReleasesLockThatWasUnconfirmedAfterSleep() throws Exception {
         SleepingHost host = new SleepingHost();
         ClientSettings settings = ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", place.port()))
                 .lease(LONG)
@@ -296,7 +296,7 @@ class LockRegistryContractTest {
     }
 
     @Test
-    void renewLockRestartsTheTime() throws Exception {
+    void renewLockExtendsTimeToLive() throws Exception {
         lock.lock(Duration.ofSeconds(2));
         registry.renewLock(KEY, LONG);
         await().pollDelay(Duration.ofMillis(2500)).atMost(Instance.LIMIT).until(() -> !isFree());
@@ -306,7 +306,7 @@ class LockRegistryContractTest {
     }
 
     @Test
-    void renewLockIsForWhoHolds() throws Exception {
+    void renewLockThrowsWhenThreadIsNotHolder() throws Exception {
         assertThatIllegalStateException().isThrownBy(() -> registry.renewLock(KEY));
         lock.lock(SHORT);
         awaitFree();
@@ -328,7 +328,7 @@ class LockRegistryContractTest {
     }
 
     @Test
-    void thereAreNoConditions() {
+    void newConditionIsUnsupported() {
         assertThatExceptionOfType(UnsupportedOperationException.class).isThrownBy(lock::newCondition);
     }
 

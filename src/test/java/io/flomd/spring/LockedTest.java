@@ -50,7 +50,7 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.web.context.request.async.DeferredResult;
 
-/** Methods run while their thread holds the lock that their annotation names. */
+/** Checks that a {@link Locked} method runs while its thread holds the lock that the annotation names. */
 @MostlyWaits
 class LockedTest {
     private final TestServer server = new TestServer(Instance.LEASES);
@@ -83,7 +83,7 @@ class LockedTest {
         return proxy;
     }
 
-    /** What a user locks. */
+    /** A typical bean with locked methods. */
     static class Orders {
         @Locked("/orders/#{#id}")
         public String change(String id, Work work) throws Exception {
@@ -109,12 +109,12 @@ class LockedTest {
         }
     }
 
-    /** What a locked method does. */
+    /** The body of a locked method. */
     interface Work {
         String run() throws Exception;
     }
 
-    /** A method that calls others under locks of its own. */
+    /** A bean whose locked methods the tests call from within each other. */
     static class Nested {
         @Locked("/nested/a")
         public void a(Work work) throws Exception {
@@ -152,7 +152,7 @@ class LockedTest {
 
     private final Nested nested = proxy(new Nested());
 
-    /** A method that needs two locks. */
+    /** A bean whose methods need two locks. */
     static class Accounts {
         @Locked(value = "/accounts/#{#from}", and = "/accounts/#{#to}", waitFor = "2m", reason = "a transfer")
         public String transfer(int from, int to, Work work) throws Exception {
@@ -171,7 +171,7 @@ class LockedTest {
     }
 
     @Test
-    void aMethodMayNeedSeveralLocks() throws Exception {
+    void acquiresAllLocksThatAnnotationNames() throws Exception {
         Accounts accounts = proxy(new Accounts());
         assertThat(accounts.transfer(2, 1, () -> {
                     assertThat(isFree("/accounts/1") || isFree("/accounts/2")).isFalse();
@@ -187,7 +187,7 @@ class LockedTest {
     }
 
     @Test
-    void theTokenIsThatOfTheInnermostMethod() throws Exception {
+    void scopeReturnsTokenOfInnermostMethod() throws Exception {
         nested.a(() -> {
             OptionalLong ofA = LockedScope.token();
             nested.b(() -> {
@@ -204,7 +204,7 @@ class LockedTest {
     }
 
     @Test
-    void theLongestTimeToKeepALockCounts() throws Exception {
+    void appliesKeepForOfNestedCallToSharedLock() throws Exception {
         long begin = System.nanoTime();
         nested.a(() -> {
             nested.kept();
@@ -215,7 +215,7 @@ class LockedTest {
     }
 
     @Test
-    void aReaderMayCallAWriter() throws Exception {
+    void upgradesWhenReadingMethodCallsWritingMethod() throws Exception {
         nested.read(() -> {
             OptionalLong ofReader = LockedScope.token();
             assertThat(nested.write()).isGreaterThan(ofReader.orElseThrow());
@@ -227,7 +227,7 @@ class LockedTest {
         });
     }
 
-    /** The group by its name and by the deprecated one. */
+    /** Methods that set the group with the current attribute and with the deprecated one. */
     interface Groups {
         @Locked(value = "x", and = "y", group = "main")
         void present();
@@ -238,7 +238,7 @@ class LockedTest {
     }
 
     @Test
-    void bothNamesOfTheGroupWork() {
+    void acceptsGroupAndItsDeprecatedAlias() {
         assertThat(Groups.class.getDeclaredMethods())
                 .extracting(method -> new LockedMethods(beans)
                         .find(method, Groups.class)
@@ -248,7 +248,7 @@ class LockedTest {
     }
 
     @Test
-    void aSkippedOptionalIsEmpty() throws Exception {
+    void skippedMethodReturnsEmptyOptional() throws Exception {
         HeldLock held = other.call(() -> other.client.acquire(LockRequest.of("/nested/a")));
         assertThat(nested.find()).isEmpty();
         held.release();
@@ -264,7 +264,7 @@ class LockedTest {
     }
 
     @Test
-    void aMethodRunsUnderTheLockOfItsArguments() throws Exception {
+    void locksNameDerivedFromArguments() throws Exception {
         String result = orders.change("7", () -> {
             assertThat(isFree("/orders/7")).isFalse();
             assertThat(isFree("/orders/8")).isTrue();
@@ -279,7 +279,7 @@ class LockedTest {
 
     @ParameterizedTest
     @CsvSource({"7/8, /orders/7%2F8", "a b, /orders/a b", "../.., /orders/..%2F.."})
-    void anArgumentIsOneLevelWhateverItHas(String id, String name) throws Exception {
+    void escapesSlashesInArgument(String id, String name) throws Exception {
         orders.change(id, () -> {
             assertThat(isFree(name)).isFalse();
             return "";
@@ -287,7 +287,7 @@ class LockedTest {
     }
 
     @Test
-    void anArgumentThatIsNothingIsRefused() {
+    void rejectsNullOrEmptyArgument() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> orders.change("", () -> ""))
                 .withMessageContaining("name '/orders/#{#id}': '#id' gives an empty text");
@@ -296,7 +296,9 @@ class LockedTest {
                 .withMessageContaining("gives null");
     }
 
-    /** A key as applications have them: Spring takes it for a text, because it can be made of one. */
+    /**
+     * A key without {@code toString()}. Spring would convert it to a string anyway, because it can be created from one.
+     */
     static class Key {
         Key(String text) {}
 
@@ -306,7 +308,7 @@ class LockedTest {
     }
 
     @Test
-    void anArgumentWithoutATextOfItsOwnIsRefused() {
+    void rejectsArgumentWithoutToString() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> orders.ship(new Key("7")))
                 .withMessageContaining("name '/shipments/#{#key}'")
@@ -315,7 +317,7 @@ class LockedTest {
         assertThat(orders.ship(7)).isEqualTo("shipped");
     }
 
-    /** An own type, as a number of an order. */
+    /** An application-defined value type. */
     record OrderId(long id) {}
 
     static Stream<Object> values() {
@@ -330,12 +332,12 @@ class LockedTest {
 
     @ParameterizedTest
     @MethodSource("values")
-    void anyObjectWithATextIsAnArgument(Object value) {
+    void acceptsAnyArgumentWithToString(Object value) {
         assertThat(orders.ship(value)).isEqualTo("shipped");
         assertThat(orders.ship(List.of(value))).isEqualTo("shipped");
     }
 
-    /** Names as those of caches. */
+    /** A bean whose lock names use {@code #root} and a bean reference. */
     static class Named {
         @Locked("/named/#{#root.methodName}/#{#root.args[0]}")
         public void root(long id, Work work) throws Exception {
@@ -348,9 +350,9 @@ class LockedTest {
         }
     }
 
-    /** The order of these collections is another one in each JVM. */
+    /** The iteration order of {@code Set.of} and {@code Map.of} differs between JVMs. */
     @Test
-    void aSetOrMapGivesOneNameInEachProcess() {
+    void sortsImmutableSetsAndMapsInName() {
         LockedName name = new LockedName("/shipments/#{#root}");
         assertThat(name.evaluate(context(Set.of("a", "b", "c", "d", "e", "f", "g", "h"))))
                 .isEqualTo(name.evaluate(context(List.of("a", "b", "c", "d", "e", "f", "g", "h"))));
@@ -364,7 +366,7 @@ class LockedTest {
         return context;
     }
 
-    /** A method whose work goes on after it has returned. */
+    /** A bean whose method returns before its work is done. */
     static class Later {
         @Async
         @Locked("/later")
@@ -374,7 +376,7 @@ class LockedTest {
     }
 
     @Test
-    void anInterruptDoesNotReleaseTheLockOfWorkThatGoesOn() throws Exception {
+    void interruptDoesNotReleaseLockOfRunningAsyncWork() throws Exception {
         Later later = proxy(new Later());
         CompletableFuture<String> work = new CompletableFuture<>();
         CompletableFuture<Boolean> isInterrupted = new CompletableFuture<>();
@@ -393,7 +395,7 @@ class LockedTest {
     }
 
     @Test
-    void aNameKnowsTheCallAndBeans() throws Exception {
+    void nameCanReferToRootAndBeans() throws Exception {
         beans.registerSingleton("tenants", "north");
         Named named = proxy(new Named());
         named.root(7, () -> {
@@ -407,7 +409,7 @@ class LockedTest {
     }
 
     @Test
-    void aCallBelowOneThatHoldsTheLockGoesOnWithIt() throws Exception {
+    void nestedCallReusesLockOfOuterCall() throws Exception {
         orders.change("7", () -> {
             orders.read();
             orders.change("7", () -> "");
@@ -418,7 +420,7 @@ class LockedTest {
     }
 
     @Test
-    void aBusyLockIsAnExceptionOrASkippedCall() throws Exception {
+    void throwsOrSkipsWhenLockIsBusy() throws Exception {
         HeldLock held = other.call(() -> other.client.acquire(LockRequest.of("/orders/7")));
         assertThatExceptionOfType(LockNotAcquiredException.class)
                 .isThrownBy(orders::read)
@@ -430,7 +432,7 @@ class LockedTest {
     }
 
     @Test
-    void aLossInterruptsAndIsReported() throws Exception {
+    void interruptsMethodAndThrowsWhenLockIsLost() throws Exception {
         CompletableFuture<Boolean> isInterrupted = new CompletableFuture<>();
         assertThatExceptionOfType(LockLostException.class)
                 .isThrownBy(() -> orders.change("7", () -> {
@@ -453,7 +455,7 @@ class LockedTest {
     }
 
     @Test
-    void theFailureOfAMethodComesFirst() {
+    void exceptionOfMethodTakesPrecedenceOverLockLoss() {
         assertThatExceptionOfType(IOException.class)
                 .isThrownBy(() -> orders.endure(() -> {
                     Instance.revokeAll(server);
@@ -483,13 +485,13 @@ class LockedTest {
         @Locked("x")
         SubmissionPublisher<String> kindOfPublisher();
 
-        /** As Kotlin compiles a suspend function. */
+        /** This is the signature to which Kotlin compiles a suspend function. */
         @Locked("x")
         Object suspending(String id, Continuation<String> continuation);
     }
 
     @Test
-    void mistakesAreFoundWhenTheBeanIsMade() {
+    void rejectsInvalidAnnotationsWhenBeanIsCreated() {
         class Bad {
             @Locked(value = "x", waitFor = "soon")
             public void duration() {}
@@ -539,7 +541,7 @@ class LockedTest {
     }
 
     @Test
-    void aMethodThatWouldRunWithoutTheLockIsRefused() {
+    void rejectsPrivateFinalAndStaticMethods() {
         class Private {
             @Locked("x")
             private void hidden() {}
@@ -558,7 +560,7 @@ class LockedTest {
     }
 
     @Test
-    void whatWouldFailAtEachCallIsRefusedBefore() {
+    void rejectsInvalidRequestValuesAtStartup() {
         class NoTime {
             @Locked(value = "x", holdFor = "0s")
             public void never() {}
@@ -582,7 +584,7 @@ class LockedTest {
     }
 
     @Test
-    void anExpressionWithoutBracesIsRefused() {
+    void rejectsParameterReferenceWithoutBraces() {
         class Text {
             @Locked("/orders/#id")
             public void change(String id) {}
@@ -597,7 +599,7 @@ class LockedTest {
     }
 
     @Test
-    void aMistakeBesideAGoodMethodIsNamedAsWell() {
+    void validatesAllMethodsOfBean() {
         class Mixed {
             @Locked("x")
             public void good() {}
@@ -623,7 +625,7 @@ class LockedTest {
     }
 
     @Test
-    void anInterruptEndsTheWait() throws Exception {
+    void throwsCancellationExceptionWhenWaitIsInterrupted() throws Exception {
         HeldLock held = other.call(() -> other.client.acquire(LockRequest.of("/orders/7")));
         CompletableFuture<Boolean> wasInterrupted = new CompletableFuture<>();
         Thread waiter = new Thread(() -> {

@@ -35,7 +35,7 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Others get a lock when they can see what was written under it. */
+/** Checks that a lock is released only after the transaction that wrote under it has completed. */
 @MostlyWaits
 class LockedTransactionTest {
     private final TestServer server = new TestServer(Instance.LEASES);
@@ -55,7 +55,7 @@ class LockedTransactionTest {
         server.close();
     }
 
-    /** A database that takes note of each end of a transaction, and of whether the lock was free then. */
+    /** A transaction manager that records each commit and rollback, and whether the lock was free at that moment. */
     private final class Store extends AbstractPlatformTransactionManager {
         private static final long serialVersionUID = 1L;
 
@@ -113,13 +113,13 @@ class LockedTransactionTest {
     }
 
     @Test
-    void theLockStaysUntilTheTransactionOfTheCallerHasEnded() {
+    void holdsLockUntilCallersTransactionCompletes() {
         runner.withUserConfiguration(Transactions.class).run(context -> {
             Stock stock = context.getBean(Stock.class);
             new TransactionTemplate(store).executeWithoutResult(status -> {
                 long token = stock.take();
                 assertThat(isFree()).isFalse();
-                // The same thread goes on with the lock that it has.
+                // The second call reuses the lock that the transaction already holds.
                 assertThat(stock.take()).isEqualTo(token);
                 stock.other();
                 status.setRollbackOnly();
@@ -133,7 +133,7 @@ class LockedTransactionTest {
 
     @ParameterizedTest
     @ValueSource(classes = {Transactions.class, OuterTransactions.class})
-    void theLockIncludesTheTransactionOfItsMethodInAnyOrder(Class<?> order) {
+    void holdsLockDuringCommitForEitherAdviceOrder(Class<?> order) {
         runner.withUserConfiguration(order)
                 .run(context -> context.getBean(Stock.class).take());
         assertThat(store.ends).containsExactly("commit, lock taken");
@@ -144,7 +144,7 @@ class LockedTransactionTest {
     @EnableTransactionManagement
     static class Transactions {}
 
-    /** Transactions begin before the lock is asked for. */
+    /** Orders the transaction advice first, so that the transaction begins before the lock is requested. */
     @Configuration(proxyBeanMethods = false)
     @EnableTransactionManagement(order = 0)
     static class OuterTransactions {}
@@ -157,7 +157,7 @@ class LockedTransactionTest {
                 .run(context -> assertThatExceptionOfType(LockLostException.class)
                         .isThrownBy(() -> new TransactionTemplate(manager).executeWithoutResult(status -> {
                             context.getBean(Stock.class).take();
-                            // The lock goes with its client.
+                            // Closing the client loses the lock.
                             context.getBean(FlomClient.class).close();
                         })));
         assertThat(manager.ends).singleElement().asString().startsWith("rollback");

@@ -44,7 +44,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Examples for the rules of {@link ThreadLocks} and {@link LockSelection}, with a real database. */
+/** Tests the rules of {@link ThreadLocks} and {@link LockSelection} by example, with a real database. */
 @MostlyWaits
 class LocksInTransactionsTest {
     private final JdbcConnectionPool pool = JdbcConnectionPool.create("jdbc:h2:mem:" + UUID.randomUUID(), "", "");
@@ -190,7 +190,7 @@ class LocksInTransactionsTest {
     }
 
     @Test
-    void aCallerThatCatchesTheLossCannotCommit() {
+    void rollsBackEvenWhenCallerCatchesLockLoss() {
         run(shop -> assertRolledBack(() -> assertThatExceptionOfType(LockLostException.class)
                 .isThrownBy(() -> shop.take(() -> {
                     write();
@@ -199,9 +199,9 @@ class LocksInTransactionsTest {
     }
 
     @Test
-    void theCheckedExceptionOfAnInterruptCommitsNothing() {
+    void rollsBackWhenLossCausesInterruptedException() {
         run(shop -> assertRolledBack(() -> {
-            // The second call shares the lock of the first, and is interrupted all the same.
+            // The second call only reuses the lock of the first, but must be interrupted too.
             shop.take(this::write);
             shop.takeInterruptibly(() -> {
                 Instance.revokeAll(server);
@@ -233,7 +233,7 @@ class LocksInTransactionsTest {
     }
 
     @Test
-    void aLockThatIsTakenJustBeforeTheCommitCounts() {
+    void rollsBackWhenLockAcquiredInBeforeCommitIsLost() {
         run(shop -> assertRolledBack(
                 () -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                     @Override
@@ -260,7 +260,7 @@ class LocksInTransactionsTest {
     }
 
     @Test
-    void theLocksOfATransactionDoNotBlockIt() {
+    void transactionNeverWaitsForItsOwnLocks() {
         run(shop -> {
             inTransaction(manager, () -> {
                 shop.count();
@@ -276,7 +276,7 @@ class LocksInTransactionsTest {
     }
 
     @Test
-    void theLocksThatBlockARequestAreLimited() {
+    void rejectsUpgradePastTooManyOwnLocks() {
         run(shop -> {
             inTransaction(manager, () -> {
                 IntStream.range(0, LockSelection.MAX_BESIDE).forEach(shop::order);
@@ -292,7 +292,7 @@ class LocksInTransactionsTest {
     }
 
     @Test
-    void anOlderServerRefusesAnUpgradeButNeverSkipsIt() {
+    void upgradeThrowsDeadlockOnOldServerEvenWithSkip() {
         tableLevel = 3;
         run(shop -> inTransaction(manager, () -> {
             shop.count();
@@ -313,7 +313,7 @@ class LocksInTransactionsTest {
     }
 
     @Test
-    void aKeepTimeBlocksLaterCallsOfTheTransaction() {
+    void keepForBlocksLaterCallsInSameTransaction() {
         run(shop -> inTransaction(manager, () -> {
             assertThat(shop.mail()).isPresent();
             assertThat(shop.mail()).isEmpty();
@@ -328,7 +328,7 @@ class LocksInTransactionsTest {
     }
 
     @Test
-    void aKeepTimeAlsoAppliesWithinAMethodThatSharesAWiderLock() {
+    void keepForAppliesInsideMethodThatReusesWiderLock() {
         run(shop -> inTransaction(manager, () -> {
             shop.allOrders(() -> {});
             shop.withOrder(
@@ -339,13 +339,13 @@ class LocksInTransactionsTest {
     }
 
     @Test
-    void theKeepTimeOfARunningMethodDoesNotBlockItsCalls() {
+    void keepForOfRunningMethodDoesNotBlockNestedCalls() {
         run(shop -> shop.countOnce(() -> shop.take(this::write)));
         assertThat(database.queryForList("select id from writes")).hasSize(1);
     }
 
     @Test
-    void aNestedKeepTimeKeepsOnlyItsOwnName() {
+    void keepForOfNestedCallBlocksOnlyItsOwnName() {
         run(shop -> {
             shop.allOrders(() -> assertThat(List.of(shop.mail(), shop.mail())).allMatch(Optional::isPresent));
             awaitFree("/orders/7");
@@ -354,7 +354,7 @@ class LocksInTransactionsTest {
     }
 
     @Test
-    void eachCallOfATransactionGetsItsHoldTime() {
+    void extendsHoldTimeForEachCallInTransaction() {
         run(shop -> inTransaction(manager, () -> {
             shop.brief();
             shop.lengthy();
@@ -366,7 +366,7 @@ class LocksInTransactionsTest {
     }
 
     @Test
-    void aManagerMayHaveAnImmutableListOfListeners() {
+    void supportsTransactionManagerWithImmutableListenerList() {
         TransactionExecutionListener own = new TransactionExecutionListener() {};
         manager.setTransactionExecutionListeners(List.of(own));
         run(shop -> assertThatExceptionOfType(LockLostException.class)

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Checks that an application logs the loss of locks and servers in few lines. */
+/** Checks that lost locks and server outages are logged concisely. */
 class LogTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger(ObservedClient.class);
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
@@ -50,7 +50,7 @@ class LogTest {
     }
 
     @Test
-    void aSkippedJobNamesTheHolder() throws Exception {
+    void logsHolderWhenLockIsBusy() throws Exception {
         try (Instance other = new Instance(server.address().getPort(), Duration.ofSeconds(30))) {
             HeldLock held = other.client.acquire(LockRequest.of("/log/skipped"));
             assertThat(client.tryAcquire(LockRequest.of("/log/skipped").notWaiting()))
@@ -65,7 +65,7 @@ class LogTest {
     }
 
     @Test
-    void theLocksOfOneLeaseAreLostInOneLine() throws Exception {
+    void logsOneLineForAllLocksOfLostLease() throws Exception {
         try (Instance brief = new Instance(server.address().getPort(), Duration.ofSeconds(1))) {
             ObservedClient user = new ObservedClient(brief.client);
             CountDownLatch losses = new CountDownLatch(2);
@@ -78,7 +78,7 @@ class LogTest {
         assertThat(lines("/log/lost/")).singleElement().asString().startsWith("WARN The lock on resource '/log/lost/");
     }
 
-    /** Schedulers log the exception of each job. */
+    /** Schedulers log the exception of each job, so repeated stack traces would flood the log. */
     @Test
     void onlyTheFirstExceptionOfAnOutageHasAStackTrace() {
         server.close();

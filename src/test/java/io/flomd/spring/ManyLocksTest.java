@@ -15,14 +15,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.integration.support.locks.DistributedLock;
 
-/** Checks that a registry stores nothing for free locks, however many there were and however they ended. */
+/** Checks that a registry retains nothing for unlocked keys, even after many locks and interrupts. */
 class ManyLocksTest {
     private static final int KEYS = Integer.getInteger("keys", 5_000);
     private static final int INTERRUPTS = Integer.getInteger("interrupts", 300);
     private static final int THREADS = 4;
-    /** Long, so that one that is kept shows. */
+    /** A long key prefix, so that retained keys show up in the heap size. */
     private static final String KEY = "k".repeat(150);
-    /** More than what comes and goes anyway, and less than all keys take. */
+    /** The allowed heap growth in bytes: above the normal noise, and below the size of all keys. */
     private static final long GROWTH_MAX = 1_500_000;
 
     private final TestServer server = new TestServer(Instance.LEASES);
@@ -36,7 +36,7 @@ class ManyLocksTest {
     }
 
     @Test
-    void keysThatWereLockedTakeNoMemory() {
+    void retainsNoMemoryForUnlockedKeys() {
         lockAll(0, 1_000);
         long before = UsedHeap.bytes();
         lockAll(1_000, KEYS);
@@ -57,7 +57,7 @@ class ManyLocksTest {
     }
 
     @Test
-    void interruptsLeaveNothingBehind() throws Exception {
+    void leaksNoLocksWhenThreadsAreInterrupted() throws Exception {
         AtomicInteger inside = new AtomicInteger();
         AtomicInteger together = new AtomicInteger();
         AtomicInteger interrupted = new AtomicInteger();
@@ -92,7 +92,7 @@ class ManyLocksTest {
         assertThat(registry.obtain("key").tryLock()).isTrue();
     }
 
-    /** Locks in one of the ways that there are, and unlocks; returns whether it was interrupted. */
+    /** Locks with one of the four lock methods, and unlocks. Returns whether the thread was interrupted. */
     private boolean locked(int way, AtomicInteger inside, AtomicInteger together) {
         DistributedLock lock = registry.obtain("key");
         try {

@@ -11,14 +11,14 @@ import org.springframework.boot.autoconfigure.ssl.PemSslBundleProperties;
 import org.springframework.boot.context.properties.bind.BindConstructorProvider;
 import org.springframework.transaction.support.TransactionSynchronization;
 
-/** What a native image has to be told, as far as a JVM can show it. SampleProjectsIT processes an application. */
+/** Checks the reflection hints for native images. SampleProjectsIT also runs AOT processing on an application. */
 class NativeHintsTest {
     private static final ReflectionHintsPredicates REFLECTION = RuntimeHintsPredicates.reflection();
 
     private final RuntimeHints hints = new RuntimeHints();
 
     @Test
-    void propertiesAndNamesOfLocksAreRead() {
+    void registersHintsForPropertiesAndLockNames() {
         new NativeHints().registerHints(hints, getClass().getClassLoader());
         for (Class<?> bound : new Class<?>[] {
             FlomClientProperties.class, FlomClientProperties.Leader.class, FlomClientProperties.Shedlock.class
@@ -34,25 +34,25 @@ class NativeHintsTest {
     }
 
     @Test
-    void librariesOfTheApplicationAreFound() {
+    void registersHintForOptionalTransactionSupport() {
         new NativeHints().registerHints(hints, getClass().getClassLoader());
         assertThat(REFLECTION.onType(TransactionSynchronization.class)).accepts(hints);
     }
 
-    /** An interface as one of which Spring makes a proxy of the JDK. */
+    /** An interface for which Spring creates a JDK proxy. */
     interface Orders {
         @Locked("/orders")
         void change();
     }
 
-    /** A class whose method has a lock by its interface. */
+    /** A class whose method inherits the annotation from its interface. */
     static class StoredOrders implements Orders {
         @Override
         public void change() {}
     }
 
     @Test
-    void lockedMethodsAreCalled() {
+    void registersHintsForLockedMethods() {
         new ReflectiveRuntimeHintsRegistrar().registerRuntimeHints(hints, StoredOrders.class);
         assertThat(REFLECTION.onMethodInvocation(Orders.class, "change")).accepts(hints);
         assertThat(REFLECTION.onMethodInvocation(StoredOrders.class, "change")).accepts(hints);

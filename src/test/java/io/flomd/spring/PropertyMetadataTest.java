@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.configurationprocessor.ConfigurationMetadataAnnotationProcessor;
 import org.springframework.boot.context.properties.bind.Binder;
 
-/** IDEs complete the properties of the starter by a file that Spring Boot's processor makes of their record. */
+/** Checks that the metadata file, which IDEs use to complete properties, matches {@link FlomClientProperties}. */
 class PropertyMetadataTest {
     private static final Path SOURCE = Path.of("src/main/java/io/flomd/spring/FlomClientProperties.java");
     private static final Path METADATA = Path.of("src/build/starter/META-INF/spring-configuration-metadata.json");
@@ -26,7 +26,7 @@ class PropertyMetadataTest {
             "@org.springframework.boot.context.properties.ConfigurationProperties(\"flom.client\")\n";
 
     @Test
-    void theFileSaysWhatTheRecordSays(@TempDir Path classes) throws IOException {
+    void metadataFileMatchesPropertiesRecord(@TempDir Path classes) throws IOException {
         String record = "public record FlomClientProperties(";
         String source = Files.readString(SOURCE);
         assertThat(source).contains(record);

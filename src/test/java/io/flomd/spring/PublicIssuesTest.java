@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.springframework.integration.support.locks.DistributedLock;
 
 /**
- * Locks that users of ShedLock and Spring Integration found lost, stuck or doubled, played with this server. Numbers
- * are those of the issues of these projects.
+ * Replays bugs that users have reported against other providers for ShedLock and Spring Integration. The numbers are
+ * those of the issues in these projects.
  */
 @MostlyWaits
 class PublicIssuesTest {
@@ -41,8 +41,8 @@ class PublicIssuesTest {
     }
 
     /**
-     * Spring Integration 2660: a thread never released its lock, and no other thread of the process got it, though it
-     * had expired.
+     * Spring Integration 2660: after a lock had expired without an unlock, no other thread of the process could acquire
+     * it.
      */
     @Test
     void aLockThatExpiredIsFreeForOtherThreadsOfTheProcess() throws Exception {
@@ -51,9 +51,9 @@ class PublicIssuesTest {
         assertThat(one.is(() -> lock.tryLock(60, TimeUnit.SECONDS))).isTrue();
     }
 
-    /** Spring Integration 11049: a lock that an interrupted thread unlocked was not free. */
+    /** Spring Integration 11049: a lock was not released if its thread was interrupted when it unlocked. */
     @Test
-    void anInterruptedThreadUnlocks() throws Exception {
+    void unlockReleasesLockWhenThreadIsInterrupted() throws Exception {
         DistributedLock lock = registry.obtain("user 7");
         lock.lock();
         Thread.currentThread().interrupt();
@@ -65,7 +65,7 @@ class PublicIssuesTest {
                 .isTrue();
     }
 
-    /** Spring Integration 11146: two keys shared a local lock, and threads that locked both waited for each other. */
+    /** Spring Integration 11146: two keys shared a local lock, which deadlocked threads that locked both. */
     @Test
     void differentKeysNeverWaitForEachOther() throws Exception {
         int threads = 8;
@@ -91,11 +91,9 @@ class PublicIssuesTest {
         }
     }
 
-    /**
-     * ShedLock 2031: two processes ran a job that takes no time, in the same second, though its lock was to be kept.
-     */
+    /** ShedLock 2031: two processes ran a very short job in the same second, despite lockAtLeastFor. */
     @Test
-    void aJobThatTakesNoTimeRunsOnce() throws Throwable {
+    void veryShortJobRunsOnlyOnce() throws Throwable {
         AtomicInteger runs = new AtomicInteger();
         for (Instance instance : List.of(one, other, one, other)) {
             new DefaultLockingTaskExecutor(new FlomLockProvider(instance.client))
@@ -104,9 +102,9 @@ class PublicIssuesTest {
         assertThat(runs).hasValue(1);
     }
 
-    /** ShedLock 1587: a process was killed, and its job did not run for the twelve hours of lockAtMostFor. */
+    /** ShedLock 1587: after a process was killed, its job did not run for the twelve hours of lockAtMostFor. */
     @Test
-    void theJobOfAProcessThatIsGoneIsFreeAfterItsLease() {
+    void lockOfDeadProcessIsReleasedWhenLeaseExpires() {
         Instance killed = new Instance(server.address().getPort(), Duration.ofSeconds(1));
         new FlomLockProvider(killed.client)
                 .lock(new LockConfiguration(Instant.now(), "job", Duration.ofHours(12), Duration.ZERO))

@@ -52,7 +52,7 @@ class RandomTransactionsTest {
     @EnableTransactionManagement
     static class Transactions {}
 
-    /** Shows the run what another connection sees directly after each commit. */
+    /** A transaction manager that reports which rows another connection sees right after each commit. */
     private final class Manager extends DataSourceTransactionManager {
         private static final long serialVersionUID = 1L;
 
@@ -71,7 +71,7 @@ class RandomTransactionsTest {
     }
 
     @Test
-    void noCommittedWriteLacksItsLockAndNoThreadWaitsForItself() throws SQLException {
+    void committedWritesAreAlwaysLockedAndNoThreadWaitsForItself() throws SQLException {
         try (TestServer server = new TestServer(Instance.LEASES);
                 Connection other = pool.getConnection()) {
             database.execute("create table writes(id int)");

@@ -20,11 +20,11 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** Applications with {@code shedlock-spring} need nothing but the starter. */
+/** Checks that an application with {@code shedlock-spring} needs no configuration other than the starter. */
 @MostlyWaits
 class SchedulerLockTest {
     @Test
-    void aJobOfTwoApplicationsRunsOnce() {
+    void scheduledJobRunsInOnlyOneOfTwoApplications() {
         Job job = new Job();
         try (TestServer server = new TestServer(Instance.LEASES)) {
             ApplicationContextRunner application = new ApplicationContextRunner()
@@ -47,7 +47,7 @@ class SchedulerLockTest {
                 .collect(Collectors.toSet());
     }
 
-    /** A job that is due all the time. */
+    /** A job that is scheduled every 20 milliseconds. */
     @EnableScheduling
     @EnableSchedulerLock(defaultLockAtMostFor = "2h")
     static class Job {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the tests that ShedLock has for its own providers demand, and what its interfaces say. */
+/** Checks {@link FlomLockProvider} against the behaviour that ShedLock requires of its own providers. */
 @MostlyWaits
 class ShedLockContractTest {
     private static final Duration LEASE = Duration.ofSeconds(30);
@@ -44,7 +44,7 @@ class ShedLockContractTest {
     private final FlomLockProvider provider = new FlomLockProvider(one.client);
     private final FlomLockProvider otherProvider = new FlomLockProvider(other.client);
 
-    /** So that the first look at a short lock comes in time. */
+    /** Connects in advance, so that connecting does not use up the time to live of a short lock. */
     @BeforeEach
     void connect() {
         one.client.connect();
@@ -94,14 +94,14 @@ class ShedLockContractTest {
     }
 
     @Test
-    void aLockExcludesItsOwnProcess() {
+    void lockIsNotReentrantWithinProcess() {
         SimpleLock lock = lock(LONG);
         assertThat(provider.lock(job(LONG))).isEmpty();
         lock.unlock();
     }
 
     @Test
-    void locksOfTwoNamesAreTwo() {
+    void locksWithDifferentNamesAreIndependent() {
         SimpleLock lock = lock(LONG);
         SimpleLock second =
                 provider.lock(job("nightly report/2", LONG, Duration.ZERO)).orElseThrow();
@@ -118,7 +118,7 @@ class ShedLockContractTest {
     }
 
     @Test
-    void aLockEndsAfterItsLongestTime() {
+    void lockExpiresAfterLockAtMostFor() {
         SimpleLock lock = lock(SHORT);
         assertThat(isFree()).isFalse();
         awaitFree();
@@ -126,13 +126,13 @@ class ShedLockContractTest {
     }
 
     @Test
-    void noTimeAtAllIsOverAtOnce() {
+    void acceptsZeroLockAtMostFor() {
         lock(Duration.ZERO).unlock();
         awaitFree();
     }
 
     @Test
-    void aLockIsKeptForItsShortestTime() {
+    void lockStaysBlockedForLockAtLeastFor() {
         long before = System.nanoTime();
         lock(LONG, Duration.ofSeconds(1)).unlock();
         assertThat(isFree()).isFalse();
@@ -141,7 +141,7 @@ class ShedLockContractTest {
     }
 
     @Test
-    void aJobThatTakesLongerThanItsShortestTimeIsFreeAtOnce() {
+    void unlockReleasesImmediatelyAfterLockAtLeastForHasPassed() {
         SimpleLock lock = lock(LONG, SHORT);
         await().pollDelay(SHORT.multipliedBy(2)).atMost(Instance.LIMIT).until(() -> !isFree());
         lock.unlock();
@@ -149,7 +149,7 @@ class ShedLockContractTest {
     }
 
     @Test
-    void anUnlockIsTheLastWord() {
+    void rejectsUnlockAndExtendAfterUnlock() {
         SimpleLock lock = lock(LONG);
         lock.unlock();
         assertThatIllegalStateException().isThrownBy(lock::unlock);
@@ -157,7 +157,7 @@ class ShedLockContractTest {
     }
 
     @Test
-    void anExtensionLastsLongerAndReplacesTheLock() {
+    void extendReturnsLongerLockAndInvalidatesOldOne() {
         SimpleLock lock = lock(Duration.ofSeconds(2));
         SimpleLock extended = lock.extend(LONG, Duration.ZERO).orElseThrow();
         assertThatIllegalStateException().isThrownBy(lock::unlock);
@@ -167,7 +167,7 @@ class ShedLockContractTest {
     }
 
     @Test
-    void anExtensionCanBeExtended() {
+    void extendedLockCanBeExtendedAgain() {
         SimpleLock lock = lock(LONG);
         for (int i = 0; i < 3; i++) {
             lock = lock.extend(LONG, Duration.ZERO).orElseThrow();
@@ -177,7 +177,7 @@ class ShedLockContractTest {
     }
 
     @Test
-    void anExtensionMayHaveAShortestTime() {
+    void extendAppliesNewLockAtLeastFor() {
         long before = System.nanoTime();
         lock(LONG).extend(LONG, Duration.ofSeconds(1)).orElseThrow().unlock();
         assertThat(isFree()).isFalse();
@@ -186,7 +186,7 @@ class ShedLockContractTest {
     }
 
     @Test
-    void whatIsOverIsNotExtended() {
+    void doesNotExtendExpiredLock() {
         SimpleLock lock = lock(SHORT);
         awaitFree();
         assertThat(lock.extend(LONG, Duration.ZERO)).isEmpty();
@@ -194,7 +194,7 @@ class ShedLockContractTest {
     }
 
     @Test
-    void manyThreadsNeverHaveItTogether() throws Exception {
+    void providesMutualExclusionForManyThreads() throws Exception {
         int[] count = {0};
         List<CompletableFuture<Void>> threads = new ArrayList<>();
         for (int i = 0; i < THREADS; i++) {
@@ -219,14 +219,14 @@ class ShedLockContractTest {
     }
 
     @Test
-    void anOutageIsNotTakenForABusyLock() {
+    void throwsDuringOutageInsteadOfReportingBusyLock() {
         lock(LONG).unlock();
         place.end();
         assertThatExceptionOfType(FlomException.class).isThrownBy(() -> provider.lock(job(LONG)));
     }
 
     @Test
-    void anInterruptedJobKeepsItsInterrupt() {
+    void lockPreservesInterruptStatus() {
         Thread.currentThread().interrupt();
         SimpleLock lock = lock(LONG);
         assertThat(Thread.interrupted()).isTrue();
@@ -234,7 +234,7 @@ class ShedLockContractTest {
     }
 
     @Test
-    void withoutALongestTimeALockEndsWithItsJob() {
+    void ignoresLockAtMostForInLeaseMode() {
         SimpleLock lock =
                 new FlomLockProvider(one.client, JobEnd.LEASE).lock(job(SHORT)).orElseThrow();
         await().pollDelay(SHORT.multipliedBy(2)).atMost(Instance.LIMIT).until(() -> !isFree());
@@ -243,7 +243,7 @@ class ShedLockContractTest {
     }
 
     @Test
-    void theClassesOfShedLockWorkWithIt() throws Throwable {
+    void worksWithLockExtenderAndKeepAliveProvider() throws Throwable {
         DefaultLockingTaskExecutor jobs = new DefaultLockingTaskExecutor(provider);
         jobs.executeWithLock(
                 (Runnable) () -> {

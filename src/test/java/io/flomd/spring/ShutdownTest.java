@@ -35,12 +35,12 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 
-/** An application ends in order: first its jobs, then their locks. */
+/** Checks that a shutdown lets running jobs finish before it releases their locks. */
 @MostlyWaits
 class ShutdownTest {
     /**
-     * Spring Boot waits for jobs while it stops beans, or while it destroys them. It does not wait for those that have
-     * threads of their own, as virtual ones.
+     * Spring Boot waits for scheduled jobs either when it stops beans or when it destroys them. It does not wait for
+     * jobs that have their own threads, such as virtual threads.
      */
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false"})
@@ -78,7 +78,7 @@ class ShutdownTest {
         assertThat(job.events).containsExactly("begins", "the application closes", "ends and holds the lock");
     }
 
-    /** A bean whose jobs run on threads for which no executor waits. */
+    /** A bean whose method the test calls on a thread for which no executor waits. */
     static class Tasks {
         @Locked(value = "/task", waitFor = "1m")
         public boolean run(CountDownLatch started, CountDownLatch mayEnd) throws InterruptedException {
@@ -88,7 +88,7 @@ class ShutdownTest {
         }
     }
 
-    /** A job may already wait for its lock when the shutdown begins, or ask for it while Spring destroys beans. */
+    /** The job either waits for its lock when the shutdown begins, or requests it while Spring destroys beans. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aJobThatStartsDuringTheShutdownFinishes(boolean waitsBefore) {
@@ -158,7 +158,7 @@ class ShutdownTest {
     }
 
     @Test
-    void aClientOfTheApplicationIsClosedAfterItsOtherBeans() {
+    void closesApplicationsOwnClientAfterOtherBeans() {
         Worker worker = new Worker();
         try (TestServer server = new TestServer(Instance.LEASES)) {
             ClientSettings settings = ClientSettings.builder(
@@ -177,7 +177,7 @@ class ShutdownTest {
     }
 
     @Test
-    void allClientsAreClosedThoughAListenerFails() throws Exception {
+    void closesAllClientsWhenOneListenerThrows() throws Exception {
         ClientCloser closer = new ClientCloser();
         try (TestServer server = new TestServer(Instance.LEASES);
                 Instance first = new Instance(server.address().getPort(), Duration.ofSeconds(30));
@@ -193,7 +193,7 @@ class ShutdownTest {
         }
     }
 
-    /** A bean that works until it is destroyed, as an executor that waits for its tasks. */
+    /** A bean that needs its lock until it is destroyed, like an executor that waits for its tasks. */
     private static final class Worker implements DisposableBean {
         HeldLock lock;
         boolean hadLockAtEnd;
@@ -204,7 +204,7 @@ class ShutdownTest {
         }
     }
 
-    /** A job that begins with the application. */
+    /** A scheduled job that starts with the application. */
     @EnableScheduling
     static class Job {
         final CountDownLatch mayEnd = new CountDownLatch(1);

@@ -22,7 +22,7 @@ import org.springframework.core.env.MapPropertySource;
     FlomShedLockAutoConfiguration.class
 })
 public class SmallApplication {
-    /** Whether the lock was taken while the method of a application that has these libraries ran. */
+    /** Starts the application, calls its locked method, and returns whether the lock was held during the call. */
     public static boolean run(String server) throws InterruptedException {
         try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
             context.getEnvironment()
@@ -47,7 +47,7 @@ public class SmallApplication {
             this.client = client;
         }
 
-        /** Whether the lock is taken while it runs. */
+        /** Returns whether the lock is held while this method runs. */
         @Locked("/job")
         public boolean run() throws InterruptedException {
             return client.tryAcquire(LockRequest.of("/job").notWaiting()).isEmpty();

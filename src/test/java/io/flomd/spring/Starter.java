@@ -8,14 +8,14 @@ import java.util.List;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.util.ClassUtils;
 
-/** What an application gets by the jar of the starter. */
+/** Provides the auto-configurations that an application gets from the starter's jar. */
 final class Starter {
-    /** Files of the jar beside its classes. */
+    /** The source directory of the jar's {@code META-INF} files. */
     static final Path FILES = Path.of("src", "build", "starter", "META-INF");
 
     /**
-     * The only class that the jar has and the tests have not: it is compiled for Spring Boot 3.5, of which
-     * OlderSpringBootIT makes an application.
+     * The only class of the jar that is not on the test class path. It is compiled for Spring Boot 3.5, and
+     * OlderSpringBootIT tests it.
      */
     static final String FOR_BOOT_3 = "io.flomd.spring.FlomHealthBoot3AutoConfiguration";
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** An application locks at a server that speaks TLS only, by an SSL bundle of Spring Boot. */
+/** Checks that an application can use a Spring Boot SSL bundle to connect to a TLS server. */
 class TlsBundleTest {
     @TempDir
     private Path folder;
@@ -63,7 +63,7 @@ class TlsBundleTest {
     }
 
     @Test
-    void anApplicationWithACertificateLocks() {
+    void locksWithTrustedCertificate() {
         application(authority.files("billing")).run(context -> {
             assertThat(context.getBean(FlomLockRegistry.class).obtain("order").tryLock())
                     .isTrue();
@@ -74,7 +74,7 @@ class TlsBundleTest {
     }
 
     @Test
-    void aCertificateOfStrangersGetsNoLock() {
+    void failsWithCertificateFromUntrustedAuthority() {
         application(new TestAuthority(strangers).files("billing"))
                 .run(context -> assertThatExceptionOfType(FlomException.class)
                         .isThrownBy(() -> context.getBean(FlomLockRegistry.class)

@@ -7,7 +7,10 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.annotation.Propagation;
 
-/** Random programs of locked and transactional methods. Any part of a list of steps is a program, too. */
+/**
+ * Generates random programs of locked and transactional method calls. Any sublist of steps is also a valid program, so
+ * failures can be shrunk.
+ */
 final class TransactionProgram {
     private static final int MAX_DEPTH = 5;
 
@@ -85,7 +88,10 @@ final class TransactionProgram {
         void run() throws Exception;
     }
 
-    /** A bean with each form of lock. The test derives a bean for each propagation from it. */
+    /**
+     * A bean with one method for each form of lock. The test generates a subclass of it for each transaction
+     * propagation.
+     */
     public static class Methods {
         private static final String ONE = "/r/#{#p0}";
         private static final String OTHER = "/r/#{#p1}";

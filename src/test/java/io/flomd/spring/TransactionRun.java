@@ -30,9 +30,9 @@ import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Runs one {@link TransactionProgram}, and judges it only by what the server and the database show. */
+/** Runs one {@link TransactionProgram}, and checks it using only the state of the server and the database. */
 final class TransactionRun {
-    /** What a program must not do. */
+    /** The violations that a run can detect. */
     enum Fault {
         WRITE_WITHOUT_LOCK,
         WAIT_FOR_ITSELF,
@@ -52,7 +52,7 @@ final class TransactionRun {
         }
     }
 
-    /** The first case of each fault. */
+    /** A description of the first occurrence of each fault. */
     final Map<Fault, String> faults = new EnumMap<>(Fault.class);
 
     int commits;
@@ -66,7 +66,10 @@ final class TransactionRun {
     private final List<Need> running = new ArrayList<>();
     private final List<Need> ofTransactions = new ArrayList<>();
     private final List<Need> kept = new ArrayList<>();
-    /** For each row that is not committed yet, the tokens of the locks that covered each need when it was written. */
+    /**
+     * For each uncommitted row and each lock that it needs, the tokens of the locks that covered it when it was
+     * written.
+     */
     private final Map<Integer, Map<Need, Set<Long>>> uncommitted = new HashMap<>();
 
     private int rows;
@@ -128,7 +131,7 @@ final class TransactionRun {
         boolean mayBeKept = hasLost ? !kept.isEmpty() : needs.stream().anyMatch(this::isKept);
         boolean isReentrant = !hasLost && needs.stream().allMatch(this::isRunning);
         if (mayBeKept && !isReentrant && !call.form().skips() && !needs.isEmpty()) {
-            // The call would rightly wait for the end of the keep time.
+            // Skip this call, because it would correctly wait for an hour until the minimum hold time has passed.
             return;
         }
         boolean mustSkip = !hasLost && needs.stream().anyMatch(need -> isKept(need) && !isRunning(need));
@@ -146,7 +149,8 @@ final class TransactionRun {
             }
         } catch (Exception e) {
             if (!hasRun[0] && !(e instanceof LockNotAcquiredException)) {
-                // The lock is acquired before Spring refuses the propagation.
+                // The method did not run because Spring refused the propagation, but its lock had already been
+                // acquired.
                 holdUntilTransactionEnds(needs);
                 keep(call, needs);
             }
@@ -198,7 +202,7 @@ final class TransactionRun {
 
     private void judge(Exception e) {
         if (e instanceof LockNotAcquiredException refusal) {
-            // After a loss the server takes the thread for another one, and refuses an upgrade of its older locks.
+            // After a loss the thread has a new task name, so the server may refuse to upgrade its older locks.
             if (!hasLost || refusal.reason() != LockNotAcquiredException.Reason.IMPOSSIBLE) {
                 faults.putIfAbsent(Fault.WAIT_FOR_ITSELF, e.toString());
             }
@@ -222,12 +226,12 @@ final class TransactionRun {
         if (TransactionSynchronizationManager.isActualTransactionActive()) {
             uncommitted.put(row, tokens);
         } else if (!hasLost && tokens.containsValue(Set.of())) {
-            // After a loss, nothing can stop a write that commits by itself.
+            // This is a fault only without a loss, because nothing can prevent an auto-committed write after one.
             faults.putIfAbsent(Fault.WRITE_WITHOUT_LOCK, "row " + row + " was written with " + tokens);
         }
     }
 
-    /** Checks that the rows which others now see have had their locks since they were written. */
+    /** Checks that each newly committed row was covered by the same locks from its write to its commit. */
     void onCommitted(List<Integer> visible) {
         List<LockView.Holder> holders = holders();
         for (Integer row : visible) {
@@ -282,7 +286,10 @@ final class TransactionRun {
                 .toList();
     }
 
-    /** Returns when the server has all earlier releases and the client all losses, which share this connection. */
+    /**
+     * Makes a round trip to the server, so that all earlier releases and loss notices on the connection have been
+     * processed.
+     */
     private void awaitMessages() {
         client.acquireUninterruptibly(LockRequest.of("/probe").withMode(LockMode.NL))
                 .release();

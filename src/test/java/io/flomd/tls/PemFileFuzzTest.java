@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Each file yields certificates, a key, or a {@link TlsFileException} that names it. Any bytes are converted to PKCS#8
- * or rejected.
+ * Fuzzes the PEM parser. Each input must yield certificates or a key, or cause a {@link TlsFileException} that names
+ * the file.
  */
 class PemFileFuzzTest extends FuzzHarness {
     private static final Path FILE = Path.of("fuzz.pem");

@@ -10,13 +10,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.UnaryOperator;
 
-/** Authority that signs certificates for tests and writes them to files. */
+/** A certificate authority that signs test certificates and writes them to files. */
 public final class TestAuthority {
     private final Path folder;
     private final X509Bundle root;
     private int written;
 
-    /** @param folder folder for the files */
+    /**
+     * Creates an authority with a new root certificate.
+     *
+     * @param folder the directory for the files
+     */
     public TestAuthority(Path folder) {
         this.folder = folder;
         this.root = build(valid(new CertificateBuilder().subject("CN=Test authority"))
@@ -39,7 +43,7 @@ public final class TestAuthority {
                 write("ca" + written + ".pem", root.getCertificatePEM()));
     }
 
-    /** Returns the files of a peer with the authority of another one. */
+    /** Returns the certificate and key of one peer, combined with the trusted authority of another. */
     public static TlsFiles believing(TlsFiles own, TlsFiles other) {
         return new TlsFiles(own.certificate(), own.privateKey(), other.caCertificate());
     }

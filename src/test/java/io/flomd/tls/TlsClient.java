@@ -11,7 +11,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
-/** TLS client that uses only the JDK and sends any text. */
+/** A raw TLS client for tests, which uses only the JDK and can send any text. */
 public final class TlsClient implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 60_000;
 
@@ -19,10 +19,10 @@ public final class TlsClient implements AutoCloseable {
     public final SSLSocket socket;
 
     /**
-     * Connects. The handshake follows with the first bytes or {@link #shakeHands}.
+     * Connects. The handshake happens with the first bytes, or in {@link #shakeHands}.
      *
-     * @param files identity of the client, and the authority that it trusts
-     * @param withCertificate whether it presents its certificate
+     * @param files the client's identity and the authority that it trusts
+     * @param withCertificate whether the client presents its certificate
      */
     public TlsClient(InetSocketAddress server, TlsFiles files, boolean withCertificate, String... protocols) {
         try {
@@ -61,7 +61,7 @@ public final class TlsClient implements AutoCloseable {
         return this;
     }
 
-    /** Returns everything up to the end of a message or of the stream, which is shown as {@code <EOF>}. */
+    /** Reads up to the end of a message. The end of the stream is returned as {@code <EOF>}. */
     public String receive() throws IOException {
         StringBuilder text = new StringBuilder();
         while (text.indexOf("</msg>") < 0) {

@@ -22,10 +22,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TlsIdentityTest {
-    /** Length of the version and algorithm that PKCS#8 puts before an older key. */
+    /** The length of the PKCS#8 header that precedes the PKCS#1 form of a 2048-bit RSA key. */
     private static final int PKCS8_BEFORE_RSA_2048 = 26;
 
-    /** One for all tests, since it takes as long as many of them. */
     @TempDir
     private Path folder;
 
@@ -51,7 +50,7 @@ class TlsIdentityTest {
     }
 
     @Test
-    void aPeerWithoutCommonNameIsCalledByAnother() throws Exception {
+    void usesAlternativeNameWhenCommonNameIsMissing() throws Exception {
         TlsIdentity identity = TlsIdentity.load(
                 authority.files(certificate -> certificate.subject("O=Works").addSanDnsName("host.example")));
         assertThat(identity.names().commonName()).isNull();
@@ -59,8 +58,8 @@ class TlsIdentityTest {
     }
 
     @Test
-    void theFirstCommonNameOfTheCertificateCounts() throws Exception {
-        // Names are written in the reverse order of the certificate.
+    void usesFirstCommonNameOfCertificate() throws Exception {
+        // A distinguished name is written in the reverse order of its encoding in the certificate.
         TlsIdentity identity =
                 TlsIdentity.load(authority.files(certificate -> certificate.subject("CN=last,CN=first")));
         assertThat(identity.names().commonName()).isEqualTo("first");
@@ -68,7 +67,7 @@ class TlsIdentityTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"CN=host+OU=place", "C=DE+CN=host", "O=Works, 1.2.840.113549.1.9.1=a@host+CN=host"})
-    void aCommonNameMayShareItsPartOfTheSubject(String subject) throws Exception {
+    void findsCommonNameInMultiValuedRdn(String subject) throws Exception {
         TlsIdentity identity = TlsIdentity.load(authority.files(certificate -> certificate.subject(subject)));
         assertThat(identity.names().commonName()).isEqualTo("host");
     }
@@ -170,7 +169,7 @@ class TlsIdentityTest {
     }
 
     @Test
-    void anEndlessFileIsRefusedAndOneAtTheLimitIsRead() throws Exception {
+    void readsFileAtSizeLimitAndRejectsLargerOne() throws Exception {
         TlsFiles files = authority.files("4711");
         String certificate = Files.readString(files.certificate());
         Files.writeString(files.certificate(), certificate + " ".repeat(PemFile.MAX_BYTES - certificate.length()));
@@ -183,7 +182,7 @@ class TlsIdentityTest {
     }
 
     @Test
-    void damagedKeysAreRefusedWithoutAnyOtherEnd() throws Exception {
+    void corruptKeysCauseOnlyTlsFileException() throws Exception {
         TlsFiles files = authority.files(certificate -> certificate.keyPair(RSA));
         byte[] good = Base64.getMimeDecoder().decode(Sec1Sample.BASE64);
         Random random = new Random(1);
