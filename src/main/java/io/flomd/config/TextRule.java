@@ -3,7 +3,7 @@ package io.flomd.config;
 import io.flomd.access.IpNetwork;
 import io.flomd.admin.api.LockApi.ServiceFacts.Environment;
 import io.flomd.resource.ResourceName;
-import io.flomd.resource.TextFileDecoder;
+import io.flomd.text.TextFileDecoder;
 import io.flomd.web.credential.Tokens;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;

@@ -57,8 +57,8 @@ record LeaseCall(LockEngine engine, EngineClock clock, ApiRequest request, Lease
     }
 
     /** Fails with an {@link ApiProblem} if the server shuts down and the request, or for 0 the lease, is new. */
-    void checkIsAccepted(long number) {
-        if (engine.isTooLateFor(key, number)) {
+    void checkNotDraining(long number) {
+        if (engine.isRefusedWhileDraining(key, number)) {
             throw LeaseResponses.shuttingDown();
         }
     }
@@ -96,14 +96,14 @@ record LeaseCall(LockEngine engine, EngineClock clock, ApiRequest request, Lease
         List<LeaseReply> lost = engine.query(table -> table.lostLocks(key));
         return Flux.fromIterable(lost)
                 .map(LeaseReply::request)
-                .filter(SeveralLocks::isOneOfSeveral)
+                .filter(SeveralLocks::isPart)
                 .map(SeveralLocks::clientNumber)
                 .distinct()
                 .concatMap(number -> severalLocks(number).release())
                 .then(Mono.just(lost.stream()
                         .map(lock -> new LeaseModel.LostLock(
                                 SeveralLocks.clientNumber(lock.request()),
-                                MeterNames.of(lock.standing()),
+                                MeterNames.of(lock.status()),
                                 endReason(lock.request())))
                         .distinct()
                         .toList()));

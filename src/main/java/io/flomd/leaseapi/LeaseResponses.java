@@ -38,25 +38,31 @@ record LeaseResponses(EngineClock clock) {
         return ApiProblem.of(ProblemType.NOT_READY, "the server is shutting down and grants no locks");
     }
 
+    /** @throws ApiProblem unless the reply says that the lease was opened or renewed */
+    static void requireOpen(LeaseReply reply) {
+        if (reply.status() != LeaseStatus.OPENED && reply.status() != LeaseStatus.RENEWED) {
+            throw problem(reply);
+        }
+    }
+
     /**
-     * @param secret null if the client has chosen it
-     * @param lost requests whose locks the lease has lost
+     * Returns the response for a lease that was opened or renewed.
+     *
+     * @param secret the secret that the server has generated; null if the client chose it
+     * @param lost the locks that the lease has lost
      * @throws ApiProblem if the lease is not open
      */
     static ApiRoute.Reply lease(LeaseReply reply, @Nullable String secret, List<LeaseModel.LostLock> lost) {
-        boolean isNew = reply.standing() == LeaseStatus.OPENED;
-        if (!isNew && reply.standing() != LeaseStatus.RENEWED) {
-            throw problem(reply);
-        }
+        requireOpen(reply);
         return new ApiRoute.Reply(
-                isNew ? HttpStatus.CREATED : HttpStatus.OK,
+                reply.status() == LeaseStatus.OPENED ? HttpStatus.CREATED : HttpStatus.OK,
                 new LeaseModel.Lease(
                         reply.session().toString(), reply.leftMicros() / 1_000, secret, lost.isEmpty() ? null : lost));
     }
 
     /** @throws ApiProblem if the lease did not exist, or if its state is unknown */
     static ApiRoute.Reply ended(LeaseReply reply) {
-        if (reply.standing() != LeaseStatus.LEASE_OVER) {
+        if (reply.status() != LeaseStatus.LEASE_OVER) {
             throw problem(reply);
         }
         return ok(new LeaseModel.EndedLease(reply.session().toString()));
@@ -204,11 +210,11 @@ record LeaseResponses(EngineClock clock) {
 
     /** @throws ApiProblem if the lease does not exist */
     static ApiRoute.Reply released(LeaseReply reply) {
-        return switch (reply.standing()) {
+        return switch (reply.status()) {
             case KEPT -> ok(new LeaseModel.ReturnedLock("kept", millisOrNull(reply.leftMicros()), null));
             case RELEASED, REFUSED, FORGOTTEN -> ok(new LeaseModel.ReturnedLock("free", null, null));
             case EXPIRED, REVOKED, PARENT_ENDED ->
-                ok(new LeaseModel.ReturnedLock("free", null, MeterNames.of(reply.standing())));
+                ok(new LeaseModel.ReturnedLock("free", null, MeterNames.of(reply.status())));
             default -> throw problem(reply);
         };
     }
@@ -229,14 +235,14 @@ record LeaseResponses(EngineClock clock) {
                 lock.name().text(),
                 lock.mode().name(),
                 lock.quantity() == 0 ? null : lock.quantity(),
-                MeterNames.of(reply.standing()),
+                MeterNames.of(reply.status()),
                 lock.token() == 0 ? null : Long.toString(lock.token()),
                 lock.element(),
                 LockFields.elements(lock.name(), lock.element()),
                 lock.options().reason(),
                 LockFields.priority(lock.options()),
                 millisOrNull(reply.leftMicros()),
-                reply.standing() == LeaseStatus.WAITING ? waitedMillis(lock) : null);
+                reply.status() == LeaseStatus.WAITING ? waitedMillis(lock) : null);
     }
 
     private long waitedMillis(LeasedLock lock) {
@@ -261,7 +267,7 @@ record LeaseResponses(EngineClock clock) {
         if (refusal != null) {
             return refused(refusal, reason);
         }
-        return switch (reply.standing()) {
+        return switch (reply.status()) {
             case NO_LEASE ->
                 ApiProblem.of(ProblemType.NO_SUCH_LEASE, "there is no lease with this secret; name a ttl to open it");
             case LEASE_OVER ->
@@ -280,9 +286,9 @@ record LeaseResponses(EngineClock clock) {
             default ->
                 ApiProblem.because(
                         ProblemType.REQUEST_OVER,
-                        MeterNames.of(reply.standing()),
+                        MeterNames.of(reply.status()),
                         "request " + SeveralLocks.clientNumber(reply.request()) + " is over: its lock was "
-                                + describeEnd(reply.standing()) + inBrackets(reason)
+                                + describeEnd(reply.status()) + inBrackets(reason)
                                 + (reply.lock() == null ? "" : "; delete the request when its work has ended")
                                 + "; a new one needs a greater number");
         };
@@ -297,8 +303,8 @@ record LeaseResponses(EngineClock clock) {
         return lock.name().text() + " in mode " + lock.mode();
     }
 
-    private static String describeEnd(LeaseStatus standing) {
-        return switch (standing) {
+    private static String describeEnd(LeaseStatus status) {
+        return switch (status) {
             case EXPIRED -> "held for its maximum time";
             case REVOKED -> "revoked by an operator";
             case PARENT_ENDED -> "under a lock that has ended";

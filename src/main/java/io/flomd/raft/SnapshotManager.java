@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes snapshots on its own thread when the log has grown enough, and keeps the last two. The log is purged up to the
- * older one, so that a slow node still finds its entries. Otherwise it would install a snapshot and lose its clients.
+ * Writes a snapshot on a background thread whenever the log has grown enough, and keeps the last two snapshots. The log
+ * is purged only up to the older one, so that a slow follower can still catch up from log entries. A follower that has
+ * to install a snapshot instead loses its clients' sessions.
  */
 final class SnapshotManager implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotManager.class);
@@ -33,13 +34,13 @@ final class SnapshotManager implements AutoCloseable {
     private final ExecutorService writer = Executors.newSingleThreadExecutor(task ->
             Daemon.newBuilder().setName("flom-snapshots").setRunnable(task).build());
 
-    /** Changes when snapshots that are being written become useless. */
+    /** Incremented to cancel the snapshot that is being written. */
     private volatile long generation;
     /** Whether Ratis is replacing the snapshots of this node with a received one. */
     private boolean isReplaced;
 
     private volatile boolean isWriting;
-    /** Index up to which the log can be purged, until Ratis has asked for it; or -1. */
+    /** The index up to which the log can be purged, or -1 once {@link #offer} has passed it to Ratis. */
     private volatile long purgeable = NONE;
 
     private long logBytes;
@@ -58,7 +59,7 @@ final class SnapshotManager implements AutoCloseable {
      * Restores the state machine from the last snapshot.
      *
      * @return the last entry in the snapshot, or null if there is none
-     * @throws IOException like {@link SnapshotStore#open}
+     * @throws IOException for the reasons given at {@link SnapshotStore#open}
      */
     synchronized @Nullable TermIndex restore() throws IOException {
         generation++;
@@ -76,16 +77,19 @@ final class SnapshotManager implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             throw new StartRefusedException(file + " cannot be read: " + e.getMessage());
         }
-        noteFile(file);
+        recordFileStatistics(file);
         return last.getTermIndex();
     }
 
-    /** Gives up snapshots that are being written, because Ratis will replace them with a received one. */
+    /**
+     * Cancels the snapshot that is being written, because Ratis is about to install one that it received from the
+     * leader.
+     */
     synchronized void prepareReplacement() {
         generation++;
         isReplaced = true;
         try {
-            folder.keepReceived();
+            folder.syncReceived();
         } catch (IOException e) {
             fatalErrors.onFatalError("the disk", e);
         }
@@ -109,17 +113,17 @@ final class SnapshotManager implements AutoCloseable {
             isWriting = true;
             logBytes = 0;
             Iterator<byte[]> segments = machine.segments();
-            long begun = generation;
-            writer.execute(() -> write(applied, segments, begun));
+            long startGeneration = generation;
+            writer.execute(() -> write(applied, segments, startGeneration));
         }
         return NONE;
     }
 
-    private void write(TermIndex at, Iterator<byte[]> segments, long begun) {
+    private void write(TermIndex at, Iterator<byte[]> segments, long startGeneration) {
         try {
             Path draft = folder.draft();
-            MD5Hash digest = SnapshotFile.write(draft, segments, () -> generation != begun);
-            finish(at, draft, digest, begun);
+            MD5Hash digest = SnapshotFile.write(draft, segments, () -> generation != startGeneration);
+            finish(at, draft, digest, startGeneration);
         } catch (IllegalStateException e) {
             LOG.warn("a snapshot is abandoned, and another one will be written: {}", e.getMessage());
             isWriting = false;
@@ -128,21 +132,21 @@ final class SnapshotManager implements AutoCloseable {
         }
     }
 
-    private synchronized void finish(TermIndex at, Path draft, @Nullable MD5Hash digest, long begun)
+    private synchronized void finish(TermIndex at, Path draft, @Nullable MD5Hash digest, long startGeneration)
             throws IOException {
-        if (digest == null || generation != begun || isReplaced) {
+        if (digest == null || generation != startGeneration || isReplaced) {
             Files.deleteIfExists(draft);
             isWriting = false;
             return;
         }
         SingleFileSnapshotInfo older = folder.getLatestSnapshot();
-        noteFile(folder.add(at, draft, digest));
+        recordFileStatistics(folder.add(at, draft, digest));
         LOG.info("a snapshot of {} bytes is on disk, with everything up to entry {}", lastBytes, at.getIndex());
         purgeable = older == null ? NONE : older.getIndex();
         isWriting = false;
     }
 
-    private void noteFile(Path file) throws IOException {
+    private void recordFileStatistics(Path file) throws IOException {
         lastBytes = Files.size(file);
         lastMillis = Files.getLastModifiedTime(file).toMillis();
     }

@@ -5,50 +5,50 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.flomd.engine.SlewingClock;
 import io.flomd.table.LockLimits;
-import io.flomd.table.TableZone;
+import io.flomd.table.timestamp.TableZone;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Time for which a node goes on without the others, and the leases that are refused. */
+/** Tests how long a node may serve clients without hearing from the cluster, and which lease settings are rejected. */
 class MembershipLeaseTest {
     private static final long LEASE = 5_000;
 
     private long monotonicMicros = 1_000;
-    /** Time that the host has slept, or by which its clock was set. */
+    /** How far the wall clock has jumped, because the host was suspended or the clock was set. */
     private long jumpMicros;
 
     private final MembershipLease lease =
             new MembershipLease(new SlewingClock(() -> monotonicMicros + jumpMicros, () -> monotonicMicros * 1_000));
 
     @Test
-    void itIsOverFourFifthsOfALeaseAfterTheHeartbeatWasSent() {
-        assertThat(lease.isOver()).isTrue();
+    void expiresFourFifthsOfLeaseTimeAfterHeartbeatWasSent() {
+        assertThat(lease.isExpired()).isTrue();
         long sent = lease.beginHeartbeat(LEASE);
         monotonicMicros += 3_999;
         lease.onConfirmed(sent, LEASE);
-        assertThat(lease.isOver()).isFalse();
+        assertThat(lease.isExpired()).isFalse();
         assertThat(lease.isConfirmed()).isTrue();
-        assertThat(lease.leftMicros()).isEqualTo(1);
+        assertThat(lease.remainingMicros()).isEqualTo(1);
         monotonicMicros++;
-        assertThat(lease.isOver()).isTrue();
+        assertThat(lease.isExpired()).isTrue();
         assertThat(lease.isConfirmed()).isFalse();
         monotonicMicros++;
-        assertThat(lease.leftMicros()).isZero();
+        assertThat(lease.remainingMicros()).isZero();
     }
 
     @Test
-    void aConfirmationThatComesLateShortensNothing() {
+    void lateConfirmationOfOlderHeartbeatDoesNotShortenLease() {
         long first = lease.beginHeartbeat(LEASE);
         monotonicMicros += 500;
         lease.onConfirmed(lease.beginHeartbeat(LEASE), LEASE);
         lease.onConfirmed(first, LEASE);
-        assertThat(lease.leftMicros()).isEqualTo(4_000);
+        assertThat(lease.remainingMicros()).isEqualTo(4_000);
         lease.reset();
-        assertThat(lease.isOver()).isTrue();
+        assertThat(lease.isExpired()).isTrue();
     }
 
     @Test
-    void afterASleepItNeedsAHeartbeatThatWasSentSince() {
+    void needsNewHeartbeatAfterHostWasSuspended() {
         for (long jump : new long[] {-LEASE, LEASE, 1_000 * LEASE}) {
             long before = lease.beginHeartbeat(LEASE);
             lease.onConfirmed(before, LEASE);
@@ -57,7 +57,7 @@ class MembershipLeaseTest {
             jumpMicros += jump;
             lease.onConfirmed(onItsWay, LEASE);
             assertThat(lease.isConfirmed()).isFalse();
-            assertThat(lease.isOver()).isFalse();
+            assertThat(lease.isExpired()).isFalse();
             monotonicMicros++;
             lease.onConfirmed(lease.beginHeartbeat(LEASE), LEASE);
             assertThat(lease.isConfirmed()).isTrue();
@@ -66,7 +66,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void aFiftiethOfTheLeaseMayPassUnnoticed() {
+    void toleratesClockJumpOfOneFiftiethOfLeaseTime() {
         lease.onConfirmed(lease.beginHeartbeat(LEASE), LEASE);
         jumpMicros = LEASE / 50;
         assertThat(lease.isConfirmed()).isTrue();
@@ -75,7 +75,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void aLeaseHasRoomForTenRenewalsAndFourElections() {
+    void rejectsLeaseShorterThanTenHeartbeatsOrFourElectionTimeouts() {
         settings("a", Duration.ofMillis(5_000), Duration.ofMillis(500)).checkElectionTimeout(Duration.ofMillis(1_250));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> settings("a", Duration.ofMillis(4_999), Duration.ofMillis(500)))
@@ -87,7 +87,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void theNameOfANodeHasAtMost63Characters() {
+    void rejectsNodeNameLongerThan63Characters() {
         settings("n".repeat(63), Duration.ofMillis(5_000), Duration.ofMillis(500));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> settings("n".repeat(64), Duration.ofMillis(5_000), Duration.ofMillis(500)))

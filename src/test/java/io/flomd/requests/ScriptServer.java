@@ -27,8 +27,8 @@ import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
 import io.flomd.table.SessionId;
 import io.flomd.table.TableLimit;
-import io.flomd.table.TableZone;
 import io.flomd.table.ViewQuery;
+import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.FreePorts;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
@@ -91,7 +91,7 @@ final class ScriptServer implements AutoCloseable, EngineClock {
         http.serve(LockApi.routes(
                 engine,
                 this,
-                new Journal(new EffectRingBuffer(), this, engine::counts, 100, 1),
+                new Journal(new EffectRingBuffer(), this, engine::counts, 100, 1, limit -> {}),
                 revocations,
                 new LockApi.ServiceFacts(
                         "test", 0, Instant.EPOCH, true, null, () -> true, () -> false, reason -> {}, () -> null),

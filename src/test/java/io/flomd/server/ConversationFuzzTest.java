@@ -9,8 +9,8 @@ import io.flomd.table.LockTable;
 import io.flomd.table.SessionId;
 import io.flomd.table.SessionInfo;
 import io.flomd.table.TableLimit;
-import io.flomd.table.TableZone;
 import io.flomd.table.ViewQuery;
+import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.Transcript;
 import io.flomd.wire.MalformedMessageException;
 import io.flomd.wire.MessageReader;
@@ -43,7 +43,7 @@ class ConversationFuzzTest extends FuzzHarness {
                 PlayedConnection.accept(engine, new SessionInfo("tcp", "client:1", null, 0), 64, transport));
         client.onBytes(input);
         transport.run();
-        client.onGone();
+        client.onConnectionClosed();
         transport.run();
         require(broken.isEmpty(), "the engine goes on, and not " + broken);
         require(transport.isFinished, "the connection ends");

@@ -5,7 +5,6 @@ import io.flomd.admin.Claim.SessionClient;
 import io.flomd.engine.LockEngine;
 import io.flomd.journal.Journal;
 import io.flomd.leaseapi.TakeOverAudit;
-import io.flomd.resource.EscapedText;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.AcquireOptions;
 import io.flomd.table.LockEffect;
@@ -15,6 +14,7 @@ import io.flomd.table.LockView;
 import io.flomd.table.SessionId;
 import io.flomd.table.SessionInfo;
 import io.flomd.table.ViewQuery;
+import io.flomd.text.EscapedText;
 import io.flomd.web.HttpEvent;
 import io.flomd.web.credential.Caller;
 import java.time.Duration;
@@ -82,7 +82,7 @@ record AuditLog(
     }
 
     void drained(Caller caller, String reason) {
-        begins(caller, "drains this server", reason);
+        logStart(caller, "drains this server", reason);
         note(HttpEvent.CHANGED_SERVER, "draining", caller.signedReason(reason));
     }
 
@@ -91,7 +91,7 @@ record AuditLog(
     }
 
     /** Logs the start of a change, which may take minutes and may be refused, in words after the operator's name. */
-    void begins(Caller caller, String what, String reason) {
+    void logStart(Caller caller, String what, String reason) {
         LOG.atWarn()
                 .addKeyValue("operator", caller.name())
                 .log("{} at {} {}: {}", caller.name(), caller.address(), what, reason);

@@ -1,0 +1,206 @@
+package io.flomd.raft;
+
+import io.flomd.cluster.ReplicatedStateMachine;
+import io.flomd.engine.FatalErrorHandler;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachineStorage;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.thirdparty.io.grpc.SynchronizationContext;
+import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adapts a {@link ReplicatedStateMachine} to the state machine interface of Ratis. Any failure in this class is a fatal
+ * error, because the state may be inconsistent afterwards.
+ */
+final class RatisStateMachine extends BaseStateMachine {
+    /**
+     * The estimated heap overhead of an entry, in addition to its content. It counts towards the next snapshot, because
+     * Ratis loads the whole log into memory at startup.
+     */
+    private static final int HEAP_BYTES = 512;
+
+    private final ReplicatedStateMachine machine;
+    /**
+     * Delivers leadership changes to the state machine in order and without blocking. Blocking could deadlock: Ratis
+     * reports the loss of leadership while it holds a lock that the state machine needs for its first proposal.
+     */
+    private final SynchronizationContext leadership;
+
+    private final SnapshotManager snapshots;
+    private final FatalErrorHandler fatalErrors;
+    private final Runnable onElected;
+    private final Runnable onClosedByRatis;
+
+    private long entryBytes;
+    private volatile long newestTerm;
+    private volatile boolean isLeading;
+    private volatile boolean isClosing;
+
+    /**
+     * @param onElected called when this node has won an election and may call {@link #lead}
+     * @param onClosedByRatis called once if Ratis closes the log on its own; must not block
+     */
+    RatisStateMachine(
+            ReplicatedStateMachine machine,
+            SnapshotManager snapshots,
+            FatalErrorHandler fatalErrors,
+            Runnable onElected,
+            Runnable onClosedByRatis) {
+        this.machine = machine;
+        this.leadership = new SynchronizationContext(
+                (thread, failure) -> fatalErrors.onFatalError("the change of the leader", failure));
+        this.snapshots = snapshots;
+        this.fatalErrors = fatalErrors;
+        this.onElected = onElected;
+        this.onClosedByRatis = onClosedByRatis;
+    }
+
+    void onClosing() {
+        isClosing = true;
+    }
+
+    @Override
+    public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
+        super.initialize(server, group, storage);
+        snapshots.folder.init(storage);
+        restore();
+        getLifeCycle().transition(LifeCycle.State.STARTING);
+        getLifeCycle().transition(LifeCycle.State.RUNNING);
+    }
+
+    private void restore() throws IOException {
+        TermIndex last = snapshots.restore();
+        if (last != null) {
+            setLastAppliedTermIndex(last);
+        }
+    }
+
+    /**
+     * Called when Ratis has received a complete snapshot from the leader and is about to replace the local ones with
+     * it.
+     */
+    @Override
+    public void pause() {
+        snapshots.prepareReplacement();
+        getLifeCycle().transition(LifeCycle.State.PAUSING);
+        getLifeCycle().transition(LifeCycle.State.PAUSED);
+    }
+
+    @Override
+    public void reinitialize() throws IOException {
+        try {
+            restore();
+        } catch (IOException | RuntimeException e) {
+            fatalErrors.onFatalError("the snapshot of another node", e);
+            throw e;
+        }
+        getLifeCycle().transition(LifeCycle.State.STARTING);
+        getLifeCycle().transition(LifeCycle.State.RUNNING);
+    }
+
+    @Override
+    public StateMachineStorage getStateMachineStorage() {
+        return snapshots.folder;
+    }
+
+    @Override
+    public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+        try {
+            LogEntryProto entry = transaction.getLogEntry();
+            byte[] bytes = entry.getStateMachineLogEntry().getLogData().toByteArray();
+            machine.apply(entry.getTerm(), entry.getIndex(), bytes);
+            entryBytes += bytes.length + HEAP_BYTES;
+            updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+            return CompletableFuture.completedFuture(Message.EMPTY);
+        } catch (Throwable failure) {
+            fatalErrors.onFatalError("the replicated lock table", failure);
+            throw failure;
+        }
+    }
+
+    /** Called by Ratis after every entry, on the thread that applies entries. */
+    @Override
+    public long takeSnapshot() {
+        long bytes = entryBytes;
+        entryBytes = 0;
+        return snapshots.offer(getLastAppliedTermIndex(), bytes);
+    }
+
+    /**
+     * Records the current term. Every leader begins its term with a configuration entry, so this is called for each
+     * term.
+     */
+    @Override
+    public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
+        newestTerm = term;
+    }
+
+    @Override
+    public void notifyLeaderReady() {
+        onElected.run();
+    }
+
+    /** Tells the state machine that this node is the leader, unless it is not or the state machine already knows. */
+    void lead() {
+        synchronized (leadership) {
+            // The node may have lost leadership in the meantime.
+            if (!isLeading && isLeaderReady()) {
+                isLeading = true;
+                report(true);
+            }
+        }
+        leadership.drain();
+    }
+
+    @Override
+    public void notifyNotLeader(Collection<TransactionContext> pending) {
+        synchronized (leadership) {
+            if (isLeading) {
+                isLeading = false;
+                report(false);
+            }
+        }
+        leadership.drain();
+    }
+
+    private void report(boolean isLeader) {
+        long term = newestTerm;
+        leadership.executeLater(() -> machine.onLeader(isLeader, term));
+    }
+
+    private boolean isLeaderReady() {
+        try {
+            return getServer().join().getDivision(getGroupId()).getInfo().isLeaderReady();
+        } catch (IOException e) {
+            // The log is closed.
+            return false;
+        }
+    }
+
+    @Override
+    public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
+        fatalErrors.onFatalError("the log on disk", cause);
+    }
+
+    /**
+     * Reports if Ratis has closed the log on its own, which it does when this node is removed or after repeated
+     * failures.
+     */
+    @Override
+    public void close() {
+        if (!isClosing) {
+            onClosedByRatis.run();
+        }
+    }
+}

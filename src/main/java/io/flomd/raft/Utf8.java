@@ -1,0 +1,16 @@
+package io.flomd.raft;
+
+import java.nio.charset.StandardCharsets;
+
+/** Converts text to and from UTF-8. */
+final class Utf8 {
+    private Utf8() {}
+
+    static byte[] encode(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    static String decode(byte[] bytes) {
+        return new String(bytes, StandardCharsets.UTF_8);
+    }
+}

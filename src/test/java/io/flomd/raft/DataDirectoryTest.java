@@ -1,0 +1,131 @@
+package io.flomd.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.flomd.testing.MostlyWaits;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests how a node opens and checks its data directory. */
+@MostlyWaits
+class DataDirectoryTest {
+    @TempDir
+    private Path root;
+
+    @Test
+    void refusesDirectoryThatIsInUseOrBelongsToAnotherNodeOrProgram() throws IOException {
+        try (TestNodes nodes = new TestNodes(root, 3, null)) {
+            try (DataDirectory open = DataDirectory.open(nodes.settings("n1"))) {
+                open.store(open.record().prepared(new UUID(1, 2), List.of()).member());
+                assertThatThrownBy(() -> DataDirectory.open(nodes.settings("n1")))
+                        .isInstanceOf(StartRefusedException.class)
+                        .hasMessageContaining("another process uses it");
+            }
+            Files.move(root.resolve("n1"), root.resolve("n2"));
+            assertThatThrownBy(() -> DataDirectory.open(nodes.settings("n2")))
+                    .isInstanceOf(StartRefusedException.class)
+                    .hasMessageContaining("it is of the node n1, and this is n2");
+            Files.createDirectories(root.resolve("n3"));
+            Files.writeString(root.resolve("n3").resolve("letter.txt"), "private");
+            assertThatThrownBy(() -> DataDirectory.open(nodes.settings("n3")))
+                    .isInstanceOf(StartRefusedException.class)
+                    .hasMessageContaining("letter.txt");
+        }
+    }
+
+    @Test
+    void aDirectoryKeepsItsMemberIdUntilItIsEmptied() throws IOException {
+        try (TestNodes nodes = new TestNodes(root, 3, null)) {
+            String first = idOf(nodes.settings("n1"));
+            assertThat(first).matches("n1@[0-9a-f]{16}");
+            assertThat(idOf(nodes.settings("n1"))).isEqualTo(first);
+            nodes.emptyDisk("n1");
+            assertThat(idOf(nodes.settings("n1"))).isNotEqualTo(first);
+        }
+    }
+
+    private static String idOf(NodeSettings settings) throws IOException {
+        try (DataDirectory open = DataDirectory.open(settings)) {
+            return open.record().id();
+        }
+    }
+
+    @Test
+    void memberFromEarlierReleaseKeepsItsIdAndFileFormat() throws IOException {
+        UUID cluster = new UUID(1, 2);
+        try (TestNodes nodes = new TestNodes(root, 3, null)) {
+            new LogFolder(root.resolve("n1/raft/" + NodeRecord.logOf(cluster))).create();
+            Path record = Files.writeString(
+                    root.resolve("n1/node"),
+                    "format=2\nnode=n1\nstate=MEMBER\ncluster=" + cluster + "\nmembers=\nremoval=\n");
+
+            assertThat(idOf(nodes.settings("n1"))).isEqualTo("n1");
+            assertThat(record).content().startsWith("format=2\n");
+
+            // Now that the id is stored, editing the node name does not turn a copy into another member.
+            Files.writeString(record, Files.readString(record).replace("node=n1", "node=n2"));
+            nodes.copyDisk("n1", "n2");
+            assertThatThrownBy(() -> idOf(nodes.settings("n2")))
+                    .hasMessageContaining("it is of the node n1, and this is n2")
+                    .hasMessageContaining("To restore a backup, give it to one node only");
+        }
+    }
+
+    @Test
+    void deletesEmptyLogLeftByCrashDuringJoin() throws IOException {
+        try (TestNodes nodes = new TestNodes(root, 3, null)) {
+            idOf(nodes.settings("n1"));
+            Path log = root.resolve("n1/raft/" + new UUID(1, 2));
+            new LogFolder(log).create();
+            idOf(nodes.settings("n1"));
+            assertThat(log).doesNotExist();
+        }
+    }
+
+    @Test
+    void measuresLogSizeWhileFilesAreCreatedAndDeleted() throws Exception {
+        UUID cluster = new UUID(1, 2);
+        try (TestNodes nodes = new TestNodes(root, 1, null);
+                DataDirectory open = DataDirectory.open(nodes.settings("n1"))) {
+            Path files = Files.createDirectories(open.log().resolve(cluster.toString()));
+            AtomicBoolean isOver = new AtomicBoolean();
+            CompletableFuture<Void> changes = CompletableFuture.runAsync(() -> {
+                while (!isOver.get()) {
+                    changeFiles(files);
+                }
+            });
+            try {
+                for (int i = 0; i < 2_000; i++) {
+                    assertThat(DataDirectory.bytes(files.toFile())).isNotNegative();
+                }
+            } finally {
+                isOver.set(true);
+                changes.join();
+            }
+        }
+    }
+
+    private static void changeFiles(Path folder) {
+        try {
+            for (int i = 0; i < 10; i++) {
+                Files.createFile(folder.resolve("log_" + i));
+            }
+            for (int i = 0; i < 10; i++) {
+                Files.delete(folder.resolve("log_" + i));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.flomd.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import io.flomd.testing.MostlyWaits;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.thirdparty.com.google.common.util.concurrent.Uninterruptibles;
+import org.apache.ratis.util.CodeInjectionForTesting;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** Tests that {@link RatisStateMachine} does not deadlock if a node loses leadership during its first proposal. */
+@MostlyWaits
+class RatisStateMachineTest {
+    /** The code injection point at which Ratis has accepted a proposal but not yet acquired its server lock. */
+    private static final String APPEND = "RaftServerImpl.appendTransaction";
+
+    private final Logger ratis = (Logger) LoggerFactory.getLogger("org.apache.ratis.server.RaftServer$Division");
+    private final CountDownLatch isElected = new CountDownLatch(1);
+    private final CountDownLatch losesLeadership = new CountDownLatch(1);
+    private final AtomicReference<Thread> proposing = new AtomicReference<>();
+
+    @TempDir
+    private Path root;
+
+    /**
+     * Pauses Ratis while it steps down. Ratis logs the step-down while it holds its server lock, before it notifies the
+     * state machine.
+     */
+    private final class LeadershipLoss extends UnsynchronizedAppenderBase<ILoggingEvent> {
+        private final String node;
+
+        LeadershipLoss(String node) {
+            this.node = node;
+        }
+
+        @Override
+        protected void append(ILoggingEvent event) {
+            String message = event.getFormattedMessage();
+            boolean isFirst = losesLeadership.getCount() > 0;
+            if (isFirst && message.startsWith(node + "@") && message.contains("LEADER to FOLLOWER")) {
+                losesLeadership.countDown();
+                while (proposing.get().getState() != Thread.State.BLOCKED) {
+                    Thread.onSpinWait();
+                }
+            }
+        }
+    }
+
+    @AfterEach
+    void letGo() {
+        CodeInjectionForTesting.remove(APPEND);
+        ratis.detachAndStopAllAppenders();
+        ratis.setAdditive(true);
+        ratis.setLevel(null);
+    }
+
+    @Test
+    void doesNotDeadlockWhenLeadershipIsLostDuringFirstProposal() throws Exception {
+        try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
+            String first = nodes.leader();
+            String next = nodes.follower();
+            LeadershipLoss loss = new LeadershipLoss(next);
+            loss.start();
+            ratis.setAdditive(false);
+            ratis.setLevel(Level.INFO);
+            ratis.addAppender(loss);
+            CodeInjectionForTesting.put(APPEND, (node, client, arguments) -> {
+                if (Thread.currentThread() == proposing.get()) {
+                    isElected.countDown();
+                    Uninterruptibles.awaitUninterruptibly(losesLeadership);
+                }
+                return true;
+            });
+            CompletableFuture<Throwable> outcome = new CompletableFuture<>();
+            nodes.journal(next).onLeading = () -> {
+                proposing.set(Thread.currentThread());
+                nodes.log(next)
+                        .propose(Utf8.encode("first of its term"))
+                        .whenComplete((done, failure) -> outcome.complete(failure));
+            };
+            nodes.log(first).lead(next);
+            assertThat(isElected.await(1, TimeUnit.MINUTES)).isTrue();
+            nodes.log(next).lead(first);
+            assertThat(outcome.get(1, TimeUnit.MINUTES)).as("what became of it").isNotNull();
+            nodes.commit("more");
+            nodes.await("more", () -> nodes.journal(next).entries().contains("more"));
+            assertThat(nodes.journal(next).leaderships).last().asString().startsWith("false");
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.flomd.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flomd.testing.ChangedSource;
+import io.flomd.testing.ChangedSource.Change;
+import io.flomd.testing.Seeds;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests that the table never forgets work that it defers to later commands. The table is recompiled to process two or
+ * three items per command instead of hundreds, so that nearly every command defers work.
+ */
+class DeferredWorkTest {
+    private static final String LOCK = "src/main/java/io/flomd/table/";
+    private static final String TABLE = LOCK + "LockTable.java";
+    private static final int CLUSTERS = 15;
+
+    private static ChangedSource small;
+
+    @BeforeAll
+    static void compile() {
+        small = new ChangedSource(List.of(
+                Change.value(TABLE, "MAX_DEADLINES_PER_COMMAND", 3),
+                Change.value(TABLE, "MAX_SERVED_PER_COMMAND", 2),
+                Change.value(TABLE, "MAX_LOST_PER_COMMAND", 2),
+                Change.none(LOCK + "ApplyContext.java"),
+                Change.none(LOCK + "SessionCleanup.java"),
+                Change.none(LOCK + "Leases.java"),
+                Change.none(LOCK + "CompoundRequests.java"),
+                Change.none(LOCK + "Resource.java")));
+    }
+
+    @Test
+    void grantableWaiterIsEitherGrantedOrScheduledWhenWorkIsDeferred() throws ReflectiveOperationException {
+        ((Runnable) small.loadClass("io.flomd.table.SlicedTraces")
+                        .getConstructor()
+                        .newInstance())
+                .run();
+    }
+
+    @Test
+    void clusterStaysConsistentWhenWorkIsDeferred() throws ReflectiveOperationException {
+        LongFunction<String> simulation = SeededCluster.WITH_FAULTS.of(small);
+        for (long seed = 0; seed < Seeds.runs(CLUSTERS); seed++) {
+            assertThat(simulation.apply(seed)).as("seed %s", seed).isNull();
+        }
+    }
+}
