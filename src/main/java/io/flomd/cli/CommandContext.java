@@ -11,8 +11,7 @@ import java.util.Map;
  * @param tempDirectory the directory of a local server's default socket
  * @param runDirectory the runtime directory of the systemd service
  * @param systemConfigs the system-wide configuration files, of which the first existing one is read
- * @param ownsProcess whether flom may handle the signals of this process; false if it is embedded in another
- *     program
+ * @param ownsProcess whether flom may handle the signals of this process; false if it is embedded in another program
  */
 record CommandContext(
         Map<String, String> environment,

@@ -265,7 +265,7 @@ final class CommandSettings {
                     "ERROR: TLS check peer id can not be specified without full TLS configuration.",
                     "Configuration is not valid, cannot go on!");
         }
-        }
+    }
 
     private void resolveServer(String defaultSocket, Output output) throws CommandFailure {
         if (socketName == null && unicastAddress == null && multicastAddress == null) {
@@ -281,7 +281,7 @@ final class CommandSettings {
             unicastAddress = alone.host();
             unicastPort = alone.port();
         }
-        }
+    }
 
     private void warnOfIgnoredOptions(Output output) {
         if (lockMode != LockMode.EX && isSupportedByNoName(Options.LOCK_MODE)) {

@@ -34,7 +34,6 @@ final class CommandTrace implements ClientObserver {
     private final boolean progress;
     private final Output output;
     private final @Nullable OutputStream file;
-    
 
     CommandTrace(CommandSettings settings, CommandContext context) {
         String word = context.environment().get("FLOM_TRACE_MASK");
@@ -199,7 +198,7 @@ final class CommandTrace implements ClientObserver {
 
     @Override
     public void onReceived(Object message) {
-        
+
         if (seesMessages()) {
             trace(MESSAGES, "flom_msg_deserialize: deserialized message is |" + message + "|");
         }

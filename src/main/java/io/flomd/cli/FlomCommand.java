@@ -5,7 +5,6 @@ import io.flomd.client.FlomClient;
 import io.flomd.client.FlomException;
 import io.flomd.client.HeldLock;
 import io.flomd.client.MachineId;
-import io.flomd.resource.ResourceType;
 import io.flomd.text.EscapedText;
 import io.flomd.text.TimeWithUnit;
 import java.nio.file.InvalidPathException;
@@ -228,8 +227,10 @@ public final class FlomCommand {
                     .because("name a lock and a command, as in: flom -r /backup -- ./backup. See flom --help");
         }
         printNameHints(settings);
-        UnlockedFallback fallback = settings.withoutServer == WithoutServer.RUN ? new UnlockedFallback(settings, output, trace) : null;
-        try (CancelOnShutdown cancellation = settings.leaseMillis == 0 ? null : CancelOnShutdown.begin(context, launcher);
+        UnlockedFallback fallback =
+                settings.withoutServer == WithoutServer.RUN ? new UnlockedFallback(settings, output, trace) : null;
+        try (CancelOnShutdown cancellation =
+                        settings.leaseMillis == 0 ? null : CancelOnShutdown.begin(context, launcher);
                 FlomClient client = clients(settings).open(programOf(words), fallback == null ? trace : fallback)) {
             LockRequester requester = new LockRequester(client, settings, context, trace);
             HeldLock lock = fallback == null ? requester.acquire() : fallback.acquireIfPossible(requester);

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@code pid PID}: the command has started
  *   <li>{@code signal NAME}: the script received a signal
- *   <li>{@value #SIGNAL_TO_ALL} {@code NAME}: the script's guard, a helper process, received the signal too, so it
- *       was sent to the whole process group or systemd unit
+ *   <li>{@value #SIGNAL_TO_ALL} {@code NAME}: the script's guard, a helper process, received the signal too, so it was
+ *       sent to the whole process group or systemd unit
  *   <li>{@code unable}: the command cannot be executed; sent before {@code pid} or {@code end}
  *   <li>{@code [1] …}: the shell's job status line
  *   <li>{@code end STATUS [BEFORE]}: the command has exited; {@code BEFORE} is the previous status if a signal

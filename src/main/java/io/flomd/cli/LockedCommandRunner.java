@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>This JVM is killed. The launcher script, or else a {@link KillWatcher}, terminates the command.
  * </ul>
  *
- * <p>The command's exit races with the first two. The monitor decides the race: once {@link #hasExited} is set, nothing is
- * terminated, and once a terminator has started, flom reports its own status instead of the command's.
+ * <p>The command's exit races with the first two. The monitor decides the race: once {@link #hasExited} is set, nothing
+ * is terminated, and once a terminator has started, flom reports its own status instead of the command's.
  *
  * <p>Messages about termination are printed on other threads, because stderr may be a full pipe. This class is on the
  * startup path of every run, so it implements {@link Consumer} and extends {@link Thread} instead of using lambdas.
@@ -139,9 +139,9 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
     }
 
     /**
-     * Whether the command counts as failed although it exited before flom could terminate it. This happens if the
-     * lease expires while the process or its host is suspended. {@link HeldLock#isHeld} decides whether the lock is
-     * lost; this method only decides whether that affects the exit status.
+     * Whether the command counts as failed although it exited before flom could terminate it. This happens if the lease
+     * expires while the process or its host is suspended. {@link HeldLock#isHeld} decides whether the lock is lost;
+     * this method only decides whether that affects the exit status.
      */
     private boolean hasFinishedUnprotected() {
         return lock != null && settings.leaseMillis > 0 && settings.terminatesOnLoss() && !lock.isHeld();

@@ -104,8 +104,7 @@ final class OptionValues extends SettingValues {
         for (ExitCase exitCase : settings.statuses.keySet()) {
             String needed = switch (exitCase) {
                 case NO_SERVER -> "";
-                case BUSY, REPLACED ->
-                    settings.action.acquiresLock() ? "" : "a command or --take";
+                case BUSY, REPLACED -> settings.action.acquiresLock() ? "" : "a command or --take";
                 case LOST -> settings.action == Action.RUN ? "" : "a command";
                 case HELD, KEPT, FREE ->
                     settings.action == Action.SHOW && showsOnce ? "" : "--show NAME without --watch";

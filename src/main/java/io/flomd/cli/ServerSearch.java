@@ -66,8 +66,9 @@ final class ServerSearch {
     private void printSearch(FlomException why, int limitMillis) {
         String resource = settings.action.acquiresLock() ? "resource '" + settings.resourceName() + "': " : "";
         String message = EscapedText.of(String.valueOf(why.getMessage()));
-        context.output().err("flom: " + (message.startsWith(resource) ? "" : resource) + message
-                        + "; looking for a server for " + TimeWithUnit.of(limitMillis));
+        context.output()
+                .err("flom: " + (message.startsWith(resource) ? "" : resource) + message + "; looking for a server for "
+                        + TimeWithUnit.of(limitMillis));
     }
 
     /** Retries until the client is connected. Throws the most recent failure if the time runs out. */
@@ -95,7 +96,8 @@ final class ServerSearch {
 
     private int limitMillis() {
         // A server that flom started on a socket is not restarted by anything, so do not wait for it.
-        boolean isOwnServer = settings.socketName != null && settings.daemonLifespanMillis != 0 && !settings.action.acquiresLock();
+        boolean isOwnServer =
+                settings.socketName != null && settings.daemonLifespanMillis != 0 && !settings.action.acquiresLock();
         if (!settings.retriesConnection || isOwnServer) {
             return 0;
         }

@@ -50,7 +50,8 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
      * Matches environment variables that the new server must not inherit. They are meant for other services, such as a
      * Spring application, and would override its configuration or make it notify systemd.
      */
-    private static final Pattern FOREIGN_VARIABLES = Pattern.compile("(FLOM|SPRING|SERVER|MANAGEMENT|LOGGING)_|NOTIFY_SOCKET$");
+    private static final Pattern FOREIGN_VARIABLES =
+            Pattern.compile("(FLOM|SPRING|SERVER|MANAGEMENT|LOGGING)_|NOTIFY_SOCKET$");
 
     private static final int MAX_PORT = 65_535;
     private static final int START_LIMIT_SECONDS = 60;
@@ -199,7 +200,9 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
         words.add(jar.toString());
         words.addAll(arguments());
         ProcessBuilder builder = new ProcessBuilder(words).directory(new File("/"));
-        builder.environment().keySet().removeIf(name -> FOREIGN_VARIABLES.matcher(name).lookingAt());
+        builder.environment()
+                .keySet()
+                .removeIf(name -> FOREIGN_VARIABLES.matcher(name).lookingAt());
         ProcessBuilder.Redirect log = ProcessBuilder.Redirect.DISCARD;
         if (settings.daemonTraceFile != null) {
             File file = Path.of(settings.daemonTraceFile).toFile();

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param server the address of the server, or where to discover it
  * @param tokenWanted whether to request fencing tokens, which only flomd provides
- * @param process the description that flomd shows to other clients, such as {@code anna@web1 backup.sh[4711]}, or
- *     null to send none
+ * @param process the description that flomd shows to other clients, such as {@code anna@web1 backup.sh[4711]}, or null
+ *     to send none
  */
 public record ClientSettings(
         ServerAddress server,

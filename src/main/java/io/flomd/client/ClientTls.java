@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * <p>The server's certificate must be issued by one of the trusted certificate authorities. The two checks of the
  * server's identity are optional.
  *
- * @param files the client's certificate and key, and the trusted authorities. They are read again for each
- *     connection, so they can be rotated without a restart
+ * @param files the client's certificate and key, and the trusted authorities. They are read again for each connection,
+ *     so they can be rotated without a restart
  * @param checkPeerId whether the machine id that the server sends must equal the common name of its certificate
- * @param checkHostName whether the certificate must be valid for the server's host name, or for its address if it
- *     was found by discovery
+ * @param checkHostName whether the certificate must be valid for the server's host name, or for its address if it was
+ *     found by discovery
  */
 public record ClientTls(TlsFiles files, boolean checkPeerId, boolean checkHostName) {
     /** Returns settings that use these files and check neither the machine id nor the host name. */

@@ -31,7 +31,11 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
     private volatile @Nullable HeldLock holder;
 
     ConnectionLockHandle(
-            Connection connection, ConnectionPool pool, LockRequest request, boolean isDedicated, ClientSettings settings) {
+            Connection connection,
+            ConnectionPool pool,
+            LockRequest request,
+            boolean isDedicated,
+            ClientSettings settings) {
         this.connection = connection;
         this.pool = pool;
         this.request = request;

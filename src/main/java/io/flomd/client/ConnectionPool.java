@@ -103,7 +103,10 @@ final class ConnectionPool {
             return true;
         }
         boolean isShort = request.resource().bytesAsText().length() <= MAX_SHARED_NAME_BYTES;
-        return isShort && names.size() < maxLocks && !needsOwnConnection(request) && !overlaps(names, request.resource());
+        return isShort
+                && names.size() < maxLocks
+                && !needsOwnConnection(request)
+                && !overlaps(names, request.resource());
     }
 
     /**
@@ -227,7 +230,8 @@ final class ConnectionPool {
     /** Whether any connection holds or requests this resource, an ancestor of it, or a descendant of it. */
     synchronized boolean holdsOrRequests(ResourceName name) {
         // Skip closed connections, which stay in the map until their listener has run.
-        return resourcesByConnection.entrySet().stream().anyMatch(one -> !one.getKey().isOver() && overlaps(one.getValue(), name));
+        return resourcesByConnection.entrySet().stream()
+                .anyMatch(one -> !one.getKey().isOver() && overlaps(one.getValue(), name));
     }
 
     /** Whether the connection carries more than one lock or request. */

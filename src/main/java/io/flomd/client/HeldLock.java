@@ -247,8 +247,7 @@ public final class HeldLock implements AutoCloseable {
     /**
      * Like {@link #extend}, but waits up to {@link ClientSettings#tryTimeout} for the server's confirmation.
      *
-     * @return true if the extension is confirmed; false if the lock was lost meanwhile, or no server answered in
-     *     time
+     * @return true if the extension is confirmed; false if the lock was lost meanwhile, or no server answered in time
      * @throws FlomException if the server refuses the time, in which case the lock keeps its expiry time
      */
     public boolean tryExtend(Duration time) {
@@ -294,8 +293,8 @@ public final class HeldLock implements AutoCloseable {
      * <p>The call waits up to {@link ClientSettings#tryTimeout} for the server. Without an answer, the lock counts as
      * downgraded.
      *
-     * @throws IllegalArgumentException if the resource has no modes, or the new mode is not weaker than or equal to
-     *     the current one
+     * @throws IllegalArgumentException if the resource has no modes, or the new mode is not weaker than or equal to the
+     *     current one
      * @throws LockLostException if the lock is already lost
      * @throws IllegalStateException if the lock was released
      * @throws FlomException if the server refuses, because a request {@linkplain LockRequest#under under} this lock

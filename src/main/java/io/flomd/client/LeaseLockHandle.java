@@ -223,7 +223,9 @@ final class LeaseLockHandle implements LockHandle {
 
     private LockLoss lossOf(LockAnswer received, LeaseReplyAttributes attributes) {
         String name = received.compound() == null ? null : received.compound().name();
-        return attributes.state().equals("expired") ? holdTimeExpired() : Losses.of(request, server(), attributes, name);
+        return attributes.state().equals("expired")
+                ? holdTimeExpired()
+                : Losses.of(request, server(), attributes, name);
     }
 
     private LockLoss holdTimeExpired() {

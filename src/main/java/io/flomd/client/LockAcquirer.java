@@ -3,7 +3,6 @@ package io.flomd.client;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.flomd.client.Refusals.Scope;
 import io.flomd.wire.FlomMessage;
-import io.flomd.wire.ReturnCode;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Most of the difficulty comes from connections that also hold other locks:
  *
  * <ul>
- *   <li>Closing a connection withdraws its request but also releases its locks. On a shared connection, a request
- *       is therefore withdrawn with an unlock message.
- *   <li>A refusal may apply to this request, to this connection or to the whole server ({@link Refusals.Scope}).
- *       Only the first kind is final. Old servers do not say which it is, so the scope is then inferred.
- *   <li>A server may fail after granting a lock and before answering. The retry then finds the lock held by this
- *       very client, and must wait until the cluster has released it instead of reporting it as busy.
+ *   <li>Closing a connection withdraws its request but also releases its locks. On a shared connection, a request is
+ *       therefore withdrawn with an unlock message.
+ *   <li>A refusal may apply to this request, to this connection or to the whole server ({@link Refusals.Scope}). Only
+ *       the first kind is final. Old servers do not say which it is, so the scope is then inferred.
+ *   <li>A server may fail after granting a lock and before answering. The retry then finds the lock held by this very
+ *       client, and must wait until the cluster has released it instead of reporting it as busy.
  * </ul>
  *
  * <p>Thread-safe. The monitor guards only the sets of pending operations, which {@link #close} aborts.

@@ -277,8 +277,7 @@ public final class LockRequest {
     /**
      * Returns a copy that asks for this element of a set, instead of any free one.
      *
-     * @throws IllegalArgumentException if the resource is not a set that contains the element, or the quantity is
-     *     not 1
+     * @throws IllegalArgumentException if the resource is not a set that contains the element, or the quantity is not 1
      */
     public LockRequest withElement(String element) {
         return with(lock.withElement(element));

@@ -207,8 +207,8 @@ final class RequestFailover {
     /**
      * Returns the pause before retrying a request that is {@linkplain #isBlockedByOwnGrant blocked by its own grant}.
      *
-     * @throws FlomException if the answer timeout has expired. This is not reported as a busy lock, because no
-     *     other client holds it
+     * @throws FlomException if the answer timeout has expired. This is not reported as a busy lock, because no other
+     *     client holds it
      */
     long pauseForOwnGrant(long nowNanos) {
         if (nowNanos - answerDeadlineNanos(nowNanos) >= 0) {

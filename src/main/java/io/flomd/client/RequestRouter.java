@@ -77,8 +77,8 @@ final class RequestRouter {
     /**
      * Acquires the locks of a compound request with one plain request each, if that is safe.
      *
-     * @param unsupported the refusal of a server that does not support compound requests, or null if the request is
-     *     too large
+     * @param unsupported the refusal of a server that does not support compound requests, or null if the request is too
+     *     large
      */
     private HeldLock acquireOneByOne(LockRequest request, Call call, @Nullable LockNotAcquiredException unsupported)
             throws InterruptedException {

@@ -31,8 +31,7 @@ public final class FlomConf {
     /**
      * One key and its value.
      *
-     * @param value the unescaped text without surrounding white space; resource names keep trailing spaces, as in
-     *     FLoM
+     * @param value the unescaped text without surrounding white space; resource names keep trailing spaces, as in FLoM
      * @param line the line number, starting at 1
      */
     public record Entry(String section, String key, String value, int line) {}

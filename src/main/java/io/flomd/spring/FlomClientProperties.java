@@ -16,12 +16,11 @@ import org.springframework.boot.convert.DurationUnit;
  * <p>This record is not annotated with {@code ConfigurationProperties}, because the annotation processor would add its
  * properties to the metadata of the flomd service.
  *
- * @param server Host of the server, or several separated by commas, each with an optional port; or multicast:GROUP,
- *     or the path of a Unix domain socket.
- * @param lease Time for which locks outlive the last heartbeat of this application, so that they survive the
- *     failure of a node. The server's default minimum is 1s.
- * @param tryTimeout Timeout of calls that do not wait for a lock, if no server answers. They then throw an
- *     exception.
+ * @param server Host of the server, or several separated by commas, each with an optional port; or multicast:GROUP, or
+ *     the path of a Unix domain socket.
+ * @param lease Time for which locks outlive the last heartbeat of this application, so that they survive the failure of
+ *     a node. The server's default minimum is 1s.
+ * @param tryTimeout Timeout of calls that do not wait for a lock, if no server answers. They then throw an exception.
  * @param connectTimeout Timeout of a connection attempt to one address of the server.
  * @param answerTimeout Timeout of the first answer to a call that may wait for a lock.
  * @param reconnectTimeout Time for which a call that waits for a lock searches for another server after its own has

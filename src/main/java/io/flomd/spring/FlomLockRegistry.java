@@ -15,8 +15,8 @@ public final class FlomLockRegistry extends KeyLockRegistry<DistributedLock> {
     /**
      * Creates a registry that shares its locks with all registries of the same name.
      *
-     * @param client needs a {@linkplain io.flomd.client.ClientSettings.Builder#lease lease} if locks are to have a
-     *     time to live
+     * @param client needs a {@linkplain io.flomd.client.ClientSettings.Builder#lease lease} if locks are to have a time
+     *     to live
      * @param name the name of the registry, from one to about a hundred characters
      */
     public FlomLockRegistry(FlomClient client, String name) {

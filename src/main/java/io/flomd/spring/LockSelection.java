@@ -216,7 +216,8 @@ final class LockSelection {
      */
     private void keepCoveredNames() throws InterruptedException {
         Duration time = Duration.ofMillis(request.keepMillis());
-        boolean isExact = used.stream().flatMap(lock -> lock.held().parts().stream()).allMatch(this::isRequested);
+        boolean isExact =
+                used.stream().flatMap(lock -> lock.held().parts().stream()).allMatch(this::isRequested);
         SharedLock keeper = isExact ? null : tryAcquireKeeper();
         if (keeper == null) {
             // The server refuses the separate lock if an earlier call already keeps these names. In that case do not
@@ -242,7 +243,8 @@ final class LockSelection {
 
     /** Whether the request asks for exactly this name in this mode. */
     private boolean isRequested(HeldLock held) {
-        return request.parts().stream().anyMatch(part -> part.resource().equals(held.resource()) && part.mode() == held.mode());
+        return request.parts().stream()
+                .anyMatch(part -> part.resource().equals(held.resource()) && part.mode() == held.mode());
     }
 
     /**

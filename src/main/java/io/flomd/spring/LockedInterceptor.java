@@ -70,7 +70,8 @@ final class LockedInterceptor implements MethodInterceptor {
         if (locks == null) {
             return locked.skipped();
         }
-        try (ThreadLocks.Call running = thread.begin(client.client, request, locks, locked.onLost, callerTransactions)) {
+        try (ThreadLocks.Call running =
+                thread.begin(client.client, request, locks, locked.onLost, callerTransactions)) {
             try {
                 return awaitEnd(call.proceed());
             } finally {

@@ -107,8 +107,7 @@ final class LockedMethod {
     /**
      * Parses the template of one lock name.
      *
-     * @param resources receives the name for the sample request, or a placeholder if the name depends on the
-     *     arguments
+     * @param resources receives the name for the sample request, or a placeholder if the name depends on the arguments
      */
     private void addName(String template, List<ResourceName> resources) {
         String text = resolve(template);

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>A <i>call</i> uses the locks that cover its names. {@link LockSelection} finds or acquires them.
- *   <li>A <i>transaction</i> uses the locks of each call whose method has run in it. A transaction that is
- *       suspended while the method runs does not use them.
+ *   <li>A <i>transaction</i> uses the locks of each call whose method has run in it. A transaction that is suspended
+ *       while the method runs does not use them.
  *   <li>A lock is released when the last call and the last transaction that use it have completed. A lost lock is
  *       released with its last call, because none of its transactions can commit.
  *   <li>A transaction commits only while its own locks and those of all running calls are held.
@@ -75,7 +75,8 @@ final class ThreadLocks {
         private final LockRequest request;
         private final long beginNanos = System.nanoTime();
 
-        private Call(FlomClient client, LockRequest request, List<SharedLock> used, List<Transaction> callerTransactions) {
+        private Call(
+                FlomClient client, LockRequest request, List<SharedLock> used, List<Transaction> callerTransactions) {
             this.client = client;
             this.request = request;
             this.used = used;
@@ -117,8 +118,8 @@ final class ThreadLocks {
         /**
          * Completes the call and releases the locks that nothing else uses.
          *
-         * @throws LockLostException if a lock that this call owns was lost. Outer calls report the loss of their
-         *     own locks
+         * @throws LockLostException if a lock that this call owns was lost. Outer calls report the loss of their own
+         *     locks
          */
         @Override
         public void close() {

@@ -93,7 +93,7 @@ class KilledFlomIT {
     }
 
     /** Returns shell code that ignores TERM, writes its process id to the file, and runs forever. */
-    private String deaf(String file) {
+    private String ignoresTerm(String file) {
         return "trap '' TERM; " + runsAs(file);
     }
 
@@ -110,15 +110,15 @@ class KilledFlomIT {
         return List.of(awaitPid("child"), awaitPid("grandchild"), awaitPid("cleared"), awaitPid("orphan"));
     }
 
-    private void assertThatItEnds(List<Long> family) {
+    private void assertTerminated(List<Long> family) {
         await().atMost(LIMIT).until(() -> family.stream().noneMatch(KilledFlomIT::isRunning));
         assertThat(dir.resolve("told")).hasContent("told");
     }
 
     private String family() throws IOException {
         String cleared = script("cleared.sh", runsAs("cleared"));
-        String orphan = script("orphan.sh", deaf("orphan"));
-        String grandchild = script("grandchild.sh", "env -i /bin/sh " + cleared + " &", deaf("grandchild"));
+        String orphan = script("orphan.sh", ignoresTerm("orphan"));
+        String grandchild = script("grandchild.sh", "env -i /bin/sh " + cleared + " &", ignoresTerm("grandchild"));
         return script(
                 "child.sh",
                 "trap 'echo told > " + dir.resolve("told") + "; exit' TERM",
@@ -135,7 +135,7 @@ class KilledFlomIT {
             ProcessHandle watcher = awaitWatcher(flom.process());
             assertThat(family).allMatch(KilledFlomIT::isRunning);
             flom.signal("KILL");
-            assertThatItEnds(family);
+            assertTerminated(family);
             await().atMost(LIMIT).until(() -> !ProcessTree.isRunning(watcher));
         }
     }
@@ -149,7 +149,7 @@ class KilledFlomIT {
         ProcessHandle jvm = jvm(flom);
         if (killsTheScript) {
             flom.destroyForcibly();
-            assertThatItEnds(family);
+            assertTerminated(family);
             await().atMost(LIMIT).until(() -> !ProcessTree.isRunning(jvm));
         } else {
             jvm.destroyForcibly();
@@ -157,7 +157,7 @@ class KilledFlomIT {
             assertThat(run.exitStatus()).isEqualTo(99);
             // The command's shells may print messages about their children before this line.
             assertThat(run.err()).endsWith("flom: the process that held the lock was killed\n");
-            assertThatItEnds(family);
+            assertTerminated(family);
         }
         await().atMost(LIMIT).until(() -> server.view().resources().isEmpty());
     }

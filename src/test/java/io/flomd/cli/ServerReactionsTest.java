@@ -31,16 +31,16 @@ class ServerReactionsTest {
      * The cases in which the original command mistakes a refusal for a grant, with the message that flom prints
      * instead.
      */
-    private static final Map<String, String> MENDED_REFUSALS =
+    private static final Map<String, String> FIXED_REFUSALS =
             Map.of("16/1 then 24/4", "Resource already locked, the lock cannot be obtained\n");
 
-    /** This case depends on timing, so {@link LostLockTest} covers it instead. */
+    /** This case depends on timing, so {@link LockedCommandRunnerTest} covers it instead. */
     private static final String SERVER_CLOSES_WHILE_THE_COMMAND_RUNS = "16/0, server closes while the command runs";
 
-    /** In this case the original command fails but flom retries, so {@link RestartedServerTest} covers it instead. */
+    /** In this case the original command fails but flom retries, so {@link ServerSearchTest} covers it instead. */
     private static final String SERVER_CLOSES_WHILE_THE_COMMAND_WAITS = "16/1 then close";
 
-    private static final Set<String> ELSEWHERE =
+    private static final Set<String> TESTED_ELSEWHERE =
             Set.of(SERVER_CLOSES_WHILE_THE_COMMAND_RUNS, SERVER_CLOSES_WHILE_THE_COMMAND_WAITS);
 
     @TempDir
@@ -53,7 +53,7 @@ class ServerReactionsTest {
             recording = JsonMapper.builder().build().readTree(in);
         }
         return StreamSupport.stream(recording.spliterator(), false)
-                .filter(row -> !ELSEWHERE.contains(row.get("name").asString()))
+                .filter(row -> !TESTED_ELSEWHERE.contains(row.get("name").asString()))
                 .map(row -> DynamicTest.dynamicTest(row.get("name").asString(), () -> check(row)));
     }
 
@@ -68,9 +68,9 @@ class ServerReactionsTest {
             received = List.copyOf(server.received());
         }
         run = run.asTheOriginal();
-        boolean mended = MENDED_REFUSALS.containsKey(name);
-        if (mended) {
-            assertThat(run.err()).isEqualTo(MENDED_REFUSALS.get(name));
+        boolean isFixed = FIXED_REFUSALS.containsKey(name);
+        if (isFixed) {
+            assertThat(run.err()).isEqualTo(FIXED_REFUSALS.get(name));
             assertThat(run.exitStatus()).isEqualTo(98);
             assertThat(ran).doesNotExist();
             return;

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@link FlomClient#acquireAsync}, with and without a lease. */
 @MostlyWaits
-class AsyncLocksTest extends ServedClients {
+class AsyncLocksTest extends ClientFixture {
     private static final LockRequest REQUEST = LockRequest.of("r");
 
     private final FlomClient other = client(false);

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests child locks, which are requested with {@link LockRequest#under}. */
 @MostlyWaits
-class ChildLocksTest extends ServedClients {
+class ChildLocksTest extends ClientFixture {
     private static final LockRequest PROD = LockRequest.ofText("/prod");
     private static final LockRequest DB = LockRequest.ofText("/prod/db");
 

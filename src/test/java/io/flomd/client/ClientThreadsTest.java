@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the client's background threads, including its recovery after a thread could not be created. */
 @MostlyWaits
-class ClientThreadsTest extends ServedClients {
+class ClientThreadsTest extends ClientFixture {
     /** A thread from which creating another thread fails, as it does at the operating system's limit. */
     private static final class LimitedThread extends Thread {
         LimitedThread(ThreadGroup group, Runnable work) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests deadlock detection between the threads of one client, and between nested commands. */
 @MostlyWaits
 @Timeout(120)
-class DeadlockTest extends ServedClients {
+class DeadlockTest extends ClientFixture {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void refusesLastRequestOfDeadlockCycle(boolean hasLease) throws Exception {

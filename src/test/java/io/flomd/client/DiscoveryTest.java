@@ -1,14 +1,18 @@
 package io.flomd.client;
 
 import static io.flomd.testing.ScriptedServer.HEADER;
+import static io.flomd.testing.ScriptedServer.first;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flomd.client.Discovery.Found;
 import io.flomd.server.TestServer;
 import io.flomd.testing.ScriptedResponder;
-import java.net.Inet6Address;
+import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.MulticastSocket;
 import java.net.NetworkInterface;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -159,20 +163,21 @@ class DiscoveryTest {
                 .hasMessageContaining("nosuch0");
     }
 
-    @Test
-    void aLinkLocalAddressGetsTheScopeOfTheInterface() throws Exception {
-        NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
-        InetAddress address = HostResolver.resolve("fe80::1", 1, loopback)[0].getAddress();
-        assertThat(((Inet6Address) address).getScopeId()).isEqualTo(loopback.getIndex());
-        assertThat(HostResolver.resolve("127.0.0.1", 1, loopback)[0].getAddress())
-                .isEqualTo(InetAddress.getByName("127.0.0.1"));
-    }
-
     @ParameterizedTest
     @ValueSource(ints = {0, 256})
     void rejectsTtlOutside1To255(int ttl) {
         assertThatThrownBy(() -> new DiscoverySettings(1, Duration.ofMillis(1), ttl))
                 .hasMessageContaining("1 and 255");
         assertThat(new DiscoverySettings(1, Duration.ofMillis(1), 255).ttl()).isEqualTo(255);
+    }
+
+    @Test
+    void doesNotShareItsUdpPort() throws IOException {
+        try (MulticastSocket socket = Discovery.unsharedSocket();
+                DatagramSocket other = new DatagramSocket(null)) {
+            other.setReuseAddress(true);
+            assertThatThrownBy(() -> other.bind(new InetSocketAddress(socket.getLocalPort())))
+                    .isInstanceOf(IOException.class);
+        }
     }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that applications can construct the client's exceptions in their own tests. */
-class ExceptionsTest extends ServedClients {
+class ExceptionsTest extends ClientFixture {
     @ParameterizedTest
     @ValueSource(
             classes = {

@@ -166,46 +166,6 @@ class FlomClientTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "4, BUSY, LOCK_BUSY",
-        "5, CANNOT_WAIT, LOCK_CANT_WAIT",
-        "6, IMPOSSIBLE, LOCK_IMPOSSIBLE",
-        "-14, INVALID_NAME, INVALID_RESOURCE_NAME"
-    })
-    void mapsReturnCodeToRefusalReason(int rc, LockNotAcquiredException.Reason reason, ReturnCode code) {
-        try (ScriptedServer server = new ScriptedServer(first(rc));
-                FlomClient client = client(server)) {
-            assertThatThrownBy(() -> client.acquire(REQUEST))
-                    .asInstanceOf(type(LockNotAcquiredException.class))
-                    .satisfies(e -> {
-                        assertThat(e.reason()).isEqualTo(reason);
-                        assertThat(e.code()).isEqualTo(code);
-                        assertThat(e.resource()).isEqualTo("r");
-                    });
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "24, 4, BUSY, LOCK_BUSY",
-        "24, 6, IMPOSSIBLE, LOCK_IMPOSSIBLE",
-        "32, 6, IMPOSSIBLE, LOCK_CANT_LOCK",
-        "32, 1, OTHER, LOCK_CANT_LOCK",
-        "24, 9, OTHER, LOCK_CANT_LOCK"
-    })
-    void treatsRefusalAfterWaitAsFailure(int step, int rc, LockNotAcquiredException.Reason reason, ReturnCode code) {
-        try (ScriptedServer server = new ScriptedServer(first(2), later(step, rc));
-                FlomClient client = client(server)) {
-            assertThatThrownBy(() -> client.acquire(REQUEST))
-                    .asInstanceOf(type(LockNotAcquiredException.class))
-                    .satisfies(e -> {
-                        assertThat(e.reason()).isEqualTo(reason);
-                        assertThat(e.code()).isEqualTo(code);
-                    });
-        }
-    }
-
     @Test
     void tryAcquireReturnsEmptyForBusyLockButThrowsForImpossibleOne() throws InterruptedException {
         try (ScriptedServer busy = new ScriptedServer(first(4));
@@ -404,53 +364,6 @@ class FlomClientTest {
             assertThatThrownBy(() -> badHost.acquire(REQUEST))
                     .asInstanceOf(type(FlomException.class))
                     .satisfies(e -> assertThat(e.code()).isEqualTo(ReturnCode.GETADDRINFO_ERROR));
-        }
-    }
-
-    @Test
-    void appliesKeepaliveSettingsToSocket() throws Exception {
-        try (ScriptedServer server = new ScriptedServer(first(0))) {
-            TcpTransport transport = TcpTransport.connect(
-                    new java.net.InetSocketAddress("127.0.0.1", server.port()),
-                    Duration.ofSeconds(1),
-                    new Keepalive(33, 4, 5),
-                    new ConnectAttempt());
-            assertThat(transport.socket().getOption(java.net.StandardSocketOptions.SO_KEEPALIVE))
-                    .isTrue();
-            assertThat(transport.socket().getOption(jdk.net.ExtendedSocketOptions.TCP_KEEPIDLE))
-                    .isEqualTo(33);
-            assertThat(transport.socket().getOption(jdk.net.ExtendedSocketOptions.TCP_KEEPINTERVAL))
-                    .isEqualTo(4);
-            assertThat(transport.socket().getOption(jdk.net.ExtendedSocketOptions.TCP_KEEPCOUNT))
-                    .isEqualTo(5);
-            assertThat(transport.socket().getTcpNoDelay()).isTrue();
-            transport.close();
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "32767, 32767, 127, 32767, 32767, 127",
-        "32768, 4, 5, 32767, 4, 5",
-        "3, 32768, 5, 3, 32767, 5",
-        "3, 4, 128, 3, 4, 127",
-        "2147483647, 2147483647, 2147483647, 32767, 32767, 127"
-    })
-    void capsKeepaliveSettingsAtLinuxLimits(
-            int time, int interval, int probes, int systemTime, int systemInterval, int systemProbes) throws Exception {
-        try (ScriptedServer server = new ScriptedServer(first(0))) {
-            TcpTransport transport = TcpTransport.connect(
-                    new java.net.InetSocketAddress("127.0.0.1", server.port()),
-                    Duration.ofSeconds(30),
-                    new Keepalive(time, interval, probes),
-                    new ConnectAttempt());
-            assertThat(transport.socket().getOption(jdk.net.ExtendedSocketOptions.TCP_KEEPIDLE))
-                    .isEqualTo(systemTime);
-            assertThat(transport.socket().getOption(jdk.net.ExtendedSocketOptions.TCP_KEEPINTERVAL))
-                    .isEqualTo(systemInterval);
-            assertThat(transport.socket().getOption(jdk.net.ExtendedSocketOptions.TCP_KEEPCOUNT))
-                    .isEqualTo(systemProbes);
-            transport.close();
         }
     }
 

@@ -234,20 +234,6 @@ class RequestFailoverTest {
     }
 
     @Test
-    void requiresPositiveNodeTimeoutAndAllowsZeroReconnectTimeout() {
-        ClientSettings.Builder settings = ClientSettings.builder(new ServerAddress.Tcp("x", 1));
-        assertThat(settings.build().nodeTimeout()).isEqualTo(Duration.ofSeconds(3));
-        assertThat(settings.build().reconnectTimeout()).isEqualTo(Duration.ofMinutes(2));
-        settings.nodeTimeout(Duration.ofNanos(1))
-                .reconnectTimeout(Duration.ZERO)
-                .build();
-        assertThatThrownBy(settings.nodeTimeout(Duration.ZERO)::build).hasMessageContaining("not positive");
-        settings.nodeTimeout(Duration.ofNanos(1));
-        assertThatThrownBy(settings.reconnectTimeout(Duration.ofNanos(-1))::build)
-                .hasMessageContaining("is negative");
-    }
-
-    @Test
     void doublingHugeTimeoutsDoesNotOverflow() {
         Duration endless = Duration.ofSeconds(Long.MAX_VALUE);
         RequestFailover failover = new RequestFailover(
@@ -263,20 +249,5 @@ class RequestFailoverTest {
             failover.onNoAnswer("a", 2, BEGIN);
             failover.onNoAnswer("b", 2, BEGIN);
         }
-    }
-
-    @Test
-    void forgetsOldestUnresponsiveServerAtLimit() {
-        UnresponsiveServers silent = new UnresponsiveServers(ClientObserver.NONE);
-        for (int i = 0; i < UnresponsiveServers.MAX; i++) {
-            silent.add("s" + i);
-        }
-        assertThat(silent.all()).hasSize(UnresponsiveServers.MAX).contains("s0");
-        silent.add("s0");
-        silent.add("one more");
-        assertThat(silent.all())
-                .hasSize(UnresponsiveServers.MAX)
-                .contains("one more")
-                .doesNotContain("s0");
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the options of a request take effect at the server, with and without a lease. */
 @MostlyWaits
-class RequestOptionsTest extends ServedClients {
+class RequestOptionsTest extends ClientFixture {
     private static final LockRequest DEPLOY = LockRequest.ofText("deploy");
 
     private CompletableFuture<HeldLock> queue(FlomClient client, LockRequest request, int waiting) {

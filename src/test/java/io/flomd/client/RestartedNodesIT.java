@@ -3,7 +3,7 @@ package io.flomd.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.flomd.cli.RestlessCommands;
+import io.flomd.cli.CommandWorkload;
 import io.flomd.network.LoopbackNodes;
 import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
@@ -56,18 +56,18 @@ class RestartedNodesIT {
     private Path root;
 
     private LoopbackNodes nodes;
-    private RestlessUsers users;
-    private RestlessCommands commands;
+    private LockWorkload users;
+    private CommandWorkload commands;
 
     @BeforeEach
     void start() throws IOException {
         SystemRequirements.requirePrograms("ss", "timeout");
         nodes = new LoopbackNodes(root);
-        users = new RestlessUsers(
+        users = new LockWorkload(
                 i -> ServerAddress.tcp(nodes.addresses(i % LoopbackNodes.COUNT), ServerAddress.DEFAULT_PORT),
                 USERS,
                 SEED);
-        commands = new RestlessCommands(root, i -> nodes.addresses(i % LoopbackNodes.COUNT), COMMANDS);
+        commands = new CommandWorkload(root, i -> nodes.addresses(i % LoopbackNodes.COUNT), COMMANDS);
         awaitGrants();
     }
 

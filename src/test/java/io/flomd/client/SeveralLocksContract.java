@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The behaviour that requests for several locks must have, whether the server grants them at once or the client
  * acquires them one at a time.
  */
-abstract class SeveralLocksContract extends ServedClients {
+abstract class SeveralLocksContract extends ClientFixture {
     static final LockRequest A = LockRequest.ofText("a");
     static final LockRequest B = LockRequest.ofText("b");
 

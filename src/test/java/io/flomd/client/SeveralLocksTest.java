@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.resource.LockMode;
 import io.flomd.server.TestServer;
+import io.flomd.table.Compound;
 import io.flomd.testing.MostlyWaits;
 import java.time.Duration;
 import java.util.List;
@@ -153,5 +154,53 @@ class SeveralLocksTest extends SeveralLocksContract {
         assertThatThrownBy(request::run)
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(why);
+    }
+
+    @Test
+    void clientAndLockTableAgreeOnMaximumNumberOfLocks() {
+        assertThat(SeveralLocks.MAX_PARTS).isEqualTo(Compound.MAX_PARTS);
+    }
+
+    @Test
+    void downgradingOnePartLeavesOtherPartExclusive() throws Exception {
+        HeldLock both = client(true).acquire(A.and(B));
+        both.parts().get(0).downgrade(LockMode.PR);
+        FlomClient reader = client(false);
+        assertThat(reader.tryAcquire(A.withMode(LockMode.PR).notWaiting())).isPresent();
+        assertThat(reader.tryAcquire(B.withMode(LockMode.PR).notWaiting())).isEmpty();
+    }
+
+    @Test
+    void holdTimesSetThroughOnePartApplyToAllLocks() throws Exception {
+        FlomClient client = client(true);
+        HeldLock both = client.acquire(A.and(B).holdFor(Duration.ofMinutes(1)));
+        HeldLock first = both.parts().get(0);
+        assertThat(first.tryExtend(Duration.ofMinutes(2))).isTrue();
+        first.keepFor(Duration.ofHours(1));
+        both.release();
+        client.close();
+        assertThat(client(false).tryAcquire(B.notWaiting())).isEmpty();
+    }
+
+    @Test
+    void downgradeAndKeepForApplyToEachLockOfOversizedRequest() throws Exception {
+        LockRequest many = A;
+        for (int i = 0; i < SeveralLocks.MAX_PARTS; i++) {
+            many = many.and(LockRequest.ofText("/many/" + i));
+        }
+        FlomClient client = client(true);
+        HeldLock all = client.acquire(many);
+        all.downgrade(LockMode.PR);
+        assertThat(all.parts()).extracting(HeldLock::mode).containsOnly(LockMode.PR);
+        client(false).acquire(A.withMode(LockMode.PR).notWaiting()).release();
+        assertThatThrownBy(() -> all.extend(LIMIT)).isInstanceOf(IllegalStateException.class);
+        all.keepFor(Duration.ofHours(1));
+        all.release();
+        client.close();
+        for (LockRequest part : many.parts()) {
+            assertThat(client(false).tryAcquire(part.notWaiting()))
+                    .as("%s", part)
+                    .isEmpty();
+        }
     }
 }

@@ -115,7 +115,7 @@ class TextNameTest {
     void mapsDistinctTextsToDistinctLocks() {
         Seeds.checkEach(3, random -> {
             Map<ResourceName, String> texts = new HashMap<>();
-            for (String text : NamedThings.texts(random, TEXTS)) {
+            for (String text : RandomLockNames.texts(random, TEXTS)) {
                 ResourceName name = TextName.of(text);
                 assertThat(ResourceName.ofBytes(name.toBytes())).isEqualTo(name);
                 assertThat(name.type()).isIn(ResourceType.SIMPLE, ResourceType.HIERARCHICAL);

@@ -458,4 +458,22 @@ class AutoConfigurationTest {
                         "flom.client.hold [keyValue(kind=method),keyValue(mode=EX),keyValue(outcome=released)]"
                                 + resource);
     }
+
+    @Test
+    void electsLeaderWhenRoleIsSet() {
+        try (TestServer server = new TestServer(Instance.LEASES)) {
+            runner.withPropertyValues(
+                            "flom.client.server=127.0.0.1:" + server.address().getPort(),
+                            "flom.client.leader.role=reports")
+                    .run(context -> {
+                        LockRegistryLeaderInitiator initiator = context.getBean(LockRegistryLeaderInitiator.class);
+                        await().atMost(Instance.LIMIT)
+                                .until(() -> initiator.getContext().isLeader());
+                        assertThat(context.getBean(FlomLockRegistry.class)
+                                        .obtain("reports")
+                                        .tryLock())
+                                .isFalse();
+                    });
+        }
+    }
 }

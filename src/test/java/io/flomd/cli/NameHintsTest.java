@@ -1,0 +1,162 @@
+package io.flomd.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flomd.resource.ResourceName;
+import io.flomd.resource.UserInputName;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests how flom interprets resource names, and its hints about them. */
+class NameHintsTest {
+    @TempDir
+    Path home;
+
+    @ParameterizedTest
+    @CsvSource({
+        "my-job, /my-job",
+        "my_job, /my_job",
+        "2nd, /2nd",
+        "prod/db, /prod%2Fdb",
+        "t\u00e4glich, /t\u00e4glich",
+        "my-job.sh, /my-job.sh",
+        "a b, /a b",
+        "foo!, /foo!",
+        "_resource, /_resource",
+        "backup, backup",
+        "/backup.sh, /backup.sh",
+        "/data/7, /data/7",
+        "red.green.blue, red.green.blue",
+        "licences[5], licences[5]",
+        "_s_invoice[1], _s_invoice[1]",
+        "_t_%H:%M[1], _t_%H:%M[1]",
+    })
+    void usesFlomGrammarAndOtherwiseTreatsNameAsSingleLock(String typed, String name) {
+        assertThat(UserInputName.mistake(typed)).isNull();
+        assertThat(UserInputName.of(typed)).isEqualTo(ResourceName.of(name));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "my-units[x] | 'my-units[x]' is not a resource with units, which has | one lock of this name is '/my-units[x]'",
+                "a/b[] | 'a/b[]' is not a resource with units, which has | one lock of this name is '/a%2Fb[]'",
+                "x[4294967297] | 'x[4294967297]' is not a resource with units | one lock of this name is '/x[4294967297]'",
+                "_s_invoice | '_s_invoice' is not a sequence, which has | : _s_invoice[1]; one lock of this name is '/_s_invoice'",
+                "_t_%Y-%m[1] | '_t_%Y-%m[1]' is not a timestamp, which has | one lock of this name is '/_t_%25Y-%25m[1]'",
+                "/data/ | '/data/' is not a path: | each slash needs a name behind it: write '/data'",
+                "//data//7 | '//data//7' is not a path: | write '/data/7'",
+                "/ | '/' is not a path: | write '/backup'",
+                "/a\\b | '/a\\\\b' is not a path: | it must not have a backslash, a line break or a zero byte",
+                "\" backup \" | ' backup ' begins or ends with a blank | write 'backup'",
+                "'backup' | ''backup'' has quotes around it | leave them out",
+                "\u201cbackup\u201d | '\u201cbackup\u201d' has quotes around it | leave them out",
+                "\u201ebackup\u201c | '\u201ebackup\u201c' has quotes around it | leave them out",
+                "\"\" | the name is empty | as in -r /backup",
+                "-- | '--' looks like an option, and no name stands before it | one lock of this name is '/--'",
+                "-o | '-o' looks like an option | one lock of this name is '/-o'",
+                "_RESOURCE | '_RESOURCE' is what commands without a name lock | leave it out",
+            })
+    void explainsInvalidNameAndSuggestsCorrection(String typed, String beginning, String end) {
+        assertThat(CommandSettings.mistakeIn(typed)).startsWith(beginning).endsWith(end);
+    }
+
+    @Test
+    void warnsAboutInvisibleCharacters() {
+        assertThat(errOf("/backup\r"))
+                .startsWith(
+                        "Warning: the name is '/backup\\r', with blanks at its end, which make another name of it\n");
+        assertThat(errOf("/gro\u0308\u00dfe"))
+                .startsWith("Warning: ")
+                .contains("with accents apart from their letters");
+        assertThat(errOf("/gr\u00f6\u00dfe")).doesNotContain("Warning");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-r --, --", "-r -o0, -o0", "--resource-name -d0, -d0"})
+    void rejectsOptionInPlaceOfName(String options, String refused) {
+        List<String> args = new ArrayList<>(List.of(options.split(" ")));
+        args.addAll(List.of("echo", "ran"));
+        CommandRun run = CommandRun.of(args.toArray(new String[0]));
+        assertThat(run.exitStatus()).isEqualTo(99);
+        assertThat(run.out()).isEqualTo("ERROR: '" + refused + "' is not a valid name for a resource\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "backup.lock",
+                "a.b",
+                "db1.example.com",
+                "nightly.job.sh",
+                "com.example.ReportJob",
+                "IO.flomd.Server",
+                "a.b.SH",
+            })
+    void warnsWhenFileOrHostNameIsParsedAsSet(String set) {
+        int elements = set.split("\\.").length;
+        assertThat(SetHint.of(set))
+                .isEqualTo("flom: '" + set + "' is a set of " + elements + " elements: " + elements
+                        + " commands run at once, each with an element as last argument; -r /" + set
+                        + " is one lock (--name-hint=no hides this line)");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "emulator-5554.emulator-5556, emulator5554.emulator5556",
+        "pixel_6.pixel_7.pixel_7a, pixel6.pixel7.pixel7a"
+    })
+    void warnsWhenSetLikeNameIsParsedAsSingleLock(String name, String set) {
+        assertThat(SetHint.of(name))
+                .isEqualTo("flom: '" + name
+                        + "' is one lock, because elements of a set have only letters and digits; -r " + set
+                        + " is a set, of which each command gets an element (--name-hint=no hides this line)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "red.green.blue",
+                "backup",
+                "/backup.lock",
+                "x[2]",
+                "_t_a.sh[1]",
+                "my-job.sh",
+                "db-1.example.com",
+                "192.0.2.1",
+                "/emulator-5554.emulator-5556"
+            })
+    void givesNoHintForUnambiguousNames(String name) {
+        assertThat(SetHint.of(name)).isNull();
+    }
+
+    @Test
+    void nameHintSettingSuppressesHint() throws IOException {
+        String hint = SetHint.of("backup.lock") + "\n";
+        assertThat(errOf("backup.lock")).startsWith(hint);
+        assertThat(errOf("backup.lock", "--name-hint=no")).doesNotContain("set of");
+        Files.writeString(home.resolve(".flom"), "[Resource]\nNameHint=no\n");
+        assertThat(errOf("backup.lock")).doesNotContain("set of");
+        assertThat(errOf("backup.lock", "--name-hint=yes")).startsWith(hint);
+    }
+
+    /** Runs flom with this name and no server, and returns its stderr. */
+    private String errOf(String name, String... options) {
+        List<String> args = new ArrayList<>(List.of(options));
+        args.addAll(List.of("-r", name, "-s", home.resolve("none").toString(), "-d", "0", "--", "true"));
+        CommandRun run = CommandRun.in(home, Map.of(), args.toArray(new String[0]));
+        assertThat(run.out()).isEmpty();
+        return run.err();
+    }
+}

@@ -1,0 +1,84 @@
+package io.flomd.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.flomd.testing.MostlyWaits;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests what a {@link HeldLock} reports when it is lost, and which of its methods need a lease. */
+@MostlyWaits
+class HeldLockTest extends ClientFixture {
+    private static final LockRequest JOB = LockRequest.ofText("/job");
+
+    private final FlomClient client = client(false);
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void revokedHolderReceivesOperatorsReason(boolean hasLease) throws Exception {
+        HeldLock lock = client(hasLease).acquire(JOB);
+
+        revoke(JOB);
+
+        await().atMost(LIMIT).until(() -> lock.loss() != null);
+        assertThatThrownBy(lock::release)
+                .hasMessageContaining("an operator took")
+                .hasMessageEndingWith(": a test says so");
+    }
+
+    /** The test holds the monitor of the first lock, so that reporting the loss must not depend on it. */
+    @Test
+    void lossIsAvailableAsSoonAsIsHeldReturnsFalse() throws InterruptedException {
+        HeldLock first = client.acquire(LockRequest.of("r"));
+        HeldLock single = client.acquire(LockRequest.of("s"));
+        HeldLock several = client.acquire(LockRequest.of("t").and(LockRequest.of("u")));
+        synchronized (first) {
+            server.close();
+            for (HeldLock lock : List.of(single, several)) {
+                await().pollInSameThread().until(() -> !lock.isHeld());
+                assertThat(lock.loss()).isNotNull();
+            }
+        }
+        assertThat(several.loss().detail()).endsWith("closed the connection");
+    }
+
+    @Test
+    void closeNotifiesHoldersBeforeReleasingTheirLocks() throws Exception {
+        List<LockLoss> losses = new CopyOnWriteArrayList<>();
+        HeldLock lock = client.acquire(LockRequest.of("r"));
+        HeldLock released = client.acquire(LockRequest.of("s"));
+        lock.onLost(loss -> {
+            // No other client has the lock before its holder is notified.
+            assertThat(holders()).isPositive();
+            losses.add(loss);
+        });
+        lock.onLost(loss -> {
+            throw new IllegalStateException("a listener that fails");
+        });
+        released.onLost(losses::add);
+        released.release();
+        client.lock("view").lock();
+        assertThatThrownBy(client::close).hasMessage("a listener that fails");
+        client.close();
+        assertThat(losses).extracting(LockLoss::kind).containsExactly(LockLoss.Kind.CLOSED_BY_CLIENT);
+        assertThat(lock.loss()).isEqualTo(losses.get(0));
+        assertThatThrownBy(lock::close).isInstanceOf(LockLostException.class).hasMessageContaining("closed");
+        assertThatThrownBy(client.lock("view")::unlock).isInstanceOf(LockLostException.class);
+        released.release();
+        await().until(() -> holders() == 0);
+    }
+
+    @Test
+    void extendNeedsLease() throws Exception {
+        HeldLock lock = client.acquire(JOB);
+        assertThatThrownBy(() -> lock.extend(LIMIT))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("needs a client with a lease");
+        assertThat(lock.isHeld()).isTrue();
+    }
+}

@@ -1,0 +1,398 @@
+package io.flomd.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.awaitility.Awaitility.await;
+
+import io.flomd.access.AccessRules;
+import io.flomd.client.DeadlockException;
+import io.flomd.client.HeldLock;
+import io.flomd.client.LockLostException;
+import io.flomd.client.LockNotAcquiredException;
+import io.flomd.client.LockRequest;
+import io.flomd.resource.LockMode;
+import io.flomd.server.TestServer;
+import io.flomd.table.LeaseCommand;
+import io.flomd.table.LockTable;
+import io.flomd.table.LockView;
+import io.flomd.testing.MostlyWaits;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
+import org.h2.jdbcx.JdbcConnectionPool;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Tests the rules of {@link ThreadLocks} and {@link LockSelection} by example, with a real database. */
+@MostlyWaits
+class ThreadLocksTest {
+    private final JdbcConnectionPool pool = JdbcConnectionPool.create("jdbc:h2:mem:" + UUID.randomUUID(), "", "");
+    private final JdbcTemplate database = new JdbcTemplate(pool);
+    private final DataSourceTransactionManager manager = new DataSourceTransactionManager(pool);
+    private ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(AopAutoConfiguration.class))
+            .withConfiguration(Starter.configurations())
+            .withUserConfiguration(Transactions.class)
+            .withBean("first", PlatformTransactionManager.class, () -> manager, bean -> bean.setPrimary(true))
+            .withBean(Shop.class);
+    private int tableLevel = LockTable.NEWEST_LEVEL;
+    private TestServer server;
+    private Instance other;
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableTransactionManagement
+    static class Transactions {}
+
+    interface Work {
+        void run() throws Exception;
+    }
+
+    interface Example {
+        void run(Shop shop) throws Exception;
+    }
+
+    static class Shop {
+        @Locked(value = "/stock", onLost = Locked.OnLost.REPORT)
+        public void take(Work work) throws Exception {
+            work.run();
+        }
+
+        @Locked("/stock")
+        @Transactional
+        public void takeInterruptibly(Work work) throws Exception {
+            work.run();
+        }
+
+        @Locked(value = "/stock", mode = LockMode.PR)
+        public void count() {}
+
+        @Locked(value = "/stock", onBusy = Locked.OnBusy.SKIP)
+        public void takeOrSkip() {}
+
+        @Locked("/orders/#{#id}")
+        public void order(int id) {}
+
+        @Locked("/orders/#{#id}")
+        public void withOrder(int id, Work work) throws Exception {
+            work.run();
+        }
+
+        @Locked(value = "/stock", mode = LockMode.PR, keepFor = "1h")
+        public void countOnce(Work work) throws Exception {
+            work.run();
+        }
+
+        @Locked("/orders")
+        public void allOrders(Work work) throws Exception {
+            work.run();
+        }
+
+        @Locked(value = "/accounts/#{#from}", and = "/accounts/#{#to}")
+        public void transfer(int from, int to) {}
+
+        @Locked("/items")
+        @Transactional(propagation = Propagation.REQUIRES_NEW)
+        public void item() {}
+
+        @Locked(value = "/orders/mail", onBusy = Locked.OnBusy.SKIP, keepFor = "1h")
+        public Optional<String> mail() {
+            return Optional.of("sent");
+        }
+
+        @Locked("/orders/mail")
+        public void editMail() {}
+
+        @Locked(value = "/limited", keepFor = "300ms", waitFor = "1m")
+        public void limited() {}
+
+        @Locked(value = "/held", holdFor = "1m")
+        public void brief() {}
+
+        @Locked(value = "/held", holdFor = "1h")
+        public void lengthy() {}
+    }
+
+    @AfterEach
+    void stop() {
+        other.close();
+        server.close();
+        pool.dispose();
+    }
+
+    private void run(Example example) {
+        server = new TestServer(tableLevel, Instance.LEASES, AccessRules.of(List.of()), (command, effects) -> {});
+        other = new Instance(server.address().getPort(), Duration.ofSeconds(30));
+        database.execute("create table writes(id int)");
+        runner.withPropertyValues(
+                        "flom.client.server=127.0.0.1:" + server.address().getPort())
+                .run(context -> example.run(context.getBean(Shop.class)));
+    }
+
+    /** Runs the work in a new transaction, which commits after a checked exception, as with the annotation. */
+    private static void inTransaction(PlatformTransactionManager manager, Work work) {
+        TransactionTemplate template = new TransactionTemplate(manager);
+        template.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+        template.executeWithoutResult(status -> {
+            try {
+                work.run();
+            } catch (RuntimeException e) {
+                throw e;
+            } catch (Exception e) {
+                assertThat(e).isInstanceOf(InterruptedException.class);
+            }
+        });
+    }
+
+    private void write() {
+        database.update("insert into writes values (1)");
+    }
+
+    private void lose() {
+        Instance.revokeAll(server);
+        await().pollInSameThread().atMost(Instance.LIMIT).until(() -> !LockedScope.isHeld());
+    }
+
+    private boolean isFree(String name) {
+        Optional<HeldLock> lock =
+                other.client.tryAcquireUninterruptibly(LockRequest.of(name).notWaiting());
+        lock.ifPresent(HeldLock::release);
+        return lock.isPresent();
+    }
+
+    private void awaitFree(String name) {
+        await().atMost(Instance.LIMIT).until(() -> isFree(name));
+    }
+
+    private void assertRolledBack(Work work) {
+        assertThatExceptionOfType(LockLostException.class).isThrownBy(() -> inTransaction(manager, work));
+        assertThat(database.queryForList("select id from writes")).isEmpty();
+    }
+
+    @Test
+    void rollsBackEvenWhenCallerCatchesLockLoss() {
+        run(shop -> assertRolledBack(() -> assertThatExceptionOfType(LockLostException.class)
+                .isThrownBy(() -> shop.take(() -> {
+                    write();
+                    lose();
+                }))));
+    }
+
+    @Test
+    void rollsBackWhenLossCausesInterruptedException() {
+        run(shop -> assertRolledBack(() -> {
+            // The second call only reuses the lock of the first, but must be interrupted too.
+            shop.take(this::write);
+            shop.takeInterruptibly(() -> {
+                Instance.revokeAll(server);
+                new CountDownLatch(1).await();
+            });
+        }));
+    }
+
+    @Test
+    void aNewTransactionThatSharesALostLockIsRolledBack() {
+        run(shop -> assertRolledBack(() -> {
+            shop.take(() -> {});
+            assertRolledBack(() -> {
+                shop.take(this::write);
+                lose();
+            });
+        }));
+    }
+
+    @Test
+    void aNewTransactionWithoutTheLostLockCommits() {
+        run(shop -> assertThatExceptionOfType(LockLostException.class)
+                .isThrownBy(() -> inTransaction(manager, () -> {
+                    shop.take(this::write);
+                    lose();
+                    inTransaction(manager, this::write);
+                })));
+        assertThat(database.queryForList("select id from writes")).hasSize(1);
+    }
+
+    @Test
+    void rollsBackWhenLockAcquiredInBeforeCommitIsLost() {
+        run(shop -> assertRolledBack(
+                () -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void beforeCommit(boolean readOnly) {
+                        shop.order(1);
+                        write();
+                        lose();
+                    }
+                })));
+    }
+
+    @Test
+    void aTransactionOfAnotherManagerHoldsTheLockToo() {
+        DataSource source = new DelegatingDataSource(pool);
+        PlatformTransactionManager second = new DataSourceTransactionManager(source);
+        runner = runner.withBean("second", PlatformTransactionManager.class, () -> second);
+        run(shop -> assertRolledBack(() -> {
+            shop.item();
+            awaitFree("/items");
+            inTransaction(second, () -> shop.take(this::write));
+            assertThat(LockedScope.isHeld()).isTrue();
+            lose();
+        }));
+    }
+
+    @Test
+    void transactionNeverWaitsForItsOwnLocks() {
+        run(shop -> {
+            inTransaction(manager, () -> {
+                shop.count();
+                shop.take(this::write);
+                shop.order(7);
+                shop.allOrders(this::write);
+                IntStream.range(2, 100).forEach(to -> shop.transfer(1, to));
+                assertThat(List.of("/stock", "/orders/8", "/accounts/1", "/accounts/99"))
+                        .noneMatch(this::isFree);
+            });
+            List.of("/stock", "/orders", "/accounts").forEach(this::awaitFree);
+        });
+    }
+
+    @Test
+    void rejectsUpgradePastTooManyOwnLocks() {
+        run(shop -> {
+            inTransaction(manager, () -> {
+                IntStream.range(0, LockSelection.MAX_BESIDE).forEach(shop::order);
+                shop.allOrders(() -> {});
+            });
+            inTransaction(manager, () -> {
+                IntStream.rangeClosed(0, LockSelection.MAX_BESIDE).forEach(shop::order);
+                assertThatIllegalStateException()
+                        .isThrownBy(() -> shop.allOrders(() -> {}))
+                        .withMessageContaining("holds 65 locks that block it, and at most 64 are allowed");
+            });
+        });
+    }
+
+    @Test
+    void upgradeThrowsDeadlockOnOldServerEvenWithSkip() {
+        tableLevel = 3;
+        run(shop -> inTransaction(manager, () -> {
+            shop.count();
+            assertThatExceptionOfType(DeadlockException.class).isThrownBy(() -> shop.take(() -> {}));
+            assertThatExceptionOfType(DeadlockException.class).isThrownBy(shop::takeOrSkip);
+            shop.transfer(1, 2);
+            shop.transfer(1, 3);
+            shop.allOrders(() -> assertThat(shop.mail()).isPresent());
+        }));
+    }
+
+    @Test
+    void aMethodWithItsOwnTransactionReleasesItsLock() {
+        run(shop -> inTransaction(manager, () -> {
+            shop.item();
+            awaitFree("/items");
+        }));
+    }
+
+    @Test
+    void keepForBlocksLaterCallsInSameTransaction() {
+        run(shop -> inTransaction(manager, () -> {
+            assertThat(shop.mail()).isPresent();
+            assertThat(shop.mail()).isEmpty();
+            assertThatExceptionOfType(LockNotAcquiredException.class)
+                    .isThrownBy(shop::editMail)
+                    .isNotInstanceOf(DeadlockException.class);
+            long begin = System.nanoTime();
+            shop.limited();
+            shop.limited();
+            assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThanOrEqualTo(Duration.ofMillis(300));
+        }));
+    }
+
+    @Test
+    void keepForAppliesInsideMethodThatReusesWiderLock() {
+        run(shop -> inTransaction(manager, () -> {
+            shop.allOrders(() -> {});
+            shop.withOrder(
+                    7,
+                    () -> assertThat(List.of(shop.mail(), shop.mail()))
+                            .containsExactly(Optional.of("sent"), Optional.empty()));
+        }));
+    }
+
+    @Test
+    void keepForOfRunningMethodDoesNotBlockNestedCalls() {
+        run(shop -> shop.countOnce(() -> shop.take(this::write)));
+        assertThat(database.queryForList("select id from writes")).hasSize(1);
+    }
+
+    @Test
+    void keepForOfNestedCallBlocksOnlyItsOwnName() {
+        run(shop -> {
+            shop.allOrders(() -> assertThat(List.of(shop.mail(), shop.mail())).allMatch(Optional::isPresent));
+            awaitFree("/orders/7");
+            assertThat(isFree("/orders/mail")).isFalse();
+        });
+    }
+
+    @Test
+    void extendsHoldTimeForEachCallInTransaction() {
+        run(shop -> inTransaction(manager, () -> {
+            shop.brief();
+            shop.lengthy();
+            await().atMost(Instance.LIMIT)
+                    .until(() -> server.applied.stream()
+                            .anyMatch(command -> command instanceof LeaseCommand.Acquire asked
+                                    && asked.times().holdMicros() > TimeUnit.MINUTES.toMicros(30)));
+        }));
+    }
+
+    @Test
+    void supportsTransactionManagerWithImmutableListenerList() {
+        TransactionExecutionListener own = new TransactionExecutionListener() {};
+        manager.setTransactionExecutionListeners(List.of(own));
+        run(shop -> assertThatExceptionOfType(LockLostException.class)
+                .isThrownBy(() -> shop.take(() -> assertRolledBack(() -> {
+                    write();
+                    lose();
+                }))));
+        assertThat(manager.getTransactionExecutionListeners()).contains(own);
+    }
+
+    /** The server keeps the second account locked for the transaction, so the next call could wait for itself. */
+    @Test
+    void releasesRemainderOfPartlyLostLockBeforeLockingItAgain() {
+        run(shop -> assertRolledBack(() -> {
+            shop.transfer(1, 2);
+            LockView.Holder first = server.view().resources().stream()
+                    .flatMap(resource -> resource.holders().stream())
+                    .filter(holder -> holder.name().text().equals("/accounts/1"))
+                    .findFirst()
+                    .orElseThrow();
+            server.engine.revoke(first.session(), first.name(), first.request(), "taken by a test");
+            await().pollInSameThread().atMost(Instance.LIMIT).until(() -> !LockedScope.isHeld());
+            shop.transfer(2, 3);
+            assertThat(LockedScope.isHeld()).isTrue();
+            write();
+        }));
+    }
+}
