@@ -46,7 +46,8 @@ record ClientFactory(CommandSettings settings, CommandContext context, long pid,
                 .keepalive(new Keepalive(
                         settings.keepaliveTimeSeconds, settings.keepaliveIntervalSeconds, settings.keepaliveProbes))
                 .reconnectTimeout(Duration.ofMillis(settings.reconnectTimeoutMillis))
-                // Long enough for a cluster to elect a leader, so that no job is skipped.
+                // The timeout is long enough for a cluster to elect a leader, so that no job is skipped during an
+                // election.
                 .tryTimeout(TRY_TIMEOUT)
                 .heartbeat(Duration.ofMillis(settings.heartbeatMillis))
                 .lease(settings.leaseMillis == 0 ? null : Duration.ofMillis(settings.leaseMillis))

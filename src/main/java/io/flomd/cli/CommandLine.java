@@ -87,7 +87,7 @@ final class CommandLine {
 
     private void parseShort(String word) throws CommandFailure {
         if (word.length() > 2 && Options.named(word.substring(1).split("=", 2)[0]) != null) {
-            // Otherwise -lease would be read as -l ease, and -show as the socket "how".
+            // Reject a long option with one dash. Otherwise -lease would be read as "-l ease", and -show as "-s how".
             throw failure("Unknown option " + word).because(OptionHints.forSingleDash(word));
         }
         for (int i = 1; i < word.length(); i++) {
@@ -168,7 +168,7 @@ final class CommandLine {
     }
 
     private static CommandFailure failure(String reason) {
-        // Escaped, because a carriage return from a Windows file would make the terminal overwrite the message.
+        // Escape the text, because a carriage return from a Windows file would make the terminal overwrite the message.
         return CommandFailure.error("option parsing failed: " + EscapedText.of(reason));
     }
 
@@ -225,7 +225,7 @@ final class CommandLine {
         return values;
     }
 
-    /** Returns the last value, in milliseconds if it is a time; null if there is none. */
+    /** Returns the option's last value as a number, in milliseconds if it is a time, or null if there is none. */
     @Nullable
     Integer number(Option.Int option) {
         String text = text(option);
@@ -233,7 +233,7 @@ final class CommandLine {
         return number == null ? null : number.intValue();
     }
 
-    /** Returns the last value in milliseconds; null if there is none. */
+    /** Returns the option's last value in milliseconds, or null if there is none. */
     @Nullable
     Long millis(Option.LongTime option) {
         String text = text(option);

@@ -143,7 +143,7 @@ final class CommandSettings {
     int leaseMillis;
     /** Maximum time for which {@code --take} holds the lock. */
     int takeMillis;
-    /** Time after the grant during which no other client gets the lock; 0 for none. */
+    /** The minimum hold time, from {@code --keep}, or 0 for none. */
     long keepMillis;
 
     KeepIf keepIf = KeepIf.ALWAYS;

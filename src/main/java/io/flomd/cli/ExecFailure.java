@@ -9,10 +9,10 @@ import java.util.Set;
 
 /** Finds out why a command cannot be executed. */
 final class ExecFailure {
-    /** The kernel looks for a script's interpreter in this many bytes. */
+    /** The kernel reads only this many bytes of a script to find its interpreter. */
     private static final int FIRST_LINE_BYTES = 256;
 
-    /** Words that often begin a shell command and are not programs. */
+    /** Shell keywords and built-ins. A command that starts with one of them needs a shell. */
     private static final Set<String> SHELL_WORDS = Set.of(
             ".", "alias", "cd", "eval", "exec", "export", "for", "if", "set", "source", "trap", "ulimit", "umask",
             "unset", "until", "while", "{", "!");

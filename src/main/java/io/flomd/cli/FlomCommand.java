@@ -199,7 +199,7 @@ public final class FlomCommand {
                     return ExitStatus.OK;
                 }
             }
-            // The key was not delivered, so no command could release the lock.
+            // The user did not receive the key, so nobody else could release the lock.
             releaseKey(settings, trace, key);
             throw CommandFailure.error("flom: the key cannot be written to stdout; the lock is released");
         }

@@ -41,7 +41,7 @@ final class HostToken {
                     return read(file);
                 }
             } catch (IOException | UnsupportedOperationException notForThisUser) {
-                // Treat the file as missing.
+                // Treat an unreadable file as missing.
             }
         }
         return null;

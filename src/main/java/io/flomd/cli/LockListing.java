@@ -20,7 +20,7 @@ final class LockListing {
 
     enum State {
         HELD,
-        /** The holder has exited, and {@code --keep} blocks the lock for others. */
+        /** The holder has exited, but {@code --keep} still blocks the lock for others. */
         KEPT,
         WAITING,
         /** The resource exists, but has neither holders nor waiters. */
@@ -121,7 +121,7 @@ final class LockListing {
     private static Duration between(String start, String end) throws IOException {
         try {
             Duration time = Duration.between(Instant.parse(start), Instant.parse(end));
-            // The server's clock may have been set back.
+            // The difference is negative if the server's clock was set back.
             return time.isNegative() ? Duration.ZERO : time;
         } catch (DateTimeException e) {
             throw new IOException("it has an invalid time", e);

@@ -105,7 +105,9 @@ record NamedLocks(CommandSettings settings, Output output) {
         return values;
     }
 
-    /** Warns about a single value that applies to no name, or that looks as if it applied to only one. */
+    /**
+     * Warns if an option's single value applies to no name, or stands between names although it applies to all of them.
+     */
     private void warnIfMisleading(Option option) {
         Given given = settings.line.last(option);
         if (given == null || option == Options.ELEMENT || isDefault(option)) {

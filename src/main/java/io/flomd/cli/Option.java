@@ -8,8 +8,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An option of the command line. Its subclass is the type of its value, so the compiler checks each use.
- * {@link Options} declares all of them.
+ * A command-line option. Each type of value has its own subclass, so the compiler checks how the option is read.
+ * {@link Options} declares all options.
  */
 abstract sealed class Option {
     /** The kind of value that an option takes, used by the help and by shell completion. */
@@ -45,7 +45,7 @@ abstract sealed class Option {
         }
     }
 
-    /** How the value of an option is given. */
+    /** How an option's value is written on the command line. */
     enum Syntax {
         /** The value is attached, or is the next word. */
         REQUIRED,

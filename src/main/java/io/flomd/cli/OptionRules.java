@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the action of a command line, and refuses everything that this action would ignore. The rules here need only
- * the command line. Those that also depend on configuration files are in {@link LeaseOptions} and {@link NamedLocks}.
+ * Determines the action of a command line, and rejects any option that this action would ignore. These rules need only
+ * the command line. Rules that also depend on configuration files are in {@link LeaseOptions} and {@link NamedLocks}.
  */
 final class OptionRules {
     /** Options that apply to a whole request, although people might write them after each name. */

@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All options of flom, in the order of the help. The parser, the help, the tables of the manual page and the completion
- * of the shell are all derived from these declarations.
+ * Declares all options of flom, in the order in which the help lists them. The parser, the help, the tables of the
+ * manual page and the shell completion are all derived from these declarations.
  */
 final class Options {
     private static final List<Option> DECLARED = new ArrayList<>();

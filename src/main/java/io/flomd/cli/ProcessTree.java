@@ -112,7 +112,7 @@ final class ProcessTree {
         return stat == null ? null : stat[GROUP];
     }
 
-    /** Returns the group of a process if it is in the foreground of its terminal; null otherwise. */
+    /** Returns the process group of a process if that is its terminal's foreground group, and otherwise null. */
     static @Nullable String foregroundGroup(long pid) {
         String[] stat = stat(pid);
         return stat != null && stat[GROUP].equals(stat[FOREGROUND_GROUP]) ? stat[GROUP] : null;
@@ -251,7 +251,7 @@ final class ProcessTree {
     private static String @Nullable [] stat(long pid) {
         try {
             String text = Files.readString(Path.of("/proc/" + pid + "/stat"), StandardCharsets.ISO_8859_1);
-            // The name before the state is in parentheses and may contain any character.
+            // Skip the process name, which is in parentheses and may contain any character.
             return text.substring(text.lastIndexOf(')') + 2).split(" ", -1);
         } catch (IOException gone) {
             return null;
@@ -277,7 +277,7 @@ final class ProcessTree {
     }
 
     private static boolean sendWithKill(String name, List<ProcessHandle> targets) {
-        // Every shell has a built-in kill, but not every system has the program.
+        // Use the shell's built-in kill, because not every system has a kill program.
         List<String> words = new ArrayList<>(List.of("/bin/sh", "-c", "kill \"$@\"", "sh", "-" + name));
         for (ProcessHandle target : targets) {
             words.add(Long.toString(target.pid()));

@@ -90,7 +90,7 @@ record RequestFailures(CommandSettings settings) {
         return isNoServer(e) ? failure.asNoServer(settings.status(ExitCase.NO_SERVER)) : failure;
     }
 
-    /** Whether no server has handled the request, so that it may succeed later. */
+    /** Whether the failure means that no server was available, so that a retry may succeed. */
     static boolean isNoServer(FlomException e) {
         return NO_SERVER.contains(e.code());
     }

@@ -56,7 +56,7 @@ final class ServerSearch {
 
     private void startServer(FlomException missing, int limitMillis) throws InterruptedException {
         if (hasStarted) {
-            // A server that is shutting down may still accept connections.
+            // Pause first, because the previous server may still be listening while it shuts down.
             pause(limitMillis);
         }
         hasStarted = true;

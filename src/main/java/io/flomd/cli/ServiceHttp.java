@@ -62,7 +62,7 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
                     + (message.isEmpty() ? "" : ": " + message));
         }
 
-        /** Whether the service rejected a missing or wrong token. */
+        /** Whether the service rejected the request because its token was missing or wrong. */
         boolean isRefused() {
             return status() == HttpURLConnection.HTTP_UNAUTHORIZED || status() == HttpURLConnection.HTTP_FORBIDDEN;
         }
@@ -151,7 +151,7 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
         return operator.service() + "/#token=" + HttpCall.encode(String.valueOf(operator.token()));
     }
 
-    /** Sends the request to the first node that accepts a connection, and never repeats it. */
+    /** Sends the request to the first node that accepts a connection. Once sent, it is never repeated. */
     private Answer ask(String method, String path, String type, boolean asOperator) throws CommandFailure {
         String given = givenToken();
         StringBuilder unreachable = new StringBuilder();
@@ -206,7 +206,7 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
             }
             for (String host : hosts()) {
                 if (ServerStarter.isLocalHost(host)) {
-                    // By default the service's HTTP listens only on loopback.
+                    // Try loopback first, because by default the service's HTTP API listens only there.
                     urls.add(atDefaultPort(LOOPBACK));
                 }
                 urls.add(atDefaultPort(host));

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/** HTTP address of a service as the user typed it. No message shows the secrets in it. */
+/** The HTTP address of a service as the user typed it. It may contain secrets, which {@link #toString} omits. */
 record ServiceUrl(String text) {
     private static final int MAX_PORT = 65_535;
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * file, the file of {@code -c}, and the command line.
  */
 record SettingsReader(CommandSettings settings, CommandContext context) {
-    /** The environment variable with the key of a reservation. It acts as a default for {@code --under}. */
+    /** The environment variable with the key of a reservation. Names that it covers are locked under it. */
     static final String UNDER_VARIABLE = "FLOM_UNDER";
 
     CommandSettings read() throws CommandFailure {

@@ -84,7 +84,7 @@ record ShowCommand(
         } catch (IOException e) {
             throw answer.unreadable(e);
         }
-        // The reader of a pipe may stop early, but an incomplete file is an error.
+        // A closed pipe is normal, as with head, but a failed write to a file is an error.
         if (output.hasLostOutput()
                 && context.ownsProcess()
                 && StandardStreams.target(1).startsWith("/")) {

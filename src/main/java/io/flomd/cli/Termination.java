@@ -6,7 +6,7 @@ package io.flomd.cli;
  * @param killAfterMillis time from TERM to KILL
  */
 record Termination(KillMode mode, int killAfterMillis) {
-    /** Which processes receive a signal. The names are those of systemd's {@code KillMode}. */
+    /** Selects the processes that receive a signal. The names follow systemd's {@code KillMode}. */
     enum KillMode {
         /** The command and all processes that it started. */
         ALL,

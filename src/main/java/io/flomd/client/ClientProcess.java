@@ -64,7 +64,7 @@ final class ClientProcess {
                 return oneWord(name.strip());
             }
         } catch (IOException notLinux) {
-            // Try the environment instead.
+            // There is no /proc on this system; fall back to environment variables.
         }
         for (String variable : HOST_VARIABLES) {
             String name = System.getenv(variable);

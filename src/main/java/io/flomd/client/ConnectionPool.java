@@ -234,7 +234,7 @@ final class ConnectionPool {
                 .anyMatch(one -> !one.getKey().isOver() && overlaps(one.getValue(), name));
     }
 
-    /** Whether the connection carries more than one lock or request. */
+    /** Whether more than one lock or request uses the connection. */
     synchronized boolean isShared(Connection connection) {
         return names(connection).size() > 1;
     }

@@ -103,7 +103,7 @@ final class Connector {
         }
     }
 
-    /** Connects to the first node that answers, beginning with the last one used. */
+    /** Connects to the first reachable node, starting with the one that was used last. */
     private Reached openAny(
             List<ServerAddress.Tcp> nodes, @Nullable NetworkInterface scope, ConnectAttempt connectAttempt) {
         List<String> failures = new ArrayList<>();

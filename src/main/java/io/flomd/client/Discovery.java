@@ -20,7 +20,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a server by a query to a multicast group or to one host.
+ * Finds a server by sending a UDP query to a multicast group or to one host.
  *
  * <p>The first valid answer to any query wins; all others are ignored.
  *

@@ -355,7 +355,7 @@ public final class HeldLock implements AutoCloseable {
     /**
      * Like {@link #rollback}, but sends the rollback flag for every type of resource, as the {@code flom} command does.
      *
-     * @throws LockLostException if the lock was lost before
+     * @throws LockLostException if the lock was lost before this call
      * @throws FlomException if the release cannot be sent
      */
     public void releaseAfterFailure() {
@@ -407,7 +407,7 @@ public final class HeldLock implements AutoCloseable {
         return parts.get(0).handle instanceof PartHandle && parts.size() > 1 ? parts : List.of();
     }
 
-    /** Marks the lock as released. Returns false if it was released before. */
+    /** Marks the lock as released. Returns false if it was already released. */
     private boolean markReleased() {
         if (!state.release()) {
             return false;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a {@link HeldLock} was released or lost, and the listeners for its loss. Thread-safe. */
+/** Tracks whether a {@link HeldLock} was released or lost, and stores its loss listeners. Thread-safe. */
 final class HolderState {
     @GuardedBy("this")
     private final List<Consumer<LockLoss>> listeners = new ArrayList<>(1);

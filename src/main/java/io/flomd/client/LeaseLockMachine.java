@@ -30,7 +30,7 @@ final class LeaseLockMachine {
         SENT,
         QUEUED,
         HELD,
-        /** A compound request has lost a lock. The server keeps the others until the holder releases them. */
+        /** A compound request has lost one of its locks. The server keeps the others until the holder releases them. */
         LOST,
         /**
          * The holder has released the lock, but the release is held back until a server confirms the minimum hold time.
@@ -89,10 +89,10 @@ final class LeaseLockMachine {
     }
 
     /**
-     * A message to a server.
+     * A message to the server.
      *
      * @param nanos when it is sent
-     * @param request the request with the modes that the client wants
+     * @param request the lock request, with the modes that the client wanted at that time
      */
     record Message(Verb verb, long nanos, LockRequest request, long holdMillis, long keepMillis) {}
 
@@ -298,7 +298,7 @@ final class LeaseLockMachine {
         return next;
     }
 
-    /** Records that the server has accepted the modes and times of a message. */
+    /** Records that the server has accepted the lock modes and hold times in a message. */
     @SuppressWarnings("ReferenceEquality") // each downgrade creates a new LockRequest instance
     private void confirm(@Nullable Message asked, Set<Effect> effects) {
         if (asked == null) {

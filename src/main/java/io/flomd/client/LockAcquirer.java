@@ -166,9 +166,9 @@ final class LockAcquirer {
     }
 
     /**
-     * Asks one server after the other until one answers, each on a new connection.
+     * Makes a call on a new connection, and tries the next server if it fails.
      *
-     * @throws FlomException if none answers within {@link ClientSettings#answerTimeout}
+     * @throws FlomException if no server answers within {@link ClientSettings#answerTimeout}
      */
     <T> T askAny(Function<Connection, T> call) {
         long untilNanos = System.nanoTime() + Times.nanos(settings.answerTimeout());

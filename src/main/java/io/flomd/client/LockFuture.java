@@ -63,7 +63,7 @@ final class LockFuture extends CompletableFuture<HeldLock> {
         }
     }
 
-    /** Releases a lock under which no work has run. */
+    /** Releases a lock that the application never received. A rollback returns any sequence value. */
     static void releaseUnused(HeldLock lock) {
         try {
             lock.rollback();

@@ -49,10 +49,10 @@ interface LockHandle {
     void keepFor(Duration time);
 
     /**
-     * Gives the locks with these names a weaker mode.
+     * Changes the locks with these names to a weaker mode.
      *
      * @param limit how long to wait for the server's answer; zero does not wait
-     * @throws FlomException if the server refuses the mode within the limit
+     * @throws FlomException if the server refuses the mode within that time
      */
     void downgrade(Set<ResourceName> names, LockMode mode, Duration limit);
 

@@ -37,7 +37,7 @@ public final class LockRequest {
     private final RequestedLock lock;
     private final RequestTerms terms;
     private final RequestOptions options;
-    /** The other locks, if this request is for several. */
+    /** The additional locks of a request for several locks; otherwise empty. */
     private final List<RequestedLock> others;
 
     private LockRequest(RequestedLock lock, RequestTerms terms, RequestOptions options, List<RequestedLock> others) {
@@ -161,7 +161,7 @@ public final class LockRequest {
         return with(new RequestTerms(limitMillis, holdMillis(), keepMillis(), isOwnedByThread()));
     }
 
-    /** Returns a copy that does not create the resource, but waits until another client does. */
+    /** Returns a copy that does not create a missing resource, but waits until another client creates it. */
     public LockRequest withoutCreation() {
         return with(lock.withoutCreation());
     }

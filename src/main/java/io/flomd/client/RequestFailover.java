@@ -45,7 +45,7 @@ final class RequestFailover {
      * that does not wait for the lock, this includes the time to connect.
      */
     private @Nullable Long askedNanos;
-    /** Deadline for finding another server; null if the request does not look for one. */
+    /** The deadline for finding another server, or null if no search is in progress. */
     private @Nullable Long searchUntilNanos;
     /** The first failure of the current search for a server. It is thrown if the search fails. */
     private @Nullable FlomException failure;

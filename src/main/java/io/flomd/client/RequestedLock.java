@@ -84,7 +84,7 @@ record RequestedLock(
                 resource.bytesAsText(), mode.code(), quantity, mayCreate, lifespanMillis, element, under);
     }
 
-    /** Describes a request for this lock alone, without default values. */
+    /** Describes a request for this one lock, omitting default values. */
     String describe(RequestTerms terms, RequestOptions options) {
         long waitMillis = terms.waitLimitMillis();
         return "request for resource '" + resource + "'" + (resource.type().hasModes() ? ", mode " + mode : "")

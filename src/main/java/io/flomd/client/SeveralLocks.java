@@ -37,7 +37,7 @@ record SeveralLocks(List<HeldLock> locks) implements LockHandle {
      */
     private static final int MAX_REQUEST_BYTES = 3_000;
 
-    /** Whether the request is for several locks that do not fit in one message. */
+    /** Whether the request has too many locks, or names that are too long, to be sent as one compound request. */
     static boolean isOversized(LockRequest request) {
         int parts = request.parts().size();
         if (parts == 1 || parts > MAX_PARTS) {

@@ -30,7 +30,7 @@ final class ThreadHold {
         return lock;
     }
 
-    /** Returns the request of the lock, with the mode that the thread may rely on. */
+    /** Returns the request with which the lock was acquired, adjusted for any downgrade. */
     LockRequest request() {
         return request;
     }

@@ -54,11 +54,11 @@ public final class HttpCall {
 
     /** Encodes a segment of a path, or a value in a query or form. */
     public static String encode(String text) {
-        // URLEncoder writes a blank as a plus sign, which only forms and queries allow.
+        // URLEncoder writes a space as a plus sign, which is valid only in forms and queries.
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    /** Limits the time to connect, and each wait for data. */
+    /** Sets the timeout for connecting and for each read. */
     public HttpCall timeout(int millis) {
         connection.setConnectTimeout(millis);
         connection.setReadTimeout(millis);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */
 public record JsonObject(Map<String, @Nullable Object> members) {
-    /** Returns a string, or a number as text; empty if the member is absent. */
+    /** Returns a string member, or a numeric member as text. The result is empty if the member is absent. */
     public String text(String name) {
         Object value = members.get(name);
         return value instanceof String || value instanceof BigDecimal ? value.toString() : "";

@@ -16,20 +16,20 @@ import org.springframework.boot.convert.DurationUnit;
  * <p>This record is not annotated with {@code ConfigurationProperties}, because the annotation processor would add its
  * properties to the metadata of the flomd service.
  *
- * @param server Host of the server, or several separated by commas, each with an optional port; or multicast:GROUP, or
- *     the path of a Unix domain socket.
- * @param lease Time for which locks outlive the last heartbeat of this application, so that they survive the failure of
- *     a node. The server's default minimum is 1s.
- * @param tryTimeout Timeout of calls that do not wait for a lock, if no server answers. They then throw an exception.
- * @param connectTimeout Timeout of a connection attempt to one address of the server.
- * @param answerTimeout Timeout of the first answer to a call that may wait for a lock.
- * @param reconnectTimeout Time for which a call that waits for a lock searches for another server after its own has
- *     failed.
- * @param tlsBundle Name of an SSL bundle of PEM files, below spring.ssl.bundle.pem. Empty for no TLS.
- * @param registry Name of the LockRegistry. Applications with the same name share its locks.
+ * @param server Address of the server: a host with an optional port, a comma-separated list of cluster nodes,
+ *     multicast:GROUP, or the path of a Unix domain socket.
+ * @param lease Time to live of the application's lease. Locks survive a node failure or an outage that is shorter
+ *     than this. The server's default minimum is 1s.
+ * @param tryTimeout Timeout of a call that does not wait for a busy lock. If no server answers in time, the call
+ *     throws an exception.
+ * @param connectTimeout Timeout for connecting to one address of the server.
+ * @param answerTimeout Timeout for the server's first answer to a call that may wait for a lock.
+ * @param reconnectTimeout How long a waiting call tries to reconnect after its server has failed.
+ * @param tlsBundle Name of a PEM SSL bundle under spring.ssl.bundle.pem. Leave empty to connect without TLS.
+ * @param registry Name of the LockRegistry. Applications that use the same name share their locks.
  * @param interruptOnLoss Whether to interrupt a thread when it loses a lock of the LockRegistry.
- * @param leader Leader election by Spring Integration.
- * @param shedlock Locks of ShedLock.
+ * @param leader Leader election with Spring Integration.
+ * @param shedlock Settings for ShedLock.
  */
 public record FlomClientProperties(
         @DefaultValue("localhost") String server,
@@ -99,16 +99,18 @@ public record FlomClientProperties(
     }
 
     /**
-     * Leader election by Spring Integration.
+     * Leader election with Spring Integration.
      *
-     * @param role Name of the leader's task. One of the applications with the same role leads. Empty for no election.
+     * @param role Name of the role for which a leader is elected. One of the applications with the same role
+     *     becomes the leader. Leave empty to disable the election.
      */
     public record Leader(@DefaultValue("") String role) {}
 
     /**
-     * Locks of ShedLock.
+     * Settings for ShedLock.
      *
-     * @param atMost Whether a lock ends after its lockAtMostFor, or only with its job or the lease of its application.
+     * @param atMost Whether a lock expires after its lockAtMostFor (configured), or is held until the job finishes
+     *     or the application's lease expires (lease).
      */
     public record Shedlock(@DefaultValue("configured") JobEnd atMost) {}
 

@@ -72,7 +72,7 @@ public final class FlomLockProvider implements ExtensibleLockProvider {
         return time.toMillis() < 1 ? Duration.ofMillis(1) : time;
     }
 
-    /** Lock of a ShedLock job. */
+    /** The lock of one run of a ShedLock job. */
     private static final class JobLock extends AbstractSimpleLock {
         private final ObservedLock lock;
         private final JobEnd atMost;

@@ -52,7 +52,10 @@ public class FlomRegistryAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @Conditional(HasRole.class)
     static class Leader {
-        /** The registry interrupts a leader that loses its lock, so that it stops before another one begins. */
+        /**
+         * Uses a registry that interrupts a leader when it loses its lock, so that it stops before another one takes
+         * over.
+         */
         @Bean
         @ConditionalOnMissingBean
         LockRegistryLeaderInitiator flomLeaderInitiator(

@@ -101,7 +101,10 @@ final class LockSelection {
         return loss.await(kept.toNanos(), TimeUnit.NANOSECONDS) ? Duration.ofNanos(System.nanoTime() - begin) : kept;
     }
 
-    /** Returns the newest lock that covers the part, preferring those of running calls; null if there is none. */
+    /**
+     * Returns the thread's newest lock that covers this part of the request, or null. Locks of running calls are
+     * preferred.
+     */
     private @Nullable SharedLock covering(LockRequest part) {
         SharedLock found = null;
         for (SharedLock lock : thread.locks) {

@@ -7,8 +7,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
 
 /**
- * Makes Spring create proxies even if {@code spring.aop.auto} is off. Without them {@link Locked} methods would run
- * without their locks.
+ * Makes Spring create proxies even if {@code spring.aop.auto} is off. Without proxies, {@link Locked} methods would run
+ * unlocked.
  */
 record LockedProxies(Environment environment) implements ImportBeanDefinitionRegistrar {
     @Override

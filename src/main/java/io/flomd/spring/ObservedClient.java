@@ -149,7 +149,7 @@ final class ObservedClient {
         }
     }
 
-    /** Logs the refusal if it means that the lock is busy, and otherwise throws it. */
+    /** Logs the refusal if it merely means that the lock is busy, and throws it otherwise. */
     static void requireBusy(LockNotAcquiredException refusal) {
         Reason reason = refusal.reason();
         if (reason != Reason.BUSY && reason != Reason.TIMEOUT && reason != Reason.CANNOT_WAIT) {

@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A granted lock and the observation of its hold time. */
+/** A held lock, together with the observation that measures how long it is held. */
 final class ObservedLock {
     private final Thread holder = Thread.currentThread();
     /** Completed when the lock is released or lost. */
@@ -84,12 +84,12 @@ final class ObservedLock {
         try {
             release();
         } catch (LockLostException e) {
-            // ObservedClient has logged the loss.
+            // ObservedClient has already logged the loss.
             return;
         }
     }
 
-    /** Releases the lock; does nothing if that was done before. */
+    /** Releases the lock. Further calls do nothing. */
     void release() {
         stopInterrupting();
         if (isReleased.getAndSet(true)) {

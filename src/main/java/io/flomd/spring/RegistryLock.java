@@ -35,7 +35,7 @@ class RegistryLock implements Lock {
     static final class Hold {
         private final ObservedLock lock;
         private final @Nullable Duration ttl;
-        /** Number of lock calls without an unlock. */
+        /** The number of lock calls that have not been unlocked yet. */
         private int count = 1;
 
         private boolean lossIsKnown;

@@ -19,7 +19,7 @@ import org.springframework.context.SmartLifecycle;
  * job counts as running from the moment it requests its lock. Thread-safe.
  */
 final class RunningJobs implements SmartLifecycle {
-    /** Spring first stops schedulers, listeners and web servers, which have higher phases. */
+    /** A low phase, so that Spring stops schedulers, listeners and web servers first. */
     private static final int PHASE = 1;
 
     private enum Stage {
@@ -129,7 +129,7 @@ final class RunningJobs implements SmartLifecycle {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            // The remaining jobs lose their locks, which ObservedClient logs.
+            // The wait has timed out. The remaining jobs lose their locks, and ObservedClient logs that.
             return;
         }
     }

@@ -42,7 +42,7 @@ final class ThreadLocks {
         final ObservedLock observed;
         /** Whether the lock has a maximum hold time. */
         final boolean hasHoldTime;
-        /** The outermost running call that uses the lock; null if only transactions do. */
+        /** The outermost running call that uses the lock, or null if only transactions use it. */
         @Nullable
         Call call;
 
@@ -87,7 +87,7 @@ final class ThreadLocks {
             return used;
         }
 
-        /** Holds the lock at least until this call ends. */
+        /** Makes this call responsible for the lock, which is then held at least until the call returns. */
         void own(SharedLock lock) {
             lock.call = this;
             owned.add(lock);

@@ -33,7 +33,7 @@ class ClientLeaseTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Duration LEASE = Duration.ofSeconds(30);
     private static final Duration SHORT_LEASE = Duration.ofSeconds(2);
-    /** More than {@code flom.lease.max-hold}. */
+    /** A time above the server's {@code flom.lease.max-hold}. */
     private static final Duration TOO_LONG = Duration.ofDays(400);
 
     private static final LockLimits LEASES = LockLimits.INITIAL.with(TableLimit.LEASES, 100);

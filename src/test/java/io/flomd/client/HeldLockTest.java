@@ -53,7 +53,7 @@ class HeldLockTest extends ClientFixture {
         HeldLock lock = client.acquire(LockRequest.of("r"));
         HeldLock released = client.acquire(LockRequest.of("s"));
         lock.onLost(loss -> {
-            // No other client has the lock before its holder is notified.
+            // The listener must run while the server still holds the lock.
             assertThat(holders()).isPositive();
             losses.add(loss);
         });

@@ -172,7 +172,7 @@ class LockedTransactionTest {
         assertThat(store.ends).singleElement().asString().startsWith("rollback");
     }
 
-    /** Another client may have had the lock while the host slept. */
+    /** After a sleep, another client may have held the lock in the meantime. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aTransactionWhoseLockNoServerConfirmsIsRolledBack(boolean isOfCaller) {

@@ -77,6 +77,8 @@ class ObservedClientTest {
             }
             server.close();
             assertThat(losses.await(60, TimeUnit.SECONDS)).isTrue();
+            // The listener that logs the loss runs on another thread.
+            await().atMost(Instance.LIMIT).until(() -> !lines("/log/lost/").isEmpty());
         }
         assertThat(lines("/log/lost/")).singleElement().asString().startsWith("WARN The lock on resource '/log/lost/");
     }

@@ -53,7 +53,7 @@ final class TransactionProgram {
         THROW_CHECKED
     }
 
-    /** The methods of {@link Methods}. */
+    /** Identifies one of the locked methods of {@link Methods}. */
     enum Form {
         UNLOCKED(LockMode.NL),
         READ(LockMode.PR),
