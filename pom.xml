@@ -51,6 +51,7 @@
     <swagger-parser.version>2.1.49</swagger-parser.version>
     <errorprone.version>2.42.0</errorprone.version>
     <helm-java.version>0.0.21</helm-java.version>
+    <jacoco.version>0.8.14</jacoco.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jdeb.version>1.15</jdeb.version>
     <jmh.version>1.37</jmh.version>
@@ -68,6 +69,9 @@
     <!-- Each test is short: the second compiler would take more of the processor than it saves. With one compiler Java keeps room for 48 MB of compiled code, and
          all tests in one process need more. Large pages, which only Linux has, save a twentieth of the time. Long runs do without this: -Dflomd.test.jvm= -->
     <flomd.test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</flomd.test.jvm>
+    <!-- The profile "coverage" puts the JaCoCo agent here. -->
+    <flomd.test.agent/>
+    <flomd.test.forks>4</flomd.test.forks>
     <flomd.unit.skip>false</flomd.unit.skip>
     <!-- Tests tagged "slow" run with -Pthorough. Tests tagged "system" need root or Debian packages, and run with -Psystem. -->
     <flomd.test.groups/>
@@ -314,13 +318,13 @@
           <groups>${flomd.test.groups}</groups>
           <excludedGroups>${flomd.test.excludedGroups}</excludedGroups>
           <!-- Tests wait for sockets, disks and elections half of their time: four at a time use two processors. -->
-          <forkCount>4</forkCount>
+          <forkCount>${flomd.test.forks}</forkCount>
           <!-- Mixes the packages, because all processes would otherwise wait for elections at the same time. -->
           <runOrder>random</runOrder>
           <runOrderRandomSeed>2</runOrderRandomSeed>
           <!-- Netty reports each buffer that leaks, with the place that allocated it, but without the costly stack trace of each access. Full collections
                leave no garbage, because tests measure the heap. -->
-          <argLine>-Xmx1500m -XX:MetaspaceSize=300m -XX:MarkSweepAlwaysCompactCount=1 -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 ${flomd.test.jvm}</argLine>
+          <argLine>@{flomd.test.agent} -Xmx1500m -XX:MetaspaceSize=300m -XX:MarkSweepAlwaysCompactCount=1 -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 ${flomd.test.jvm}</argLine>
           <environmentVariables>
             <!-- Helm is written in Go, and would spend a quarter of its time on collecting garbage. -->
             <GOGC>800</GOGC>
@@ -330,7 +334,12 @@
             <excludedEnvironmentVariable>CI</excludedEnvironmentVariable>
           </excludedEnvironmentVariables>
           <trimStackTrace>false</trimStackTrace>
+          <!-- The output of each test class goes to a file. ConsoleReporter prints progress and failures. -->
+          <redirectTestOutputToFile>true</redirectTestOutputToFile>
+          <enableOutErrElements>false</enableOutErrElements>
+          <printSummary>false</printSummary>
           <systemPropertyVariables>
+            <flomd.test.reports>target/surefire-reports</flomd.test.reports>
             <seeds.divisor>${flomd.test.seeds.divisor}</seeds.divisor>
             <test.fork>$${surefire.forkNumber}</test.fork>
           </systemPropertyVariables>
@@ -341,6 +350,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
+            <flomd.test.reports>target/failsafe-reports</flomd.test.reports>
             <!-- For the test that builds: the same Maven, and what it has downloaded. -->
             <flomd.maven.home>${maven.home}</flomd.maven.home>
             <flomd.maven.repository>${settings.localRepository}</flomd.maven.repository>
@@ -358,6 +368,10 @@
             <excludedEnvironmentVariable>CI</excludedEnvironmentVariable>
           </excludedEnvironmentVariables>
           <trimStackTrace>false</trimStackTrace>
+          <!-- The output of each test class goes to a file. ConsoleReporter prints progress and failures. -->
+          <redirectTestOutputToFile>true</redirectTestOutputToFile>
+          <enableOutErrElements>false</enableOutErrElements>
+          <printSummary>false</printSummary>
           <!-- The longest, those of the command, begin early: nothing waits for them in the end. -->
           <runOrder>alphabetical</runOrder>
         </configuration>
@@ -960,6 +974,40 @@
       <properties>
         <flomd.test.excludedGroups>system</flomd.test.excludedGroups>
       </properties>
+    </profile>
+    <profile>
+      <!-- Writes a JaCoCo report of the unit tests to target/site/jacoco: mvn test -Pcoverage -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>flomd.test.agent</propertyName>
+                  <includes>
+                    <include>io.flomd.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>report</id>
+                <phase>test</phase>
+                <goals>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- A long run by more seeds than usual has use for both compilers. -->

@@ -8,8 +8,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assertions;
@@ -22,7 +20,6 @@ import org.junit.jupiter.api.Assumptions;
  */
 public final class SystemRequirements {
     private static final List<String> FOLDERS = List.of("/usr/sbin", "/sbin", "/usr/bin", "/bin");
-    private static final Set<String> PRINTED = ConcurrentHashMap.newKeySet();
 
     private SystemRequirements() {}
 
@@ -108,9 +105,6 @@ public final class SystemRequirements {
     static void refuse(String reason, @Nullable String mode) {
         if ("required".equals(mode)) {
             Assertions.fail(reason);
-        }
-        if (PRINTED.add(reason)) {
-            System.out.println("Skipped: " + reason);
         }
         Assumptions.abort(reason);
     }

@@ -1,0 +1,44 @@
+package io.flomd.junit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Disabled;
+import org.junit.jupiter.api.Test;
+
+class ConsoleReporterTest {
+    @Test
+    void printsFailuresWithTheirLogAndSkipReasonsButNoPassedTests() {
+        ByteArrayOutputStream console = new ByteArrayOutputStream();
+        Samples.run(
+                Mixed.class,
+                new ConsoleReporter(
+                        new PrintStream(console, true, StandardCharsets.UTF_8), "reports", new AtomicReference<>()));
+        String sample = Mixed.class.getName();
+        assertThat(console.toString(StandardCharsets.UTF_8))
+                .contains("FAILED " + sample + " fails()\n    java.lang.AssertionError: planted failure\n")
+                .contains("reports/" + sample + "-output.txt")
+                .contains("Skipped in " + sample + ": planted reason")
+                .doesNotContain("passes");
+    }
+
+    @Disabled("fails on purpose")
+    static class Mixed {
+        @Test
+        void passes() {}
+
+        @Test
+        void fails() {
+            throw new AssertionError("planted failure");
+        }
+
+        @Test
+        void isSkipped() {
+            Assumptions.abort("planted reason");
+        }
+    }
+}
