@@ -30,17 +30,20 @@
 
   <properties>
     <java.version>17</java.version>
-    <!-- The time that is written into everything that is built, so that equal source gives equal bytes; a release sets it. -->
+    <!-- The timestamp in all built files. It is fixed so that builds are reproducible; each release updates it. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- Placeholders for what Maven Central and Debian require. Whoever publishes flomd sets them: see src/docs/development/releasing.md. -->
     <flomd.url>https://example.com/flomd</flomd.url>
     <flomd.maintainer.name>Unnamed maintainer</flomd.maintainer.name>
     <flomd.maintainer.email>maintainer@example.com</flomd.maintainer.email>
-    <!-- The commit that is built, for source without .git: -Dflomd.commit=… -->
+    <!-- The repository to which mvn deploy publishes, and the id of its credentials in settings.xml. -->
+    <flomd.deploy.url>${project.baseUri}target/repository</flomd.deploy.url>
+    <flomd.deploy.id>flomd</flomd.deploy.id>
+    <!-- The commit to record when the source has no .git folder: -Dflomd.commit=… -->
     <flomd.commit>unknown</flomd.commit>
     <!-- The newest 4.2 release whose native transports are on Maven Central. -->
     <netty.version>4.2.22.Final</netty.version>
-    <!-- Patch releases that are newer than those of the parent. JarsIT fails when the parent has passed one of them. -->
+    <!-- Patch releases that are newer than those in the parent POM. JarsIT fails once the parent has a later version of one of them. -->
     <jackson-bom.version>3.1.9</jackson-bom.version>
     <micrometer.version>1.17.4</micrometer.version>
     <reactor-bom.version>2025.0.10</reactor-bom.version>
@@ -55,19 +58,19 @@
     <jazzer.version>0.30.0</jazzer.version>
     <jdeb.version>1.15</jdeb.version>
     <jmh.version>1.37</jmh.version>
-    <!-- The newest that has the models of the Prometheus operator on Maven Central. -->
+    <!-- The newest version whose Prometheus Operator models are on Maven Central. -->
     <kubernetes-model.version>7.7.0</kubernetes-model.version>
     <lit-html.version>3.3.2</lit-html.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <playwright.version>1.64.0</playwright.version>
     <ratis.version>3.3.0</ratis.version>
-    <!-- The starter works with this one, too. -->
+    <!-- The starter also supports this older version of Spring Boot. -->
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <shedlock.version>7.10.1</shedlock.version>
     <spotless.version>3.11.0</spotless.version>
-    <!-- Each test is short: the second compiler would take more of the processor than it saves. With one compiler Java keeps room for 48 MB of compiled code, and
-         all tests in one process need more. Large pages, which only Linux has, save a twentieth of the time. Long runs do without this: -Dflomd.test.jvm= -->
+    <!-- Tests are too short for the C2 compiler to pay off. Without C2, the code cache defaults to 48 MB, which is too small for all tests.
+         Transparent huge pages (Linux only) save 5% of the time. For long runs, clear these options with -Dflomd.test.jvm= -->
     <flomd.test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</flomd.test.jvm>
     <!-- The profile "coverage" puts the JaCoCo agent here. -->
     <flomd.test.agent/>
@@ -76,7 +79,7 @@
     <!-- Tests tagged "slow" run with -Pthorough. Tests tagged "system" need root or Debian packages, and run with -Psystem. -->
     <flomd.test.groups/>
     <flomd.test.excludedGroups>system | slow</flomd.test.excludedGroups>
-    <!-- Random tests run so few of their seeds: every fourth. -->
+    <!-- By default, randomized tests run a quarter of their seeds. -->
     <flomd.test.seeds.divisor>4</flomd.test.seeds.divisor>
   </properties>
 
@@ -119,7 +122,7 @@
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
     <dependency>
-      <!-- Bearer tokens, and those of an identity provider: 3 MB. Without spring-security-config (2 MB), whose filters are not needed. -->
+      <!-- Verifies bearer tokens, including those of an identity provider (3 MB). The filters of spring-security-config (2 MB) are not needed. -->
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-security-oauth2-resource-server</artifactId>
       <exclusions>
@@ -151,7 +154,7 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <!-- A second way to the sockets (flom.server.transport), for machines whose clients keep the processors busy. -->
+      <!-- An alternative to epoll (flom.server.transport) for servers whose CPUs are saturated. -->
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-classes-io_uring</artifactId>
     </dependency>
@@ -172,7 +175,7 @@
       <artifactId>jspecify</artifactId>
     </dependency>
     <dependency>
-      <!-- @GuardedBy. No jar contains it, so only classes that are not public may use it: compilers of programs would warn of it. -->
+      <!-- Provides @GuardedBy. We do not ship it, so public classes must not use it: compiling against them would cause warnings. -->
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
       <version>${errorprone.version}</version>
@@ -180,13 +183,13 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <!-- What the console in the browser draws with; static/console/lit.js names the version, too. -->
+      <!-- The template library of the web console. static/console/lit.js repeats its version. -->
       <groupId>org.webjars.npm</groupId>
       <artifactId>lit-html</artifactId>
       <version>${lit-html.version}</version>
       <scope>runtime</scope>
       <exclusions>
-        <!-- Types of another language. -->
+        <!-- TypeScript declarations, which the browser does not need. -->
         <exclusion>
           <groupId>org.webjars.npm</groupId>
           <artifactId>types__trusted-types</artifactId>
@@ -194,7 +197,7 @@
       </exclusions>
     </dependency>
     <dependency>
-      <!-- The log of several nodes: ADR-14. Its gRPC, protobuf and Netty have names of their own. -->
+      <!-- The Raft implementation (ADR-14). It brings its own shaded gRPC, protobuf and Netty. -->
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
       <version>${ratis.version}</version>
@@ -205,7 +208,7 @@
       <version>${ratis.version}</version>
     </dependency>
     <dependency>
-      <!-- Applications may have these, and then the starter gives them locks. The service has none of them. -->
+      <!-- The starter integrates with the next three libraries if an application has them. The service does not include them. -->
       <groupId>org.springframework</groupId>
       <artifactId>spring-tx</artifactId>
       <scope>provided</scope>
@@ -251,7 +254,7 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
-        <!-- The one commented list of defaults, see README. -->
+        <!-- The commented default settings. -->
         <directory>${project.basedir}</directory>
         <includes>
           <include>application.yml</include>
@@ -271,12 +274,10 @@
           <execution>
             <id>default-compile</id>
             <configuration>
-              <!-- Without the names of local variables, an eighth of all classes. -->
-              <debuglevel>lines,source</debuglevel>
               <compilerArgs>
                 <arg>-Xlint:all,-processing,-classfile</arg>
                 <arg>-Werror</arg>
-                <!-- Without indy, whose set-up costs the flom command tens of milliseconds. -->
+                <!-- Bootstrapping invokedynamic string concatenation would cost the flom command tens of milliseconds. -->
                 <arg>-XDstringConcat=inline</arg>
               </compilerArgs>
               <annotationProcessorPaths>
@@ -295,13 +296,13 @@
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <excludes>
-            <!-- A jar of its own: see build.xml. -->
+            <!-- These classes go into other jars: see src/build/build.xml. -->
             <exclude>io/flomd/spring/**</exclude>
             <exclude>io/flomd/embedded/**</exclude>
             <exclude>io/flomd/server/Embedded*</exclude>
           </excludes>
           <archive>
-            <!-- The file pom.xml says how all jars are built; the bill of materials says what is in this one. -->
+            <!-- This POM describes all jars, so it would mislead scanners. The bill of materials lists what is in this jar. -->
             <addMavenDescriptor>false</addMavenDescriptor>
             <manifestEntries>
               <!-- Netty's epoll transport is native; without this, JDK 24 and later warn at each start. -->
@@ -317,19 +318,19 @@
           <skip>${flomd.unit.skip}</skip>
           <groups>${flomd.test.groups}</groups>
           <excludedGroups>${flomd.test.excludedGroups}</excludedGroups>
-          <!-- Tests wait for sockets, disks and elections half of their time: four at a time use two processors. -->
+          <!-- Tests spend half of their time waiting for sockets, disks and elections, so four forks keep two cores busy. -->
           <forkCount>${flomd.test.forks}</forkCount>
-          <!-- Mixes the packages, because all processes would otherwise wait for elections at the same time. -->
+          <!-- Mixes the packages, because otherwise all forks would wait for elections at the same time. -->
           <runOrder>random</runOrder>
           <runOrderRandomSeed>2</runOrderRandomSeed>
-          <!-- Netty reports each buffer that leaks, with the place that allocated it, but without the costly stack trace of each access. Full collections
-               leave no garbage, because tests measure the heap. -->
+          <!-- Netty tracks every buffer and records where it was allocated, but not each access. BufferLeakCheck turns a leak into a failure.
+               Full collections always compact the heap, because some tests measure it. -->
           <argLine>@{flomd.test.agent} -Xmx1500m -XX:MetaspaceSize=300m -XX:MarkSweepAlwaysCompactCount=1 -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 ${flomd.test.jvm}</argLine>
           <environmentVariables>
             <!-- Helm is written in Go, and would spend a quarter of its time on collecting garbage. -->
             <GOGC>800</GOGC>
           </environmentVariables>
-          <!-- In pipelines, flom reports what it waits for; tests expect the same output everywhere. -->
+          <!-- flom prints progress messages when CI is set, but tests expect the same output everywhere. -->
           <excludedEnvironmentVariables>
             <excludedEnvironmentVariable>CI</excludedEnvironmentVariable>
           </excludedEnvironmentVariables>
@@ -351,14 +352,14 @@
         <configuration>
           <systemPropertyVariables>
             <flomd.test.reports>target/failsafe-reports</flomd.test.reports>
-            <!-- For the test that builds: the same Maven, and what it has downloaded. -->
+            <!-- Tests that run Maven use the same installation and local repository. -->
             <flomd.maven.home>${maven.home}</flomd.maven.home>
             <flomd.maven.repository>${settings.localRepository}</flomd.maven.repository>
             <test.fork>$${surefire.forkNumber}</test.fork>
           </systemPropertyVariables>
           <groups>${flomd.test.groups}</groups>
           <excludedGroups>${flomd.test.excludedGroups}</excludedGroups>
-          <!-- Each waits for processes of its own a good part of its time. -->
+          <!-- Integration tests spend much of their time waiting for child processes. -->
           <forkCount>3</forkCount>
           <argLine>${flomd.test.jvm}</argLine>
           <environmentVariables>
@@ -372,7 +373,7 @@
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <enableOutErrElements>false</enableOutErrElements>
           <printSummary>false</printSummary>
-          <!-- The longest, those of the command, begin early: nothing waits for them in the end. -->
+          <!-- The longest tests, those of the command, start first, so that they do not delay the end of the run. -->
           <runOrder>alphabetical</runOrder>
         </configuration>
         <executions>
@@ -388,7 +389,7 @@
         <groupId>io.github.git-commit-id</groupId>
         <artifactId>git-commit-id-maven-plugin</artifactId>
         <configuration>
-          <!-- Source without .git is built as well: build.xml then writes the file. -->
+          <!-- Without a .git folder, build.xml writes git.properties instead. -->
           <failOnNoGitDirectory>false</failOnNoGitDirectory>
           <verbose>false</verbose>
           <!-- What differs between two clones of one commit, such as branch, host and user, is left out. -->
@@ -401,7 +402,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- What the jars contain, for scanners and for /actuator/sbom. -->
+        <!-- The bill of materials, for scanners and for /actuator/sbom. -->
         <groupId>org.cyclonedx</groupId>
         <artifactId>cyclonedx-maven-plugin</artifactId>
         <executions>
@@ -418,7 +419,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Licences and notices that libraries bring, each in a folder of its own. -->
+        <!-- Extracts the licences and notices of each dependency into a separate folder. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
@@ -439,7 +440,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- For classes of the starter whose libraries the service and its tests must not have. -->
+            <!-- Libraries that src/libraries/starter is compiled against. The service and its tests must not have them on the class path. -->
             <id>starter</id>
             <phase>prepare-package</phase>
             <goals>
@@ -477,7 +478,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Library and starter have coordinates and a POM of their own, because those of the service bring all that it needs. -->
+        <!-- Each library has its own coordinates and POM, so that its users do not inherit the dependencies of the service. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-install-plugin</artifactId>
         <executions>
@@ -513,6 +514,7 @@
             </goals>
             <configuration>
               <file>${project.build.directory}/flomd-spring-boot-test.jar</file>
+              <sources>${project.build.directory}/flomd-spring-boot-test-sources.jar</sources>
               <pomFile>${project.build.directory}/test-pom.xml</pomFile>
             </configuration>
           </execution>
@@ -533,7 +535,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Behind those that make the jars, because its last step reads them. -->
+        <!-- This plugin must come after those that build flomd.jar, because the target "packages" reads that jar. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
@@ -572,6 +574,74 @@
               <target>
                 <ant antfile="src/build/build.xml" target="packages"/>
               </target>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Only mvn deploy waits for Javadoc. -->
+            <id>javadoc</id>
+            <phase>deploy</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <ant antfile="src/build/build.xml" target="javadoc" inheritRefs="true"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- Publishes the three libraries. It must come after maven-antrun-plugin, which builds their Javadoc in the same phase. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-deploy-plugin</artifactId>
+        <configuration>
+          <url>${flomd.deploy.url}</url>
+          <repositoryId>${flomd.deploy.id}</repositoryId>
+        </configuration>
+        <executions>
+          <execution>
+            <!-- The service is not a library. It is distributed as a jar, a Debian package and an image. -->
+            <id>default-deploy</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>client</id>
+            <phase>deploy</phase>
+            <goals>
+              <goal>deploy-file</goal>
+            </goals>
+            <configuration>
+              <file>${project.build.directory}/flomd-client.jar</file>
+              <sources>${project.build.directory}/flomd-client-sources.jar</sources>
+              <javadoc>${project.build.directory}/flomd-client-javadoc.jar</javadoc>
+              <pomFile>${project.build.directory}/client-pom.xml</pomFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>starter</id>
+            <phase>deploy</phase>
+            <goals>
+              <goal>deploy-file</goal>
+            </goals>
+            <configuration>
+              <file>${project.build.directory}/flomd-spring-boot-starter.jar</file>
+              <sources>${project.build.directory}/flomd-spring-boot-starter-sources.jar</sources>
+              <javadoc>${project.build.directory}/flomd-spring-boot-starter-javadoc.jar</javadoc>
+              <pomFile>${project.build.directory}/starter-pom.xml</pomFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>test</id>
+            <phase>deploy</phase>
+            <goals>
+              <goal>deploy-file</goal>
+            </goals>
+            <configuration>
+              <file>${project.build.directory}/flomd-spring-boot-test.jar</file>
+              <sources>${project.build.directory}/flomd-spring-boot-test-sources.jar</sources>
+              <javadoc>${project.build.directory}/flomd-spring-boot-test-javadoc.jar</javadoc>
+              <pomFile>${project.build.directory}/test-pom.xml</pomFile>
             </configuration>
           </execution>
         </executions>
@@ -662,7 +732,7 @@
 
   <profiles>
     <profile>
-      <!-- Tests, and what looks for mistakes in the source. -Dquick builds without them, with half of the downloads; the classes are the same. -->
+      <!-- Tests and static checks. -Dquick leaves them out, which halves the downloads and produces the same classes. -->
       <id>checks</id>
       <activation>
         <property>
@@ -676,19 +746,19 @@
           <scope>test</scope>
         </dependency>
         <dependency>
-          <!-- Runs tests again and again in one JVM. -->
+          <!-- Lets tests launch other tests, and provides the listener API. -->
           <groupId>org.junit.platform</groupId>
           <artifactId>junit-platform-launcher</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>
-          <!-- Certificates of tests, good and bad ones. -->
+          <!-- Generates valid and invalid certificates for tests. -->
           <groupId>io.netty</groupId>
           <artifactId>netty-pkitesting</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>
-          <!-- Lists the properties of the starter, which the compiler leaves out. -->
+          <!-- A test uses it to generate the property metadata of the starter. -->
           <groupId>org.springframework.boot</groupId>
           <artifactId>spring-boot-configuration-processor</artifactId>
           <scope>test</scope>
@@ -724,20 +794,20 @@
           <scope>test</scope>
         </dependency>
         <dependency>
-          <!-- Reads the page of the command, of which the manual page is made. -->
+          <!-- Parses flom.md, from which the manual page is generated. -->
           <groupId>org.commonmark</groupId>
           <artifactId>commonmark-ext-gfm-tables</artifactId>
           <version>${commonmark.version}</version>
           <scope>test</scope>
         </dependency>
         <dependency>
-          <!-- Reads the description of the API as programs do. -->
+          <!-- Parses the OpenAPI document as other tools would. -->
           <groupId>io.swagger.parser.v3</groupId>
           <artifactId>swagger-parser-v3</artifactId>
           <version>${swagger-parser.version}</version>
           <scope>test</scope>
           <exclusions>
-            <!-- The service has these. Named twice, they change places in the bill of materials, depending on the profile. -->
+            <!-- The service already depends on these. A second path to them would make the order of the bill of materials depend on the profile. -->
             <exclusion>
               <groupId>com.fasterxml.jackson.core</groupId>
               <artifactId>jackson-annotations</artifactId>
@@ -771,7 +841,7 @@
           <version>${kubernetes-model.version}</version>
           <scope>test</scope>
           <exclusions>
-            <!-- The service has it; found here first, it would stand elsewhere in the bill of materials than with -Dquick. -->
+            <!-- Excluded for the same reason as above: to keep the order of the bill of materials stable. -->
             <exclusion>
               <groupId>com.fasterxml.jackson.core</groupId>
               <artifactId>jackson-annotations</artifactId>
@@ -816,14 +886,14 @@
           </exclusions>
         </dependency>
         <dependency>
-          <!-- Looks for bytes with which a reader does not hold to what it must: io.flomd.fuzz. -->
+          <!-- The fuzzer for all parsers: see the package io.flomd.fuzz. -->
           <groupId>com.code-intelligence</groupId>
           <artifactId>jazzer</artifactId>
           <version>${jazzer.version}</version>
           <scope>test</scope>
         </dependency>
         <dependency>
-          <!-- Uses the console in a browser: Chromium and Node.js of the system, not the 200 MB that it would bring. -->
+          <!-- Drives the console in a browser. It uses the system's Chromium and Node.js instead of downloading 200 MB. -->
           <groupId>com.microsoft.playwright</groupId>
           <artifactId>playwright</artifactId>
           <version>${playwright.version}</version>
@@ -840,7 +910,7 @@
           </exclusions>
         </dependency>
         <dependency>
-          <!-- Rules of accessibility, as one script: axe.min.js. -->
+          <!-- Provides axe.min.js, which checks accessibility. -->
           <groupId>com.deque.html.axe-core</groupId>
           <artifactId>playwright</artifactId>
           <version>${axe-core.version}</version>
@@ -869,7 +939,8 @@
               <java>
                 <includes>
                   <include>src/*/java/**/*.java</include>
-                  <!-- Projects of their own: samples, and the comparison with other lock libraries. -->
+                  <include>src/libraries/*/java/**/*.java</include>
+                  <!-- Separate projects: the samples and the comparison with other lock libraries. -->
                   <include>src/test/*/src/**/*.java</include>
                 </includes>
                 <!-- It removes unused imports as well. -->
@@ -885,7 +956,7 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <executions>
               <execution>
-                <!-- Takes three times as long as the compiler alone, so .ci/run runs it beside the tests: mvn compiler:compile@error-prone -->
+                <!-- This takes three times as long as plain compilation, so .ci/run runs it in parallel with the tests: mvn compiler:compile@error-prone -->
                 <id>error-prone</id>
                 <configuration>
                   <outputDirectory>${project.build.directory}/error-prone</outputDirectory>
@@ -944,7 +1015,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- All tests that need a JDK and Maven only, and all their seeds. -->
+      <!-- Adds the slow tests and runs all seeds. It still needs only a JDK and Maven. -->
       <id>thorough</id>
       <properties>
         <flomd.test.excludedGroups>system</flomd.test.excludedGroups>
@@ -1010,7 +1081,7 @@
       </build>
     </profile>
     <profile>
-      <!-- A long run by more seeds than usual has use for both compilers. -->
+      <!-- A run with -Dseeds is long enough to benefit from the C2 compiler. -->
       <id>seeds</id>
       <activation>
         <property>
@@ -1022,7 +1093,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Tests with network namespaces, Prometheus and the like: root and the packages that .ci/run installs. -->
+      <!-- System tests, which use network namespaces, Prometheus and other programs. They need root and the packages that .ci/run installs. -->
       <id>system</id>
       <properties>
         <flomd.unit.skip>true</flomd.unit.skip>
@@ -1035,15 +1106,15 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
-              <!-- One that is named is in one of the executions. -->
+              <!-- A test that is selected with -Dit.test matches only one of the executions. -->
               <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
-              <!-- Here the longest are those of the sample projects. -->
+              <!-- The sample projects take longest, so they start first. -->
               <runOrder>reversealphabetical</runOrder>
               <forkCount>4</forkCount>
             </configuration>
             <executions>
               <execution>
-                <!-- Tests that measure, or need the processors for themselves, have the machine to themselves. -->
+                <!-- Tests that measure time or need all cores run one at a time. -->
                 <id>alone</id>
                 <goals>
                   <goal>integration-test</goal>
@@ -1054,7 +1125,7 @@
                 </configuration>
               </execution>
               <execution>
-                <!-- Whole lives of clusters and full tables, of which simulations and other tests play each step at every build. -->
+                <!-- Long end-to-end tests that run before a release. Simulations and smaller tests cover the same steps in every build. -->
                 <id>release</id>
                 <goals>
                   <goal>integration-test</goal>

@@ -1,14 +1,14 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The steps of the build that have no Maven plugin of their own. Called by pom.xml, with its properties. -->
+<!-- The build steps for which there is no Maven plugin. pom.xml calls these targets and passes its properties. -->
 <project name="flomd">
   <property name="classes" location="${project.build.outputDirectory}"/>
   <property name="stage" location="${project.build.directory}/stage"/>
   <property name="packages" location="${project.build.directory}/packages"/>
+  <property name="libraries" location="${basedir}/src/libraries"/>
   <property name="debian" location="${basedir}/src/build/debian"/>
+  <property name="javac.checks" value="-Xlint:all,-processing,-classfile,-path -Werror"/>
 
-  <!--
-    What a program needs to talk to the server: the client library, the messages, and the values that both name. It is closed: SampleProjectsIT fails if a class here uses one that is not here and not in the JDK.
-  -->
+  <!-- The client jar. JarsIT fails if one of its classes uses a class that is neither in this list nor in the JDK. -->
   <patternset id="client">
     <include name="io/flomd/client/**"/>
     <include name="io/flomd/wire/**"/>
@@ -16,11 +16,23 @@
     <include name="io/flomd/tls/**"/>
     <include name="io/flomd/http/**"/>
     <include name="io/flomd/json/**"/>
-    <!-- What the library had there in its first release, for programs that were written for it. -->
+    <!-- Deprecated types that programs written against release 0.1 use. -->
     <include name="io/flomd/lock/**"/>
   </patternset>
 
-  <!-- git.properties where git-commit-id-maven-plugin had no .git to read. -->
+  <!-- The jar for tests: the embedded server and the parts of the service that it runs. No package may also be in the client jar. -->
+  <patternset id="test">
+    <include name="io/flomd/embedded/**"/>
+    <include name="io/flomd/access/**"/>
+    <include name="io/flomd/engine/**"/>
+    <include name="io/flomd/table/**"/>
+    <include name="io/flomd/observability/ClientLog.*"/>
+    <include name="io/flomd/observability/MeterNames.*"/>
+    <include name="io/flomd/observability/RequestTraces*"/>
+    <include name="io/flomd/server/**"/>
+  </patternset>
+
+  <!-- Writes git.properties if there is no .git folder for git-commit-id-maven-plugin to read. -->
   <target name="look.for.git">
     <condition property="has.git">
       <available file="${basedir}/.git"/>
@@ -31,7 +43,7 @@
     <echo file="${classes}/git.properties" encoding="ISO-8859-1">git.commit.id.full=${flomd.commit}&#10;</echo>
   </target>
 
-  <!-- The CycloneDX plugin works online only. With mvn -o the jars are made without what depends on it. -->
+  <!-- The CycloneDX plugin works online only. With mvn -o, the jars have no bill of materials and no list of third parties. -->
   <condition property="has.bill">
     <available file="${project.build.directory}/sbom/application.cdx.xml"/>
   </condition>
@@ -71,7 +83,7 @@
     <echo file="${classes}/META-INF/licenses/THIRD-PARTY.txt" append="true" encoding="UTF-8" message="${shaded.lines}"/>
   </target>
 
-  <!-- Into the classes, so that they are in every jar: bill of materials, list of third parties, licences. -->
+  <!-- Copies the bill of materials, the list of third parties and the licences into target/classes, from where the jars take them. -->
   <target name="licences" depends="bill">
     <copy file="${basedir}/LICENSE" todir="${classes}/META-INF"/>
     <copy file="${basedir}/LICENSE" tofile="${classes}/META-INF/licenses/Apache-2.0.txt"/>
@@ -93,7 +105,7 @@
       <delete file="${project.build.directory}/@{name}.jar"/>
       <jar destfile="${project.build.directory}/@{name}.jar" compress="@{compress}" modificationtime="${project.build.outputTimestamp}">
         <manifest>
-          <!-- Ant would name the version of the JDK. -->
+          <!-- By default, Ant writes the JDK version here, which would make the jar depend on the machine. -->
           <attribute name="Created-By" value="Apache Ant"/>
           <attribute name="Implementation-Title" value="@{name}"/>
           <attribute name="Implementation-Version" value="${project.version}"/>
@@ -104,7 +116,7 @@
     </sequential>
   </macrodef>
 
-  <!-- The jars beside flomd.jar: the library, the command, the starter, the lock service for tests, and sources. -->
+  <!-- Builds all jars except flomd.jar: the client library, the command, the starter, the jar for tests, and their sources. -->
   <target name="jars" depends="licences">
     <delete dir="${stage}"/>
     <copy todir="${stage}/client">
@@ -113,8 +125,9 @@
       </fileset>
     </copy>
     <copy file="${classes}/git.properties" todir="${stage}/client/META-INF/io.flomd.client"/>
-    <!-- Only the library is a module, for jlink. -->
-    <javac srcdir="${basedir}/src/build/client-module" destdir="${stage}/client" release="17" includeantruntime="false">
+    <!-- Only the client library has a module descriptor, which jlink needs. -->
+    <javac srcdir="${libraries}/client/java" destdir="${stage}/client" release="17" includeantruntime="false">
+      <compilerarg line="${javac.checks}"/>
       <compilerarg value="--patch-module"/>
       <compilerarg value="io.flomd.client=${stage}/client"/>
     </javac>
@@ -125,23 +138,23 @@
       <fileset dir="${basedir}/src/main/java">
         <patternset refid="client"/>
       </fileset>
-      <fileset dir="${basedir}/src/build/client-module"/>
+      <fileset dir="${libraries}/client/java"/>
     </make.jar>
 
-    <!-- Stored, because it is opened at every start. -->
+    <!-- Not compressed, because every run of the command opens it. -->
     <make.jar name="flom" compress="false">
       <manifest>
         <attribute name="Main-Class" value="io.flomd.cli.FlomCommand"/>
       </manifest>
-      <!-- Descriptions of the module and of packages are for programs that are compiled against the library. -->
+      <!-- Module and package descriptors matter only to programs that are compiled against the library. -->
       <fileset dir="${stage}/client" excludes="module-info.class,**/package-info.class"/>
       <fileset dir="${classes}" includes="io/flomd/cli/**,io/flomd/flomconf/**,io/flomd/signal/**,git.properties" excludes="**/package-info.class"/>
     </make.jar>
 
-    <!-- What Spring Boot 4 has elsewhere. Spring Boot's support of Docker Compose would look for a compose.yaml when a test starts the service. -->
+    <!-- These classes need Spring Boot 3, Testcontainers or Docker Compose, none of which may be on the class path of the service. -->
     <mkdir dir="${stage}/starter"/>
-    <javac srcdir="${basedir}/src/build/spring-boot-3:${basedir}/src/build/containers" destdir="${stage}/starter" release="17" debug="true" includeantruntime="false">
-      <compilerarg value="-parameters"/>
+    <javac srcdir="${libraries}/starter/java" destdir="${stage}/starter" release="17" debug="true" includeantruntime="false">
+      <compilerarg line="-parameters ${javac.checks}"/>
       <classpath>
         <fileset dir="${project.build.directory}/starter-libraries"/>
         <path refid="maven.compile.classpath"/>
@@ -153,49 +166,83 @@
       </manifest>
       <fileset dir="${classes}" includes="io/flomd/spring/**"/>
       <fileset dir="${stage}/starter"/>
-      <!-- Not in the classes: the service would start a client of itself. -->
-      <fileset dir="${basedir}/src/build/starter"/>
+      <!-- These files are not in src/main/resources, because the service would then auto-configure a client for itself. -->
+      <fileset dir="${libraries}/starter/resources"/>
     </make.jar>
     <make.jar name="flomd-spring-boot-starter-sources">
       <fileset dir="${basedir}/src/main/java" includes="io/flomd/spring/**"/>
-      <fileset dir="${basedir}/src/build/spring-boot-3"/>
-      <fileset dir="${basedir}/src/build/containers"/>
-      <fileset dir="${basedir}/src/build/starter"/>
+      <fileset dir="${libraries}/starter/java"/>
+      <fileset dir="${libraries}/starter/resources"/>
     </make.jar>
 
     <make.jar name="flomd-spring-boot-test">
+      <manifest>
+        <attribute name="Automatic-Module-Name" value="io.flomd.embedded"/>
+      </manifest>
       <fileset dir="${classes}">
-        <include name="io/flomd/embedded/**"/>
-        <!-- The lock service, without what is in the library already. -->
-        <include name="io/flomd/access/**"/>
-        <include name="io/flomd/engine/**"/>
-        <include name="io/flomd/table/**"/>
-        <include name="io/flomd/observability/ClientLog.*"/>
-        <include name="io/flomd/observability/MeterNames.*"/>
-        <include name="io/flomd/observability/RequestTraces*"/>
-        <include name="io/flomd/server/**"/>
+        <patternset refid="test"/>
       </fileset>
-      <fileset dir="${basedir}/src/build/test"/>
+      <fileset dir="${libraries}/test/resources"/>
+    </make.jar>
+    <make.jar name="flomd-spring-boot-test-sources">
+      <fileset dir="${basedir}/src/main/java">
+        <patternset refid="test"/>
+      </fileset>
+      <fileset dir="${libraries}/test/resources"/>
     </make.jar>
 
-    <!-- Maven writes permissions into flomd.jar. They shall not depend on the umask of whoever builds. -->
+    <!-- Maven writes file permissions into flomd.jar, and they must not depend on the umask. -->
     <chmod perm="644" type="file">
       <fileset dir="${classes}"/>
     </chmod>
     <chmod perm="755" type="dir">
       <dirset dir="${classes}"/>
     </chmod>
-    <copy todir="${project.build.directory}" overwrite="true">
-      <fileset dir="${basedir}/src/build" includes="*-pom.xml"/>
-      <filterset>
-        <filter token="version" value="${project.version}"/>
-        <filter token="url" value="${flomd.url}"/>
-        <filter token="spring-boot" value="${spring-boot.version}"/>
-      </filterset>
+    <loadfile property="pom.metadata" srcfile="${libraries}/pom-metadata.xml" encoding="UTF-8">
+      <filterchain>
+        <tokenfilter>
+          <filetokenizer/>
+          <replaceregex pattern="(?s)^.*?&lt;project&gt;\s*(.*?)\s*&lt;/project&gt;.*" replace="\1"/>
+        </tokenfilter>
+        <expandproperties/>
+      </filterchain>
+    </loadfile>
+    <copy todir="${project.build.directory}" overwrite="true" encoding="UTF-8">
+      <fileset dir="${libraries}" includes="*/pom-template.xml"/>
+      <globmapper from="*/pom-template.xml" to="*-pom.xml" handledirsep="true"/>
+      <filterchain>
+        <expandproperties/>
+      </filterchain>
     </copy>
   </target>
 
-  <!-- What the Debian packages install: packages/flom and packages/flomd. Of these, programs are in folders named bin. -->
+  <!-- Writes target/NAME-javadoc.jar for those classes of target/NAME-sources.jar that applications may use. -->
+  <macrodef name="make.javadoc">
+    <attribute name="name"/>
+    <attribute name="includes"/>
+    <sequential>
+      <unzip src="${project.build.directory}/@{name}-sources.jar" dest="${stage}/@{name}-sources"/>
+      <javadoc destdir="${stage}/@{name}-javadoc" windowtitle="@{name} ${project.version}" locale="en" encoding="UTF-8" docencoding="UTF-8"
+               useexternalfile="true" failonerror="true" additionalparam="-quiet -notimestamp -Xdoclint:all,-missing">
+        <fileset dir="${stage}/@{name}-sources" includes="@{includes}"/>
+        <classpath>
+          <fileset dir="${project.build.directory}/starter-libraries"/>
+          <path refid="maven.compile.classpath"/>
+        </classpath>
+      </javadoc>
+      <make.jar name="@{name}-javadoc">
+        <fileset dir="${stage}/@{name}-javadoc"/>
+      </make.jar>
+    </sequential>
+  </macrodef>
+
+  <target name="javadoc">
+    <make.javadoc name="flomd-client" includes="io/flomd/client/*,io/flomd/lock/*,io/flomd/resource/*,io/flomd/tls/*,io/flomd/wire/*"/>
+    <make.javadoc name="flomd-spring-boot-starter" includes="io/flomd/spring/*"/>
+    <make.javadoc name="flomd-spring-boot-test" includes="io/flomd/embedded/*,io/flomd/server/EmbeddedServer.java"/>
+  </target>
+
+  <!-- Lays out the contents of the Debian packages in target/packages. Files in folders named bin become executable. -->
   <target name="packages">
     <delete dir="${packages}"/>
     <copy file="${basedir}/src/main/scripts/flom" todir="${packages}/flom/usr/bin"/>

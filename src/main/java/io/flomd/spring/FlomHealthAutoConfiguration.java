@@ -14,7 +14,7 @@ import org.springframework.context.annotation.Bean;
 
 /**
  * Reports to Spring Boot 4 whether the application can acquire locks. The counterpart for Spring Boot 3.5 is in
- * {@code src/build/spring-boot-3}.
+ * {@code src/libraries/starter}.
  *
  * <p>Internal: public only for Spring Boot. Applications may name this class to exclude it or to order their own.
  */

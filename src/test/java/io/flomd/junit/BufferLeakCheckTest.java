@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.util.ResourceLeakDetector;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
@@ -32,7 +32,7 @@ class BufferLeakCheckTest {
                 .hasMessageContaining("leaksOneBuffer");
     }
 
-    @Disabled("fails on purpose")
+    @EnabledIf(Samples.REQUESTED)
     static class Leaking {
         static final AtomicBoolean LEAKED = new AtomicBoolean();
 

@@ -7,8 +7,8 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 class ConsoleReporterTest {
     @Test
@@ -26,7 +26,7 @@ class ConsoleReporterTest {
                 .doesNotContain("passes");
     }
 
-    @Disabled("fails on purpose")
+    @EnabledIf(Samples.REQUESTED)
     static class Mixed {
         @Test
         void passes() {}

@@ -12,8 +12,10 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
 import java.io.StringReader;
 import java.lang.module.ModuleDescriptor.Version;
+import java.lang.module.ModuleFinder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -34,6 +36,8 @@ class JarsIT {
             Set.of("Apache-2.0", "BSD-2-Clause", "BSD-3-Clause", "CC0-1.0", "EPL-2.0", "MIT", "MIT-0");
 
     private static final Path SERVICE = Path.of("target", "flomd.jar");
+    private static final List<String> LIBRARIES =
+            List.of("flomd-client.jar", "flomd-spring-boot-starter.jar", "flomd-spring-boot-test.jar");
     private static final String BILL = "META-INF/sbom/application.cdx.json";
 
     @Test
@@ -148,7 +152,8 @@ class JarsIT {
                 "flomd-client-sources.jar",
                 "flomd-spring-boot-starter.jar",
                 "flomd-spring-boot-starter-sources.jar",
-                "flomd-spring-boot-test.jar")) {
+                "flomd-spring-boot-test.jar",
+                "flomd-spring-boot-test-sources.jar")) {
             try (JarContents jar = new JarContents(Path.of("target", name))) {
                 assertThat(jar.text("META-INF/LICENSE")).contains("Apache License");
             }
@@ -230,6 +235,21 @@ class JarsIT {
                     .contains("META-INF/spring-configuration-metadata.json")
                     .allMatch(name -> name.startsWith("io/flomd/spring/") || name.startsWith("META-INF/"));
         }
+    }
+
+    /** The module path rejects a package that is split over two jars. */
+    @Test
+    void noPackageIsInTwoLibraries() throws IOException {
+        List<String> packages = new ArrayList<>();
+        for (String library : LIBRARIES) {
+            packages.addAll(ModuleFinder.of(Path.of("target", library))
+                    .findAll()
+                    .iterator()
+                    .next()
+                    .descriptor()
+                    .packages());
+        }
+        assertThat(packages).contains("io.flomd.client", "io.flomd.table").doesNotHaveDuplicates();
     }
 
     @Test

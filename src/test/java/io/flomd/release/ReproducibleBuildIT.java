@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Builds the source twice, under circumstances as different as can be, and compares the bytes of what comes out. */
+/** Builds the source twice, with different folders, locales, time zones and umasks, and compares the results. */
 @Tag("system")
 @Tag("release")
 class ReproducibleBuildIT {
@@ -35,6 +35,7 @@ class ReproducibleBuildIT {
                 "022",
                 Map.of("TZ", "UTC", "LC_ALL", "C", "MAVEN_OPTS", ""),
                 "package",
+                "antrun:run@javadoc",
                 "-Dmaven.test.skip=true");
         secondBuild = MavenBuild.start(
                 second,
@@ -44,13 +45,14 @@ class ReproducibleBuildIT {
                         "LC_ALL", "C.UTF-8",
                         "MAVEN_OPTS", "-Duser.language=tr -Duser.country=TR"),
                 "-Dquick",
-                "package");
+                "package",
+                "antrun:run@javadoc");
         firstBuild.await();
         secondBuild.await();
     }
 
     @AfterAll
-    static void endBuilds() {
+    static void stopBuilds() {
         firstBuild.close();
         secondBuild.close();
     }
@@ -68,10 +70,14 @@ class ReproducibleBuildIT {
                 "flomd-spring-boot-starter.jar",
                 "flomd-spring-boot-starter-sources.jar",
                 "flomd-spring-boot-test.jar",
+                "flomd-spring-boot-test-sources.jar",
+                "flomd-client-javadoc.jar",
+                "flomd-spring-boot-starter-javadoc.jar",
+                "flomd-spring-boot-test-javadoc.jar",
                 "starter-pom.xml",
                 "test-pom.xml"
             })
-    void equalSourceGivesEqualBytes(String name) throws IOException {
+    void bothBuildsProduceIdenticalFiles(String name) throws IOException {
         Path one = first.resolve("target").resolve(name);
         Path other = second.resolve("target").resolve(name);
         assertThat(Files.mismatch(one, other))
@@ -80,7 +86,7 @@ class ReproducibleBuildIT {
     }
 
     @Test
-    void sourceWithoutGitIsBuiltAndSaysThatItsCommitIsUnknown() throws Exception {
+    void buildWithoutGitReportsAnUnknownCommit() throws Exception {
         assertThat(JavaProgram.run("-jar", first.resolve("target/flom.jar").toString(), "--version"))
                 .contains("\nCommit: unknown\n");
     }

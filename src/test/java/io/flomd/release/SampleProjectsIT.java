@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Builds and runs projects of others, with the client library and the starter installed as README and spring.md say.
+ * Builds and runs sample applications against the starter, installed as spring.md describes.
  */
 @Tag("system")
 @Tag("together")
@@ -28,7 +28,7 @@ class SampleProjectsIT {
     private static Path repository;
 
     @BeforeAll
-    static void installWhatWasBuilt() throws IOException, InterruptedException {
+    static void installLibraries() throws IOException, InterruptedException {
         repository = MavenBuild.repositoryWithoutFlomd(work.resolve("repository"));
         MavenBuild.run(
                 work,
@@ -40,49 +40,27 @@ class SampleProjectsIT {
     }
 
     @Test
-    void aProjectThatDependsOnTheClientHasItAndNothingElse() throws Exception {
-        Path sample = work.resolve("sample");
-        MavenBuild.copy(Path.of("src", "test", "sample-client").toAbsolutePath(), sample);
-        Path classPath = sample.resolve("classpath");
-        MavenBuild.run(
-                sample,
-                "-Dmaven.repo.local=" + repository,
-                "-Dmdep.outputFile=" + classPath,
-                "compile",
-                "dependency:build-classpath");
-        List<String> jars = List.of(Files.readString(classPath).strip().split(File.pathSeparator));
-        assertThat(jars)
-                .singleElement()
-                .asString()
-                .startsWith(repository.toString())
-                .contains("flomd-client");
-        try (TestServer server = new TestServer()) {
-            String port = Integer.toString(server.address().getPort());
-            assertThat(JavaProgram.run(
-                            "-cp",
-                            sample.resolve("target/classes") + File.pathSeparator + jars.get(0),
-                            "example.Backup",
-                            "127.0.0.1",
-                            port))
-                    .matches("locked, token \\d+\nagain: false\n");
-        }
-    }
-
-    @Test
-    void oneInstanceOfASpringApplicationLeadsUntilItEnds() throws Exception {
+    @Tag("release")
+    void anotherInstanceTakesOverWhenTheLeaderIsKilledOrStopped() throws Exception {
         Path sample = work.resolve("sample-boot");
         MavenBuild.copy(Path.of("src", "test", "sample-boot").toAbsolutePath(), sample);
         MavenBuild.run(sample, "-Dmaven.repo.local=" + repository, "package");
         SampleElection.run(sample.resolve("target/sample-boot.jar"), work);
     }
 
-    /**
-     * The sample has the oldest supported versions; the newest are put in their place. It runs as it is, and processed
-     * ahead of time, as for a native image.
-     */
-    @ParameterizedTest
-    @CsvSource({"3.5.16, 6.10.0", "4.2.0, 7.10.1"})
-    void theStarterLocksWithEachSpringBoot(String springBoot, String shedLock) throws Exception {
+    @Test
+    void starterWorksWithTheOldestSupportedSpringBoot() throws Exception {
+        runAllLocks("3.5.16", "6.10.0");
+    }
+
+    @Test
+    @Tag("release")
+    void starterWorksWithTheNewestSpringBoot() throws Exception {
+        runAllLocks("4.2.0", "7.10.1");
+    }
+
+    /** Runs the sample with these versions, both as it is and processed ahead of time, as for a native image. */
+    private static void runAllLocks(String springBoot, String shedLock) throws Exception {
         Path sample = work.resolve("sample-boot-" + springBoot);
         MavenBuild.copy(Path.of("src", "test", "sample-boot-3").toAbsolutePath(), sample);
         Path pom = sample.resolve("pom.xml");
@@ -114,7 +92,7 @@ class SampleProjectsIT {
     }
 
     private static String runSample(String classPath, String property, String program) throws Exception {
-        // Without the settings of this folder, which are the service's.
+        // The working directory contains the application.yml of the service.
         return JavaProgram.run("-cp", classPath, property, program, "--spring.config.location=optional:classpath:/");
     }
 }

@@ -11,7 +11,7 @@ import org.springframework.util.ClassUtils;
 /** What an application gets by the jar of the starter. */
 final class Starter {
     /** Files of the jar beside its classes. */
-    static final Path FILES = Path.of("src", "build", "starter", "META-INF");
+    static final Path FILES = Path.of("src", "libraries", "starter", "resources", "META-INF");
 
     /**
      * The only class that the jar has and the tests have not: it is compiled for Spring Boot 3.5, of which

@@ -1,33 +1,24 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The coordinates of target/flomd-spring-boot-starter.jar. Versions are put in by the build. -->
+<!-- The POM of flomd-spring-boot-starter.jar. The build of flomd generates it from src/libraries/starter/pom-template.xml. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.flomd</groupId>
   <artifactId>flomd-spring-boot-starter</artifactId>
-  <version>@version@</version>
+  <version>${project.version}</version>
   <name>flomd starter</name>
-  <description>Locks of flomd for Spring Boot: LockRegistry, ShedLock, leader election, @Locked</description>
-  <url>@url@</url>
-  <licenses>
-    <license>
-      <name>Apache-2.0</name>
-      <url>https://www.apache.org/licenses/LICENSE-2.0</url>
-    </license>
-  </licenses>
-  <scm>
-    <url>@url@</url>
-  </scm>
+  <description>Spring Boot starter for flomd: @Locked, ShedLock, LockRegistry and leader election</description>
+  ${pom.metadata}
   <dependencies>
     <dependency>
       <groupId>io.flomd</groupId>
       <artifactId>flomd-client</artifactId>
-      <version>@version@</version>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
-      <version>@spring-boot@</version>
+      <version>${spring-boot.version}</version>
     </dependency>
   </dependencies>
 </project>

@@ -5,9 +5,9 @@ module io.flomd.client {
     requires jdk.net;
 
     exports io.flomd.client;
-    // Deprecated names of values, for programs that were written for the first release.
+    // Deprecated types that programs written against release 0.1 use.
     exports io.flomd.lock;
-    // Values that the client names: codes of failures, names and modes of locks, files of TLS. Their other types are internal.
+    // The client API uses error codes, resource names, lock modes and TLS files from these packages. Their other types are internal.
     exports io.flomd.resource;
     exports io.flomd.tls;
     exports io.flomd.wire;
