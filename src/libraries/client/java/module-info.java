@@ -7,7 +7,8 @@ module io.flomd.client {
     exports io.flomd.client;
     // Deprecated types that programs written against release 0.1 use.
     exports io.flomd.lock;
-    // The client API uses error codes, resource names, lock modes and TLS files from these packages. Their other types are internal.
+    // The client API uses error codes, resource names, lock modes and TLS files from these packages. Their other types
+    // are internal.
     exports io.flomd.resource;
     exports io.flomd.tls;
     exports io.flomd.wire;

@@ -1,4 +1,6 @@
-/** Extensions of JUnit that apply to every test. They are registered in {@code src/test/resources/META-INF/services}. */
+/**
+ * Extensions of JUnit that apply to every test. They are registered in {@code src/test/resources/META-INF/services}.
+ */
 @NullMarked
 package io.flomd.junit;
 

@@ -78,7 +78,8 @@ final class MavenBuild {
     /** Copies what the build of flomd reads, and nothing of git. */
     static Path copySource(Path folder) throws IOException {
         Path project = Path.of("").toAbsolutePath();
-        for (String part : List.of("pom.xml", "application.yml", "LICENSE", ".mvn", "src/main", "src/build", "src/libraries")) {
+        for (String part :
+                List.of("pom.xml", "application.yml", "LICENSE", ".mvn", "src/main", "src/build", "src/libraries")) {
             copy(project.resolve(part), folder.resolve(part));
         }
         return folder;

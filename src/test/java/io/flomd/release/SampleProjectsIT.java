@@ -3,7 +3,6 @@ package io.flomd.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.network.Jvm;
-import io.flomd.server.TestServer;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,12 +12,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Builds and runs sample applications against the starter, installed as spring.md describes.
- */
+/** Builds and runs sample applications against the starter, installed as spring.md describes. */
 @Tag("system")
 @Tag("together")
 class SampleProjectsIT {

@@ -21,7 +21,8 @@ import org.springframework.boot.context.properties.bind.Binder;
 /** IDEs complete the properties of the starter by a file that Spring Boot's processor makes of their record. */
 class PropertyMetadataTest {
     private static final Path SOURCE = Path.of("src/main/java/io/flomd/spring/FlomClientProperties.java");
-    private static final Path METADATA = Path.of("src/libraries/starter/resources/META-INF/spring-configuration-metadata.json");
+    private static final Path METADATA =
+            Path.of("src/libraries/starter/resources/META-INF/spring-configuration-metadata.json");
     private static final String ANNOTATION =
             "@org.springframework.boot.context.properties.ConfigurationProperties(\"flom.client\")\n";
 

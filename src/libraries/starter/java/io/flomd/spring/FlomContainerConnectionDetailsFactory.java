@@ -26,8 +26,7 @@ final class FlomContainerConnectionDetailsFactory
         @Override
         public ServerAddress server() {
             Container<?> container = getContainer();
-            return new ServerAddress.Tcp(
-                    container.getHost(), container.getMappedPort(ServerAddress.DEFAULT_PORT));
+            return new ServerAddress.Tcp(container.getHost(), container.getMappedPort(ServerAddress.DEFAULT_PORT));
         }
     }
 }
