@@ -1,6 +1,6 @@
 package io.flomd.web;
 
-import io.flomd.resource.TimeWithUnit;
+import io.flomd.text.TimeWithUnit;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
