@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Upgrades with {@code helm} and {@code kubectl}, and the commands that the pages give for them. */
 @Tag("system")
-@Tag("together")
+@Tag("release")
 class HelmUpgradeIT {
     /** The last commit whose chart runs a single server as a Deployment. */
     private static final String EARLIER = "3db6ca8";

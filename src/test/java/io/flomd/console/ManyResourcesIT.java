@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** The list of resources when there are a hundred thousand. */
 @Tag("system")
+@Tag("release")
 class ManyResourcesIT extends ConsoleFixture {
     private static final int COUNT = 100_000;
     /** A busy machine makes single rounds slow, a slow page all of them. */

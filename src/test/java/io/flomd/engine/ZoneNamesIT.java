@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * compared.
  */
 @Tag("system")
-@Tag("together")
+@Tag("release")
 class ZoneNamesIT {
     private static final Path ZONES = Path.of("/usr/share/zoneinfo");
     private static final long END_OF_2019 = 1_577_836_800L;

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * timing, so a failure prints everything that happened.
  */
 @Tag("system")
-@Tag("together")
+@Tag("release")
 @MostlyWaits
 class ChangedMembersIT {
 

@@ -62,6 +62,7 @@ class DiscoveryNetworkIT {
     }
 
     @Test
+    @Tag("release")
     void theFirstOfTwoServersWins() {
         Switch lan = networks.network("lan");
         Host one = host(lan, "one", "10.77.0.1");
@@ -105,6 +106,7 @@ class DiscoveryNetworkIT {
     }
 
     @Test
+    @Tag("release")
     void aServerOnLoopbackIsFoundOnItsOwnHostOnly() {
         Switch lan = networks.network("lan");
         Host one = host(lan, "one", "10.77.0.1");
@@ -117,6 +119,7 @@ class DiscoveryNetworkIT {
     }
 
     @Test
+    @Tag("release")
     void theAdvertisedAddressGoesBeforeTheOther() {
         Switch lan = networks.network("lan");
         Host one = host(lan, "one", "10.77.0.1");

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
  * <p>{@code -Dlate.seeds=1000} runs that many seeds from {@code -Dlate.first=0} on; {@code -Dlate=7} runs a single one.
  */
 @Tag("slow")
+@Tag("release")
 class LateSeedsTest {
     private static final int SEEDS = 1;
     /** System property from which {@link TestServer} reads the seed. */
