@@ -10,53 +10,62 @@ import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Disconnects the clients of a node before its removal. If the node does not answer, its locks are freed when its lease
- * has expired, so that no lock has two holders.
+ * Makes sure that a node has no clients before it is removed. A running node is asked to drain its clients. If the node
+ * does not respond, the leader waits until the node's membership lease has expired, so that no lock can have two
+ * holders.
  *
- * @param leads whether this node leads and can change the lock table
- * @param limit longest time to wait for a node
+ * @param isLeader whether this node is the leader and can change the lock table
+ * @param limit the longest time to wait for the node
  */
-record NodeDecommission(ReplicatedStateMachine machine, NodeLinks links, BooleanSupplier leads, Duration limit) {
+record NodeDecommission(ReplicatedStateMachine machine, NodeLinks links, BooleanSupplier isLeader, Duration limit) {
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
     /**
-     * Waits until a member has no clients, and the log bars it from accepting new ones.
+     * Waits until the member has no clients and a log entry bars it from accepting new ones.
      *
-     * @param address returns where the member answers now, or null. It may move or be replaced during the wait
-     * @param why who removes the node, and why
+     * @param address returns the address at which the member currently responds, or null; the member may move or be
+     *     replaced during the wait
+     * @param why who is removing the node, and why
      */
     void drain(String id, Supplier<@Nullable String> address, String why) throws RefusedChangeException {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         while (machine.removal(id).isEmpty()) {
             String found = address.get();
-            String state = found == null ? "" : ask(found, why);
+            String state = found == null ? "" : requestDrain(found, why);
             if (state.isEmpty()) {
                 machine.setRemoval(id, why);
             }
-            pause(begun, MemberIds.nameOf(id) + " stays: " + (state.isEmpty() ? "it does not end its clients" : state));
+            pause(
+                    startNanos,
+                    MemberIds.nameOf(id) + " stays: " + (state.isEmpty() ? "it does not end its clients" : state));
         }
     }
 
-    /** Asks a node to drain its clients. Returns what it waits for; empty if it has no clients or does not answer. */
-    private String ask(String address, String why) {
+    /**
+     * Asks a node to drain its clients. Returns what the node is still waiting for, or an empty string if it has no
+     * clients or does not respond.
+     */
+    private String requestDrain(String address, String why) {
         try {
-            return Texts.of(links.to(address).ask(NodeMessages.LEAVE, Texts.bytes(why), ANSWER_TIMEOUT));
+            return Utf8.decode(links.to(address).call(NodeMessages.DRAIN, Utf8.encode(why), ANSWER_TIMEOUT));
         } catch (StatusRuntimeException e) {
             return "";
         }
     }
 
-    /** Pauses before the next attempt, if there may be one. */
-    private void pause(long begunNanos, String state) throws RefusedChangeException {
-        if (!leads.getAsBoolean()) {
+    /**
+     * Pauses before the next attempt, or throws if this node has lost leadership, has timed out, or is shutting down.
+     */
+    private void pause(long startNanos, String state) throws RefusedChangeException {
+        if (!isLeader.getAsBoolean()) {
             throw new RefusedChangeException(MembershipChanges.NOT_LEADING);
         }
-        if (System.nanoTime() - begunNanos >= limit.toNanos()) {
+        if (System.nanoTime() - startNanos >= limit.toNanos()) {
             throw new RefusedChangeException(
                     state + ", after " + limit.toSeconds() + " s; it takes no new ones, and can be removed later");
         }
-        if (links.awaitEnd(PAUSE)) {
+        if (links.awaitClose(PAUSE)) {
             throw new RefusedChangeException("this node is shutting down");
         }
     }

@@ -11,28 +11,29 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.util.Timestamp;
 
 /**
- * Asks Ratis on the leader which voters take part. A voter does if it answers a request that was sent after the check
- * began, and has every entry that was committed by then. A process that merely runs, such as a node with an empty disk,
- * does not count.
+ * Determines, on the leader, which voters are active. A voter is active if it responds to an AppendEntries request that
+ * was sent after the check began, and has every entry that was committed at that time. A running process is not enough:
+ * a node with an empty disk, for example, does not count.
  *
- * @param timeout longest wait for voters to answer
+ * @param timeout the longest time to wait for voters to respond
  */
 record QuorumCheck(Followers followers, NodeLinks links, Duration timeout) {
 
     private static final Duration PAUSE = Duration.ofMillis(20);
 
     /**
-     * Checks that majorities of both the remaining and the present voters take part, because both must commit the
-     * removal. Ratis 3.3.0 keeps a leader without a majority for as long as any follower acknowledges new entries.
+     * Checks that a majority of the remaining voters and a majority of the current voters are active, because both must
+     * commit the removal. Being the leader does not prove this: in Ratis 3.3.0, a leader without a majority stays in
+     * office as long as any follower acknowledges new entries.
      */
     void requireMajority(RaftServer.Division leader, String removed, List<RaftPeer> remaining)
             throws RefusedChangeException {
-        List<String> absent = lacking(leader, remaining);
+        List<String> absent = missingForMajority(leader, remaining);
         if (!absent.isEmpty()) {
             throw new RefusedChangeException(removed + " stays: without it the others have no majority, because "
                     + describe(absent, "start, replace or remove"));
         }
-        absent = lacking(leader, List.copyOf(leader.getRaftConf().getCurrentPeers()));
+        absent = missingForMajority(leader, List.copyOf(leader.getRaftConf().getCurrentPeers()));
         if (!absent.isEmpty()) {
             // Without a majority, the cluster cannot commit any other change either.
             throw new RefusedChangeException(
@@ -40,8 +41,8 @@ record QuorumCheck(Followers followers, NodeLinks links, Duration timeout) {
         }
     }
 
-    /** Returns the names of the voters that do not take part, or none if a majority does. */
-    private List<String> lacking(RaftServer.Division leader, List<RaftPeer> voters) {
+    /** Returns the names of the inactive voters, or an empty list if a majority is active. */
+    private List<String> missingForMajority(RaftServer.Division leader, List<RaftPeer> voters) {
         int majority = voters.size() / 2 + 1;
         List<RaftPeer> following = await(leader, voters, majority);
         if (following.size() >= majority) {
@@ -60,16 +61,16 @@ record QuorumCheck(Followers followers, NodeLinks links, Duration timeout) {
                 : String.join(", ", absent) + " do not follow the leader; " + remedy + " those nodes first";
     }
 
-    /** Waits until this many of the voters take part, or the timeout is over. Returns those that do. */
+    /** Waits until {@code enough} of the voters are active or the timeout expires, and returns the active ones. */
     List<RaftPeer> await(RaftServer.Division leader, List<RaftPeer> voters, int enough) {
-        Timestamp begun = Timestamp.currentTime();
+        Timestamp start = Timestamp.currentTime();
         long committed = leader.getRaftLog().getLastCommittedIndex();
         List<RaftPeer> following;
         do {
             following = voters.stream()
-                    .filter(voter -> voter.getId().equals(leader.getId()) || follows(voter, begun, committed))
+                    .filter(voter -> voter.getId().equals(leader.getId()) || follows(voter, start, committed))
                     .toList();
-        } while (following.size() < enough && begun.elapsedTimeMs() < timeout.toMillis() && !links.awaitEnd(PAUSE));
+        } while (following.size() < enough && start.elapsedTimeMs() < timeout.toMillis() && !links.awaitClose(PAUSE));
         return following;
     }
 

@@ -43,7 +43,7 @@ public final class ArchitectureRules {
             Map.entry(
                     "admin",
                     Set.of("resource", "table", "engine", "cluster", "journal", "observability", "web", "leaseapi", "text")),
-            Map.entry("raft", Set.of("engine", "cluster")),
+            Map.entry("raft", Set.of("engine", "cluster", "tls")),
             Map.entry("observability", Set.of("resource", "table", "engine", "cluster", "text")),
             Map.entry("client", Set.of("resource", "wire", "tls", "http", "json", "text")),
             Map.entry("tls", Set.of("resource", "text")),
