@@ -338,7 +338,9 @@
           <!-- The output of each test class goes to a file. ConsoleReporter prints progress and failures. -->
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <enableOutErrElements>false</enableOutErrElements>
-          <printSummary>false</printSummary>
+          <statelessTestsetInfoReporter>
+            <disable>true</disable>
+          </statelessTestsetInfoReporter>
           <systemPropertyVariables>
             <flomd.test.reports>target/surefire-reports</flomd.test.reports>
             <seeds.divisor>${flomd.test.seeds.divisor}</seeds.divisor>
@@ -372,7 +374,9 @@
           <!-- The output of each test class goes to a file. ConsoleReporter prints progress and failures. -->
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <enableOutErrElements>false</enableOutErrElements>
-          <printSummary>false</printSummary>
+          <statelessTestsetInfoReporter>
+            <disable>true</disable>
+          </statelessTestsetInfoReporter>
           <!-- The longest tests, those of the command, start first, so that they do not delay the end of the run. -->
           <runOrder>alphabetical</runOrder>
         </configuration>

@@ -4,6 +4,8 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,6 +29,7 @@ import org.junit.platform.launcher.TestPlan;
 public final class ConsoleReporter implements TestExecutionListener {
     private static final Duration MIN_REPORTED_TIME = Duration.ofSeconds(3);
     private static final int MAX_MESSAGE_LINES = 20;
+    private static final int MAX_FRAMES = 5;
 
     /** Some tests run other tests with a launcher of their own, and report the results themselves. */
     private static final AtomicReference<@Nullable TestPlan> OUTERMOST_PLAN = new AtomicReference<>();
@@ -89,13 +92,17 @@ public final class ConsoleReporter implements TestExecutionListener {
     }
 
     private void printFailure(TestIdentifier test, Throwable cause) {
-        String report = reportFolder + "/" + className(test);
-        StringBuilder text = new StringBuilder("FAILED " + className(test) + " " + test.getLegacyReportingName());
-        Stream.concat(
-                        cause.toString().lines().limit(MAX_MESSAGE_LINES),
-                        Stream.of("Stack trace: " + report + ".txt", "Log, if any: " + report + "-output.txt"))
-                .forEach(line -> text.append("\n    ").append(line));
-        console.println(text);
+        String name = className(test);
+        List<String> lines = new ArrayList<>();
+        lines.add("FAILED " + name + " " + test.getLegacyReportingName());
+        cause.toString().lines().limit(MAX_MESSAGE_LINES).forEach(lines::add);
+        Stream.of(cause.getStackTrace())
+                .filter(frame -> frame.getClassName().startsWith("io.flomd."))
+                .limit(MAX_FRAMES)
+                .forEach(frame -> lines.add("at " + frame));
+        lines.add("Full report: " + reportFolder + "/TEST-" + name + ".xml");
+        lines.add("Log, if any: " + reportFolder + "/" + name + "-output.txt");
+        console.println(String.join("\n    ", lines));
     }
 
     private static String className(TestIdentifier test) {
