@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  *
- * @param locks the granted locks in {@link io.flomd.resource.ResourceName#ACQUISITION_ORDER}; empty unless the request has all of them
+ * @param locks the granted locks in {@link io.flomd.resource.ResourceName#ACQUISITION_ORDER}; empty unless the request
+ *     has all of them
  * @param name bytes of the name that the request waits for or was refused, each as one character; null if missing
  */
 public record CompoundAnswer(List<Granted> locks, @Nullable String name) {

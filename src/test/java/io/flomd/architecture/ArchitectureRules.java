@@ -42,7 +42,16 @@ public final class ArchitectureRules {
             Map.entry("leaseapi", Set.of("resource", "table", "engine", "observability", "access", "web", "text")),
             Map.entry(
                     "admin",
-                    Set.of("resource", "table", "engine", "cluster", "journal", "observability", "web", "leaseapi", "text")),
+                    Set.of(
+                            "resource",
+                            "table",
+                            "engine",
+                            "cluster",
+                            "journal",
+                            "observability",
+                            "web",
+                            "leaseapi",
+                            "text")),
             Map.entry("raft", Set.of("engine", "cluster", "tls")),
             Map.entry("observability", Set.of("resource", "table", "engine", "cluster", "text")),
             Map.entry("client", Set.of("resource", "wire", "tls", "http", "json", "text")),

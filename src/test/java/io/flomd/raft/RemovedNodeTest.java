@@ -348,8 +348,8 @@ class RemovedNodeTest {
             nodes.commit("before");
             nodes.stop("n1");
             NodeRecord own = NodeRecord.of(Files.readAllBytes(nodes.disk("n1").resolve("node")));
-            byte[] handshake = StubNode.handshake(NodeRecord.empty("n2@02").joined(own))
-                    .bytes();
+            byte[] handshake =
+                    StubNode.handshake(NodeRecord.empty("n2@02").joined(own)).bytes();
             UnaryOperator<byte[]> confirmLate = NodeService.ofText(id -> questions.incrementAndGet() > 3 ? WHY : "");
             try (StubNode other = new StubNode(
                     "127.0.0.1",

@@ -153,7 +153,8 @@ final class TestNodes implements AutoCloseable {
     RatisLog startPredecessor(String name) throws IOException {
         NodeSettings settings = new NodeSettings(
                 name, members, root.resolve(name), true, "127.0.0.1", portOf(name), ELECTION, CLOCKS, 16_384, RELEASE);
-        RatisLog log = new RatisLog(settings, null, why -> true, (where, cause) -> fatalErrors.add(where + ": " + cause));
+        RatisLog log =
+                new RatisLog(settings, null, why -> true, (where, cause) -> fatalErrors.add(where + ": " + cause));
         log.start(new RecordingStateMachine());
         replaced.add(log);
         return log;
