@@ -21,7 +21,8 @@ import org.springframework.boot.context.properties.bind.Binder;
 /** Checks that the metadata file, which IDEs use to complete properties, matches {@link FlomClientProperties}. */
 class PropertyMetadataTest {
     private static final Path SOURCE = Path.of("src/main/java/io/flomd/spring/FlomClientProperties.java");
-    private static final Path METADATA = Path.of("src/build/starter/META-INF/spring-configuration-metadata.json");
+    private static final Path METADATA =
+            Path.of("src/libraries/starter/resources/META-INF/spring-configuration-metadata.json");
     private static final String ANNOTATION =
             "@org.springframework.boot.context.properties.ConfigurationProperties(\"flom.client\")\n";
 

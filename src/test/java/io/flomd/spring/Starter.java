@@ -11,7 +11,7 @@ import org.springframework.util.ClassUtils;
 /** Provides the auto-configurations that an application gets from the starter's jar. */
 final class Starter {
     /** The source directory of the jar's {@code META-INF} files. */
-    static final Path FILES = Path.of("src", "build", "starter", "META-INF");
+    static final Path FILES = Path.of("src", "libraries", "starter", "resources", "META-INF");
 
     /**
      * The only class of the jar that is not on the test class path. It is compiled for Spring Boot 3.5, and
