@@ -18,10 +18,10 @@ import org.springframework.boot.convert.DurationUnit;
  *
  * @param server Address of the server: a host with an optional port, a comma-separated list of cluster nodes,
  *     multicast:GROUP, or the path of a Unix domain socket.
- * @param lease Time to live of the application's lease. Locks survive a node failure or an outage that is shorter
- *     than this. The server's default minimum is 1s.
- * @param tryTimeout Timeout of a call that does not wait for a busy lock. If no server answers in time, the call
- *     throws an exception.
+ * @param lease Time to live of the application's lease. Locks survive a node failure or an outage that is shorter than
+ *     this. The server's default minimum is 1s.
+ * @param tryTimeout Timeout of a call that does not wait for a busy lock. If no server answers in time, the call throws
+ *     an exception.
  * @param connectTimeout Timeout for connecting to one address of the server.
  * @param answerTimeout Timeout for the server's first answer to a call that may wait for a lock.
  * @param reconnectTimeout How long a waiting call tries to reconnect after its server has failed.
@@ -101,16 +101,16 @@ public record FlomClientProperties(
     /**
      * Leader election with Spring Integration.
      *
-     * @param role Name of the role for which a leader is elected. One of the applications with the same role
-     *     becomes the leader. Leave empty to disable the election.
+     * @param role Name of the role for which a leader is elected. One of the applications with the same role becomes
+     *     the leader. Leave empty to disable the election.
      */
     public record Leader(@DefaultValue("") String role) {}
 
     /**
      * Settings for ShedLock.
      *
-     * @param atMost Whether a lock expires after its lockAtMostFor (configured), or is held until the job finishes
-     *     or the application's lease expires (lease).
+     * @param atMost Whether a lock expires after its lockAtMostFor (configured), or is held until the job finishes or
+     *     the application's lease expires (lease).
      */
     public record Shedlock(@DefaultValue("configured") JobEnd atMost) {}
 
