@@ -1,313 +1,306 @@
-# The settings of flomd and their defaults. A copy in the working directory or in its folder config replaces what it
-# changes; so do environment variables (FLOM_DAEMON_UNICASTPORT=…) and arguments (--flom.daemon.unicast-port=…).
-# A key below flom that does not exist, or a value that is not allowed, stops the start.
+# All settings of flomd, with their defaults. To change a setting, put it in an application.yml in the working directory
+# or its config subdirectory, set an environment variable (FLOM_DAEMON_UNICASTPORT=…), or pass an argument
+# (--flom.daemon.unicast-port=…). The server refuses to start if a key under flom is unknown or has an invalid value.
+# In the limits below, a "source" is one IPv4 address or one IPv6 /64 network.
 
 flom:
-  # Path of a flom.conf of the original FLoM. Its values replace the built-in defaults; an edited copy of
-  # application.yml, the environment and arguments override it. Empty for none.
+  # Path of an optional configuration file in FLoM's flom.conf format. It overrides only the built-in defaults.
   # Allowed: empty (none), or the path of a file
   config-file: ""
 
-  # Where the server is found: section [Daemon] of flom.conf.
+  # The addresses that the server listens on (the [Daemon] section of flom.conf).
   daemon:
-    # Host name or address of the lock listener; 0.0.0.0 or :: for every address of this host.
+    # Host name or address on which the server accepts lock clients. Use 0.0.0.0 or :: for all addresses.
     # Allowed: a host name or an IP address
     unicast-address: 127.0.0.1
-    # TCP port of the lock listener; 0 for any free one. Allowed: 0 to 65535
+    # TCP port for lock clients; 0 selects a free port. Allowed: 0 to 65535
     unicast-port: 28015
-    # Multicast group on which clients look for the server; empty for no discovery.
+    # Multicast group for discovery queries. An empty value disables discovery.
     # Allowed: empty (no discovery), an address of 224.0.0.0 to 239.255.255.255, or of ff00::/8
     multicast-address: 239.255.0.1
-    # UDP port on which clients look for the server; 0 for any free one. Allowed: 0 to 65535
+    # UDP port for discovery queries; 0 selects a free port. Allowed: 0 to 65535
     multicast-port: 28015
-    # Milliseconds without any client or resource after which the server shuts down; 0 or less for never.
+    # The server exits after this many milliseconds without clients or resources. With 0 or less, it keeps running.
     # Allowed: -2147483648 to 2147483647
     lifespan: -1
-    # Path of a Unix domain socket for clients on this host; empty for none.
-    # Allowed: empty (none), or a path of at most 107 bytes
+    # Path of an optional Unix domain socket for local clients. Allowed: empty (none), or a path of at most 107 bytes
     socket-name: ""
 
-  # How the network is used: section [Network] of flom.conf. The three discovery keys concern clients; they are here so
-  # that one set of keys serves both.
+  # Multicast and TCP keepalive (the [Network] section of flom.conf). The server accepts the three discovery keys only
+  # so that it can share a file with its clients.
   network:
-    # The only interface on which the server joins the multicast group; empty for all.
+    # Interface on which the server joins the multicast group. If empty, it joins on all interfaces.
     # Allowed: empty (all), or the name of an interface of at most 15 characters
     network-interface: ""
-    # How often a client asks the group for the server. Allowed: 1 to 2147483647
+    # Number of discovery queries that a client sends. Allowed: 1 to 2147483647
     discovery-attempts: 2
-    # Milliseconds that a client waits for an answer to each query; 0 for ever. Allowed: 0 to 2147483647
+    # Milliseconds that a client waits for a reply to each query; 0 means no timeout. Allowed: 0 to 2147483647
     discovery-timeout: 500
-    # TTL of a client's query: the number of routers that it may pass, plus one. Allowed: 1 to 255
+    # IP time to live of a client's discovery queries. Allowed: 1 to 255
     discovery-ttl: 1
-    # Seconds of silence on a connection before the first keepalive probe. Allowed: 1 to 32767
+    # Seconds that a connection may be idle before the first keepalive probe. Allowed: 1 to 32767
     tcp-keepalive-time: 60
     # Seconds between keepalive probes. Allowed: 1 to 32767
     tcp-keepalive-intvl: 10
-    # Unanswered keepalive probes after which the connection is closed and its locks are free. Allowed: 1 to 127
+    # Number of unanswered probes after which the server closes a connection and releases its locks. Allowed: 1 to 127
     tcp-keepalive-probes: 6
 
-  # The bounds of the lock table. A request beyond one is refused with return code 4 (busy). What is auto follows the
-  # heap, so that a full table never exhausts it; the log of the start says what was chosen.
+  # Limits of the lock table. A request that exceeds a limit is refused with return code 4 (busy). Limits set to auto
+  # are derived from the heap size, so that a full table cannot exhaust the heap.
+  # The metric flom_limits_allowed shows their values.
   locking:
     # Maximum number of resources. Allowed: auto, or 1 to 2147483647
     max-resources: auto
-    # Maximum number of resources created from one address, or one /64 network of IPv6; 0 for no limit.
-    # Allowed: 0 to 2147483647
+    # Maximum number of resources created by one source; 0 means no limit. Allowed: 0 to 2147483647
     max-resources-per-source: 0
-    # Maximum number of requests in the queue of one resource. Allowed: auto, or 0 to 2147483647
+    # Maximum number of requests in one resource's queue. Allowed: auto, or 0 to 2147483647
     max-waiters-per-resource: auto
-    # Maximum number of locks that one connection holds or waits for. Allowed: auto, or 1 to 2147483647
+    # Maximum number of locks that one session holds or waits for. Allowed: auto, or 1 to 2147483647
     max-locks-per-session: auto
-    # How often later requests may overtake a waiter; 0 for strict first come first served, -1 for no limit.
-    # Allowed: -1 to 2147483647
+    # Number of times that later requests may overtake a waiting request. Use 0 for strict FIFO order, or -1 for no
+    # limit. Allowed: -1 to 2147483647
     max-overtakes: 16
-    # Elements that a timestamp resource remembers, so that it never grants one twice. Allowed: auto, or 1 to 2147483647
+    # Maximum number of values that a timestamp resource remembers to avoid granting one twice.
+    # Allowed: auto, or 1 to 2147483647
     max-timestamp-elements: auto
-    # Maximum bytes of heap for all resources, holders and waiters together. Allowed: auto, or 1024 to 1099511627776
+    # Maximum heap size of all resources, holders and waiters, in bytes. Allowed: auto, or 1024 to 1099511627776
     max-table-bytes: auto
-    # Maximum number of levels in a hierarchical name; a deeper name is refused with return code -14. Allowed: 1 to 1000
+    # Maximum number of levels in a hierarchical name. Deeper names are refused with return code -14. Allowed: 1 to 1000
     max-path-levels: 64
-    # Maximum number of leases; 0 allows none. Allowed: auto, or 0 to 2147483647
+    # Maximum number of leases; 0 disables leases. Allowed: auto, or 0 to 2147483647
     max-leases: auto
-    # Maximum number of leases opened from one address, or one /64 network of IPv6; 0 for no limit.
-    # Allowed: auto, or 0 to 2147483647
+    # Maximum number of leases opened by one source; 0 means no limit. Allowed: auto, or 0 to 2147483647
     max-leases-per-source: auto
-    # What happens to requests that wait for each other: end refuses the latest one, report only logs and counts them,
-    # ignore does not look for them. Allowed: end, report or ignore
+    # How deadlocks are handled: "end" refuses the newest request, "report" only logs and counts the deadlock, and
+    # "ignore" disables detection. Allowed: end, report or ignore
     deadlocks: end
-    # Time zone of timestamp resources; empty for the one of the server. Nodes without this setting keep the zone of
-    # their cluster. Allowed: empty (the server's), or a time zone as Europe/Rome, UTC or +01:00
+    # Time zone of timestamp resources, such as Europe/Rome. If empty, a server uses its host's zone, and a cluster
+    # keeps its current zone. Allowed: empty (the server's), or a time zone as Europe/Rome, UTC or +01:00
     time-zone: ""
 
-  # TLS on every TCP connection of the lock listener: section [TLS] of flom.conf. It is on when the three files are set,
-  # or a bundle is. Discovery and the Unix domain socket stay plain.
+  # TLS for the TCP connections of lock clients (the [TLS] section of flom.conf). To enable it, set either the three
+  # files or a bundle. Discovery and the Unix domain socket are never encrypted.
   tls:
-    # PEM file with the certificate of this server, followed by any intermediate certificates.
+    # PEM file with the server's certificate, followed by any intermediate certificates.
     # Allowed: empty (none), or the path of a file
     certificate: ""
-    # PEM file with the key of the certificate, in PKCS#8, PKCS#1 or SEC 1, without a pass phrase.
+    # PEM file with the unencrypted private key, in PKCS#8, PKCS#1 or SEC 1 format.
     # Allowed: empty (none), or the path of a file
     private-key: ""
-    # PEM file with the authorities of the clients' certificates. Allowed: empty (none), or the path of a file
+    # PEM file with the certificate authorities trusted to sign client certificates.
+    # Allowed: empty (none), or the path of a file
     ca-certificate: ""
-    # Whether the machine id of a client must be the common name of its certificate. Allowed: true or false
+    # Whether a client's machine ID must match the common name in its certificate. Allowed: true or false
     check-peer-id: false
-    # Name of an SSL bundle of Spring to use instead of the three files.
+    # Spring SSL bundle to use instead of the three files.
     # Allowed: empty (none), or the name of a bundle below spring.ssl.bundle
     bundle: ""
-    # Whether clients need a certificate. Allowed: need or none
+    # Whether clients must present a certificate: "need" or "none". Allowed: need or none
     client-auth: need
-    # How often the service checks the three files; new connections use changed ones. Allowed: 100ms to 1h
+    # Interval at which the server checks the three files for changes. Changes apply to new connections.
+    # Allowed: 100ms to 1h
     reload-interval: 5s
 
-  # Who may do what; security.md has examples.
+  # Access rules. See security.md for examples.
   access:
-    # Ordered rules, at most 100, such as "deny what=shutdown|discover from=192.0.2.0/24". The first matching rule
-    # decides; a request without one is allowed.
+    # Up to 100 rules, such as "deny what=shutdown|discover from=192.0.2.0/24". The first matching rule applies. A
+    # request that matches no rule is allowed.
     # Allowed: allow or deny, and conditions what=, from=, principal=, resource=, types= and modes=
     rules: ""
-    # Whether the service only logs and counts what the rules would refuse. Allowed: true or false
+    # Whether the server only logs and counts denied requests instead of refusing them. Allowed: true or false
     dry-run: false
 
-  # Several nodes with one lock table; cluster.md says how. Without members there is one node, with its locks in memory.
+  # The Raft cluster; see cluster.md. If members is empty, the server runs standalone and keeps its locks in memory.
   cluster:
-    # Nodes of the cluster, at most 7, the same list on each. A new cluster needs an odd number.
-    # Allowed: nodes as n1=host or n1=host:port, separated by commas
+    # Up to 7 nodes, each written as name=host or name=host:port. Use the same list on every node. A new cluster needs
+    # an odd number. Allowed: nodes as n1=host or n1=host:port, separated by commas
     members: ""
-    # Name of this node in members. Allowed: empty (no cluster), or letters, digits and - of at most 63 characters
+    # Name of this node in the member list.
+    # Allowed: empty (no cluster), or letters, digits and - of at most 63 characters
     node: ""
-    # Directory of this node for the log of the cluster, on a persistent disk.
+    # Directory for this node's Raft log and snapshots. It must be on a persistent disk.
     # Allowed: empty (none), or the path of a file
     data-directory: ""
-    # Whether this node may form a new cluster while its directory is empty. Set it to false once the cluster runs.
-    # Allowed: true or false
+    # Whether this node may form a new cluster if its data directory is empty. Set it to false once the cluster is
+    # running. Allowed: true or false
     bootstrap: true
-    # Port for other nodes, unless a member has its own. Allowed: 1 to 65535
+    # Port for traffic between nodes, unless the member list specifies one. Allowed: 1 to 65535
     port: 28016
-    # Address that the port for other nodes is bound to; empty for this node's address in members.
+    # Address on which this node accepts other nodes. If empty, it uses its address in the member list.
     # Allowed: empty, a host name or an IP address
     listen-address: ""
-    # Secret that authenticates nodes, the same on each. Needed beyond loopback, unless there is a bundle.
-    # Allowed: empty (none), or a text of at least 16 characters
+    # Shared secret of at least 16 characters that authenticates the nodes. Unless all nodes use loopback, a secret or a
+    # bundle is required. Allowed: empty (none), or a text of at least 16 characters
     secret: ""
-    # Name of an SSL bundle of Spring that authenticates nodes, instead of a secret.
+    # Spring SSL bundle that authenticates the nodes instead of a secret.
     # Allowed: empty (none), or the name of a bundle below spring.ssl.bundle
     bundle: ""
-    # Time without a heartbeat after which the other nodes free the locks of a node's clients; at least ten times
-    # renew-interval and four times election-timeout. Allowed: 500ms to 10m
+    # Time without a heartbeat after which the cluster releases the locks of a node's clients. It must be at least 10
+    # times renew-interval and 4 times election-timeout. Allowed: 500ms to 10m
     node-lease: 5s
-    # Interval between the heartbeats of a node. Allowed: 10ms to 1m
+    # Interval between a node's heartbeats. Allowed: 10ms to 1m
     renew-interval: 500ms
-    # Time without a message from the leader after which the other nodes elect a new one. Allowed: 100ms to 1m
+    # Time without a message from the leader after which the followers start an election. Allowed: 100ms to 1m
     election-timeout: 600ms
-    # A node does not lead if its time differs by more than this from the median of the members. Allowed: 1s to 7d
+    # A node cannot be the leader if its clock differs from the cluster's median by more than this. Allowed: 1s to 7d
     max-clock-difference: 10s
-    # Highest level of the lock table that this node allows; auto is the newest that it supports. A lower one keeps a
-    # downgrade to the previous release possible. Allowed: auto, or 2 to 1000000
+    # Highest feature level that this node allows; auto means the newest that it supports. A lower level keeps a
+    # downgrade possible. Allowed: auto, or 2 to 1000000
     max-level: auto
-    # Interval at which the nodes compare their lock tables; 0s for never. A node whose table differs from the
-    # majority's stops. Allowed: 0s to 7d
+    # Interval at which the nodes compare their lock tables; 0s disables the check. A node stops if its table differs
+    # from the majority's. Allowed: 0s to 7d
     check-interval: 10m
-    # Bytes of log in memory after which the node writes a snapshot and deletes older log; never more than a 16th of the
-    # heap. Allowed: 65536 to 1073741824
+    # Size of the in-memory log at which the node writes a snapshot and discards older entries. It is capped at 1/16 of
+    # the heap. Allowed: 65536 to 1073741824
     snapshot-bytes: 16777216
 
-  # How the lock listener protects itself.
+  # Limits and options for the connections of lock clients.
   server:
-    # Longest message accepted from a client, in bytes. Allowed: 1023 to 1048576
+    # Maximum size of a client message, in bytes. Allowed: 1023 to 1048576
     max-message-bytes: 4096
-    # Maximum number of open connections; further ones are closed at once. Allowed: auto, or 1 to 1000000
+    # Maximum number of open connections. Further connections are closed immediately. Allowed: auto, or 1 to 1000000
     max-connections: auto
-    # Maximum number of open connections from one address, or one /64 network of IPv6; further ones are closed at once.
-    # 0 for no limit. Allowed: 0 to 1000000
+    # Maximum number of open connections from one source; 0 means no limit. Allowed: 0 to 1000000
     max-connections-per-source: 0
-    # Maximum number of connections of one address or /64 network that have not sent a whole message; further ones are
-    # closed at once. 0 for no limit. Allowed: 0 to 1000000
+    # Maximum number of connections from one source that have not yet sent a complete message; 0 means no limit.
+    # Allowed: 0 to 1000000
     max-handshakes-per-source: 0
-    # Messages from one address, or one /64 network of IPv6, that the server handles per second; others wait. A lock and
-    # its release are two. 0 for no limit. Allowed: 0 to 1000000
+    # Maximum number of messages per second from one source; 0 means no limit. Further messages are delayed. Taking and
+    # releasing a lock counts as two. Allowed: 0 to 1000000
     max-requests-per-source-per-second: 0
-    # How long a new connection may take to send its first whole message. Allowed: 10ms to 1h
+    # Time within which a new connection must send its first complete message. Allowed: 10ms to 1h
     first-message-timeout: 10s
-    # Bytes of unread answers after which a client is disconnected. Allowed: 1024 to 1073741824
+    # Maximum bytes of responses that a client may leave unread before it is disconnected. Allowed: 1024 to 1073741824
     max-pending-answer-bytes: 65536
-    # Requests of one connection that wait for their first answer; at this number the server stops reading from it.
-    # Allowed: 1 to 1000000
+    # Number of unanswered requests at which the server pauses reading from a connection. Allowed: 1 to 1000000
     max-unanswered-requests: 64
-    # Bytes of unread answers to all clients together; above that, the server disconnects clients with more than an even
-    # share. Allowed: auto, or 1024 to 1099511627776
+    # Maximum bytes of unread responses for all clients. Above it, clients that use more than an equal share are
+    # disconnected. Allowed: auto, or 1024 to 1099511627776
     max-pending-answer-bytes-total: auto
-    # Permissions of the Unix domain socket. Allowed: permissions of owner, group and others, as rwxrwx---
+    # File permissions of the Unix domain socket. Allowed: permissions of owner, group and others, as rwxrwx---
     socket-permissions: rwx------
-    # Addresses from which the server accepts the remote shutdown message, besides the Unix domain socket; empty for
-    # none. Allowed: IP addresses and networks as 192.0.2.0/24, separated by commas
+    # Networks from which the server accepts a shutdown message. The Unix domain socket is always allowed.
+    # Allowed: IP addresses and networks as 192.0.2.0/24, separated by commas
     shutdown-from: 127.0.0.0/8,::1
-    # How long holders may finish when the service shuts down; waiters are refused at once. With 0, holders have no time
-    # after a signal, and unlimited time after a shutdown message or a drain over HTTP. Allowed: 0s to 24h
+    # Time that lock holders get to finish during a shutdown. With 0, the server does not wait after a signal, but waits
+    # indefinitely after a shutdown message or an HTTP drain request. Allowed: 0s to 24h
     drain-timeout: 0ms
-    # Threads that serve connections; auto for half the number of processors, and at least one.
-    # Allowed: auto, or 1 to 1024
+    # Number of threads that serve connections; auto means half the number of processors. Allowed: auto, or 1 to 1024
     event-loops: auto
-    # System interface for the sockets of clients. io_uring is faster with many busy clients, but most containers forbid
-    # it; then the service does not start, and says why. Allowed: epoll or io_uring
+    # Linux I/O interface: epoll or io_uring. io_uring is faster with many busy clients, but most containers block it,
+    # and startup then fails. Allowed: epoll or io_uring
     transport: epoll
-    # Number of this node, part of every session id. Allowed: 0 to 65535
+    # Number that this node includes in every session ID. Allowed: 0 to 65535
     node-id: 0
 
-  # How clients that look for the server are answered.
+  # Replies to multicast discovery queries.
   discovery:
-    # Whether the service answers discovery queries. Allowed: true or false
+    # Whether the server replies to discovery queries. Allowed: true or false
     enabled: true
-    # Host name or address in answers to clients, for example that of the host of a container; empty for the address of
-    # the lock listener. Allowed: empty, a host name or an IP address
+    # Host name or address that the server announces to clients. If empty, it announces the address that it listens on.
+    # Allowed: empty, a host name or an IP address
     advertised-address: ""
-    # Datagrams read per second, queries or not. Others wait in the buffer of the system, which drops those that do not
-    # fit. Allowed: 1 to 1000000
+    # Maximum number of datagrams read per second. The kernel buffers or drops the rest. Allowed: 1 to 1000000
     max-datagrams-per-second: 5000
-    # Answers per second to all clients together. Allowed: 1 to 1000000
+    # Maximum number of replies per second, in total. Allowed: 1 to 1000000
     max-replies-per-second: 1000
-    # Answers per second to one address. Allowed: 1 to 1000000
+    # Maximum number of replies per second to one address. Allowed: 1 to 1000000
     max-replies-per-source-per-second: 100
 
-  # How the log is kept from harming the service.
+  # Limits on log output. Lines that exceed a limit are dropped and counted.
   logging:
-    # Lines that wait while the output is blocked; more are dropped and counted. Allowed: 1 to 1000000
+    # Maximum number of lines buffered while the log output is blocked. Allowed: 1 to 1000000
     max-queued-lines: 1000
-    # Warnings and errors of one kind per second, at most a quarter of them about one source; more are dropped and
-    # counted. Allowed: 1 to 1000000
+    # Maximum number of warnings or errors per second from one log statement. One client address may cause a quarter of
+    # them. Allowed: 1 to 1000000
     max-lines-per-second: 20
 
-  # How the HTTP view protects itself.
+  # Limits of the HTTP server.
   http:
-    # Further host names that HTTP accepts, besides IP addresses, localhost and the name of this host. Refusing others
-    # keeps web pages from reading locks under their own name. Allowed: a host name or an IP address
+    # Names accepted in the Host header, in addition to IP addresses, localhost and this host's name.
+    # Allowed: a host name or an IP address
     allowed-hosts: ""
-    # Lists of locks that clients read at the same time; further requests get 503 and Retry-After. Allowed: 1 to 1000
+    # Maximum number of lock listings served concurrently. Further requests get status 503. Allowed: 1 to 1000
     max-listings: 8
-    # Maximum number of open HTTP connections; a further one replaces the one that has been idle longest.
+    # Maximum number of HTTP connections. At the limit, a new connection replaces the one that has been idle longest.
     # Allowed: 1 to 100000
     max-http-connections: 256
-    # Time after which an idle HTTP connection is closed: no request arrives, and no answer is read. A load balancer
-    # must close idle connections sooner. Allowed: 10ms to 1h
+    # Time after which an idle HTTP connection is closed. A load balancer's idle timeout must be shorter.
+    # Allowed: 10ms to 1h
     idle-timeout: 75s
-    # Time for HTTP requests to finish when the service stops, after all locks have ended. Then their connections are
-    # closed. Allowed: 0s to 1h
+    # Time that HTTP requests get to complete in the last step of a shutdown. Allowed: 0s to 1h
     stop-timeout: 1s
 
-  # What clients may ask of leases, which hold locks over HTTP without a connection; leases.md says more.
+  # Limits on leases, which hold locks independently of a connection. See leases.md.
   lease:
-    # Shortest time that a lease may live without renewal. Allowed: 100ms to 24h
+    # Shortest time to live that a client may request for a lease. Allowed: 100ms to 24h
     min-ttl: 1s
-    # Longest time that a lease may live without renewal. Allowed: 100ms to 365d
+    # Longest time to live that a client may request for a lease. Allowed: 100ms to 365d
     max-ttl: 24h
-    # Longest time that a request may wait, hold a lock, or keep it from others. Allowed: 1s to 365d
+    # Longest wait, hold or keep time that a request may specify. Allowed: 1s to 365d
     max-hold: 7d
-    # Maximum number of clients that wait for answers about leases, including streams of their events; further ones get
-    # 503. Allowed: 1 to 1000000
+    # Maximum number of concurrent long polls and event streams for leases. Further requests get status 503.
+    # Allowed: 1 to 1000000
     max-polls: 1000
 
-  # Who may see and change what over HTTP; operating.md says more. On loopback everybody may see everything.
+  # Tokens and limits for the HTTP API and the console; see operating.md. Token files are reloaded when they change.
   admin:
-    # Bearer token for clients on other hosts that may see locks.
-    # Allowed: empty (none), or 16 to 256 visible characters of ASCII
+    # Bearer token that lets remote clients view locks. Allowed: empty (none), or 16 to 256 visible characters of ASCII
     reader-token: ""
-    # File with that token; read again when it has changed. Allowed: empty (none), or the path of a file
+    # File that contains the reader token. Allowed: empty (none), or the path of a file
     reader-token-file: ""
-    # Bearer token for clients on other hosts that may take locks over HTTP. They see only their own locks.
+    # Bearer token that lets remote clients take locks over HTTP and view their own locks.
     # Allowed: empty (none), or 16 to 256 visible characters of ASCII
     client-token: ""
-    # File with that token; read again when it has changed. Allowed: empty (none), or the path of a file
+    # File that contains the client token. Allowed: empty (none), or the path of a file
     client-token-file: ""
-    # Bearer token for clients on other hosts that may release locks and end sessions.
+    # Bearer token that lets remote clients release any lock and close any session.
     # Allowed: empty (none), or 16 to 256 visible characters of ASCII
     operator-token: ""
-    # File with that token; read again when it has changed. Allowed: empty (none), or the path of a file
+    # File that contains the operator token. Allowed: empty (none), or the path of a file
     operator-token-file: ""
-    # Folder for the operator token that the service creates for its own user at each start. auto is /run/flomd if that
-    # exists, else flomd-USER in the temporary folder; the flom command looks only there.
+    # Directory in which the server stores a generated operator token at startup. The flom command only finds it with
+    # auto, which means /run/flomd if that exists, and otherwise flomd-USER in the temporary directory.
     # Allowed: auto, empty (no such token), or the path of a folder
     token-directory: auto
-    # Whether programs on this host, which connect from 127.0.0.1 or ::1, may see and take locks without a token. Set
-    # false if a proxy on this host forwards requests, because the service cannot tell its clients from local programs.
-    # Allowed: true or false
+    # Whether clients on 127.0.0.1 or ::1 may view and take locks without a token. Set it to false if a local proxy
+    # forwards remote requests. Allowed: true or false
     trust-loopback: true
-    # Number of different wrong tokens per address and minute. After that, requests with another token from there wait a
-    # second or longer, and get 429 if the token is wrong. Allowed: 1 to 1000000
+    # Number of distinct wrong tokens that one address may try per minute. Further attempts are delayed, and get status
+    # 429 if the token is wrong. Allowed: 1 to 1000000
     max-wrong-tokens: 10
-    # Maximum number of open event streams; further ones get 503. Allowed: 1 to 1000
+    # Maximum number of open event streams. Further requests get status 503. Allowed: 1 to 1000
     max-event-streams: 16
-    # Number of events that are kept for streams that resume. The histories and the timelines of resources each have the
-    # same limit. Allowed: 1000 to 10000000
+    # Number of events retained so that streams can resume. The same limit applies to resource histories and to
+    # timelines. Allowed: 1000 to 10000000
     max-kept-events: 10000
-    # Name of this environment, such as Production. The console shows it, so that operators do not end locks in the
-    # wrong one. Allowed: empty (none), or at most 40 characters
+    # Label that the console shows for this environment, such as Production.
+    # Allowed: empty (none), or at most 40 characters
     environment-name: ""
-    # Colour of that name in the console. A colour that begins with # needs quotes in YAML.
+    # Colour of that label. In YAML, quote a value that starts with #.
     # Allowed: empty (none), or a colour: #b3261e (six digits), red, orange, green, blue, purple, gray
     environment-color: ""
 
-  # What the meters tell beyond what they always do.
+  # Optional metrics.
   metrics:
-    # Resources with their own gauges, labelled with their names. Name only a few, because each creates new series.
+    # Resources that get their own holder and waiter gauges. Each name adds time series, so keep the list short.
     # Allowed: resource names, separated by commas
     resources: ""
 
-  # Traces of locks, which take libraries that are not in the jar; operating.md says which.
+  # Tracing of locks. It requires libraries that are not in the jar; see operating.md.
   tracing:
-    # Whether waiting for locks and holding them is traced; requires libraries that the jar does not contain.
-    # Allowed: true or false
+    # Whether the server records spans for waiting for a lock and for holding it. Allowed: true or false
     enabled: false
-    # Maximum number of locks, held or awaited, that are traced at the same time; flom.limits counts the others.
-    # Allowed: 1 to 1000000
+    # Maximum number of held or requested locks that are traced at one time. Allowed: 1 to 1000000
     max-traced-locks: 2000
 
-# HTTP: health, metrics, the API and the console. It listens on loopback only unless something else is said here.
+# The HTTP server for health checks, metrics, the API and the console. By default, it listens only on loopback.
 server:
   address: 127.0.0.1
-  # 0 for any free port.
+  # 0 selects a free port.
   port: 8080
-  # Who asks is whoever connects. In Kubernetes the framework by itself would believe headers in which anybody can name
-  # somebody else, and each wrong token would be the first one of its address.
+  # Identify a client by the address of its connection. On Kubernetes, Spring Boot would otherwise trust X-Forwarded-For
+  # headers, which a client can forge to evade the limit on wrong tokens.
   forward-headers-strategy: none
 
 management:
@@ -317,18 +310,18 @@ management:
         include: health,info,sbom,prometheus,metrics,flomconf,locks
   info:
     git:
-      # The whole commit, so that what runs can be built again.
+      # Show the full commit ID, so that the running version can be rebuilt.
       mode: full
   endpoint:
     health:
       show-details: always
       group:
-        # Liveness stays as it is: it never depends on clients or on the network.
+        # Only readiness includes the state of flomd. Liveness must not depend on clients or on the network.
         readiness:
           include: readinessState,flom
 
   health:
-    # The service writes no files, and the certificates of other programs are not its business.
+    # Disk space and certificate expiry are reported as metrics, and do not affect the health status.
     diskspace:
       enabled: false
     ssl:
@@ -340,28 +333,28 @@ spring:
   web:
     resources:
       cache:
-        # The console is asked for anew each time: files of equal time differ from version to version.
+        # Browsers must always reload the console, because its files have the same timestamp in every release.
         use-last-modified: false
         cachecontrol:
           no-cache: true
   main:
     banner-mode: "off"
-    # The service says by itself where it listens.
+    # The server logs its own startup message.
     log-startup-info: false
-    # Without HTTP (web-application-type: none) nothing else keeps the process alive.
+    # Keep the process running even if HTTP is disabled (web-application-type: none).
     keep-alive: true
   reactor:
     netty:
-      # Nothing is to come any more when HTTP ends; waiting two seconds would only delay a restart.
+      # HTTP stops last, so the default quiet period of two seconds would only delay a restart.
       shutdown-quiet-period: 0s
 
 logging:
   level:
-    # Ratis tells each step of its life, and warns at each try to reach a node that is away.
+    # Ratis logs every state change, and logs a warning for every attempt to reach a node that is down.
     org.apache.ratis: error
-    # A start that fails has a reason, which the service says in one line of its own.
+    # If startup fails, the server logs the reason itself, in a single line.
     org.apache.ratis.util.LifeCycle: "off"
-    # These would repeat in their words what the service says in one line of its own.
+    # These loggers would only repeat the server's own startup and failure messages.
     org.springframework.boot.reactor.netty.NettyWebServer: warn
     org.springframework.boot.actuate.endpoint.web.EndpointLinksResolver: warn
     org.springframework.boot.autoconfigure.logging.ConditionEvaluationReportLogger: warn

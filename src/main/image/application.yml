@@ -1,11 +1,11 @@
-# What the image changes of the defaults of flomd. A file /config/application.yml goes before it; so do environment
-# variables (FLOM_DAEMON_UNICASTPORT=…) and arguments (--flom.daemon.unicast-port=…).
+# The defaults of flomd that the image overrides. You can override them in turn with /config/application.yml, environment
+# variables (FLOM_DAEMON_UNICASTPORT=…) or arguments (--flom.daemon.unicast-port=…).
 
 flom:
   daemon:
-    # A container has a network of its own; what reaches it is decided by published ports and network policies.
+    # A container has its own network. Published ports and network policies control who can connect.
     unicast-address: 0.0.0.0
 
 server:
-  # Probes and scrapes come from outside of the container.
+  # Probes and scrapes come from outside the container.
   address: 0.0.0.0

@@ -16,29 +16,33 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Cluster of several nodes with one lock table. Without members there is a single server, which keeps its locks only in
- * memory.
+ * Settings of a node in a Raft cluster. If {@code members} is empty, the server runs standalone and keeps its locks
+ * only in memory.
  *
- * @param members Nodes of the cluster, at most 7, the same list on each. A new cluster needs an odd number.
- * @param node Name of this node in members.
- * @param dataDirectory Directory of this node for the log of the cluster, on a persistent disk.
- * @param bootstrap Whether this node may form a new cluster while its directory is empty. Set it to false once the
- *     cluster runs.
- * @param port Port for other nodes, unless a member has its own.
- * @param listenAddress Address that the port for other nodes is bound to; empty for this node's address in members.
- * @param secret Secret that authenticates nodes, the same on each. Needed beyond loopback, unless there is a bundle.
- * @param bundle Name of an SSL bundle of Spring that authenticates nodes, instead of a secret.
- * @param nodeLease Time without a heartbeat after which the other nodes free the locks of a node's clients; at least
- *     ten times renew-interval and four times election-timeout.
- * @param renewInterval Interval between the heartbeats of a node.
- * @param electionTimeout Time without a message from the leader after which the other nodes elect a new one.
- * @param maxClockDifference A node does not lead if its time differs by more than this from the median of the members.
- * @param maxLevel Highest level of the lock table that this node allows; auto is the newest that it supports. A lower
- *     one keeps a downgrade to the previous release possible.
- * @param checkInterval Interval at which the nodes compare their lock tables; 0s for never. A node whose table differs
- *     from the majority's stops.
- * @param snapshotBytes Bytes of log in memory after which the node writes a snapshot and deletes older log; never more
- *     than a 16th of the heap.
+ * @param members Up to 7 nodes, each written as name=host or name=host:port. Use the same list on every node. A new
+ *     cluster needs an odd number.
+ * @param node Name of this node in the member list.
+ * @param dataDirectory Directory for this node's Raft log and snapshots. It must be on a persistent disk.
+ * @param bootstrap Whether this node may form a new cluster if its data directory is empty. Set it to false once the
+ *     cluster is running.
+ * @param port Port for traffic between nodes, unless the member list specifies one.
+ * @param listenAddress Address on which this node accepts other nodes. If empty, it uses its address in the member
+ *     list.
+ * @param secret Shared secret of at least 16 characters that authenticates the nodes. Unless all nodes use loopback, a
+ *     secret or a bundle is required.
+ * @param bundle Spring SSL bundle that authenticates the nodes instead of a secret.
+ * @param nodeLease Time without a heartbeat after which the cluster releases the locks of a node's clients. It must be
+ *     at least 10 times renew-interval and 4 times election-timeout.
+ * @param renewInterval Interval between a node's heartbeats.
+ * @param electionTimeout Time without a message from the leader after which the followers start an election.
+ * @param maxClockDifference A node cannot be the leader if its clock differs from the cluster's median by more than
+ *     this.
+ * @param maxLevel Highest feature level that this node allows; auto means the newest that it supports. A lower level
+ *     keeps a downgrade possible.
+ * @param checkInterval Interval at which the nodes compare their lock tables; 0s disables the check. A node stops if
+ *     its table differs from the majority's.
+ * @param snapshotBytes Size of the in-memory log at which the node writes a snapshot and discards older entries. It is
+ *     capped at 1/16 of the heap.
  */
 @ConfigurationProperties("flom.cluster")
 public record ClusterProperties(

@@ -17,15 +17,16 @@ public final class FlomProperties {
     private FlomProperties() {}
 
     /**
-     * Where clients find the server: section [Daemon] of flom.conf.
+     * The addresses that the server listens on. These settings correspond to the [Daemon] section of flom.conf.
      *
-     * @param unicastAddress Host name or address of the lock listener; 0.0.0.0 or :: for every address of this host.
-     * @param unicastPort TCP port of the lock listener; 0 for any free one.
-     * @param multicastAddress Multicast group on which clients look for the server; empty for no discovery.
-     * @param multicastPort UDP port on which clients look for the server; 0 for any free one.
-     * @param lifespan Milliseconds without any client or resource after which the server shuts down; 0 or less for
-     *     never.
-     * @param socketName Path of a Unix domain socket for clients on this host; empty for none.
+     * @param unicastAddress Host name or address on which the server accepts lock clients. Use 0.0.0.0 or :: for all
+     *     addresses.
+     * @param unicastPort TCP port for lock clients; 0 selects a free port.
+     * @param multicastAddress Multicast group for discovery queries. An empty value disables discovery.
+     * @param multicastPort UDP port for discovery queries; 0 selects a free port.
+     * @param lifespan The server exits after this many milliseconds without clients or resources. With 0 or less, it
+     *     keeps running.
+     * @param socketName Path of an optional Unix domain socket for local clients.
      */
     @ConfigurationProperties("flom.daemon")
     public record Daemon(
@@ -48,17 +49,18 @@ public final class FlomProperties {
             String socketName) {}
 
     /**
-     * Use of the network: section [Network] of flom.conf. The three discovery keys are for clients; the server accepts
-     * them, so that both can share a file.
+     * Multicast and TCP keepalive settings, which correspond to the [Network] section of flom.conf. The server accepts
+     * the three discovery settings only so that it can share a file with its clients.
      *
-     * @param networkInterface The only interface on which the server joins the multicast group; empty for all.
-     * @param discoveryAttempts How often a client asks the group for the server.
-     * @param discoveryTimeout Milliseconds that a client waits for an answer to each query; 0 for ever.
-     * @param discoveryTtl TTL of a client's query: the number of routers that it may pass, plus one.
-     * @param tcpKeepaliveTime Seconds of silence on a connection before the first keepalive probe.
+     * @param networkInterface Interface on which the server joins the multicast group. If empty, it joins on all
+     *     interfaces.
+     * @param discoveryAttempts Number of discovery queries that a client sends.
+     * @param discoveryTimeout Milliseconds that a client waits for a reply to each query; 0 means no timeout.
+     * @param discoveryTtl IP time to live of a client's discovery queries.
+     * @param tcpKeepaliveTime Seconds that a connection may be idle before the first keepalive probe.
      * @param tcpKeepaliveIntvl Seconds between keepalive probes.
-     * @param tcpKeepaliveProbes Unanswered keepalive probes after which the connection is closed and its locks are
-     *     free.
+     * @param tcpKeepaliveProbes Number of unanswered probes after which the server closes a connection and releases its
+     *     locks.
      */
     @ConfigurationProperties("flom.network")
     public record Network(
@@ -82,15 +84,14 @@ public final class FlomProperties {
             @DefaultValue("6") @Range(min = 1, max = 127) int tcpKeepaliveProbes) {}
 
     /**
-     * Answers for clients that look for the server.
+     * How the server replies to multicast discovery queries.
      *
-     * @param enabled Whether the service answers discovery queries.
-     * @param advertisedAddress Host name or address in answers to clients, for example that of the host of a container;
-     *     empty for the address of the lock listener.
-     * @param maxDatagramsPerSecond Datagrams read per second, queries or not. Others wait in the buffer of the system,
-     *     which drops those that do not fit.
-     * @param maxRepliesPerSecond Answers per second to all clients together.
-     * @param maxRepliesPerSourcePerSecond Answers per second to one address.
+     * @param enabled Whether the server replies to discovery queries.
+     * @param advertisedAddress Host name or address that the server announces to clients. If empty, it announces the
+     *     address that it listens on.
+     * @param maxDatagramsPerSecond Maximum number of datagrams read per second. The kernel buffers or drops the rest.
+     * @param maxRepliesPerSecond Maximum number of replies per second, in total.
+     * @param maxRepliesPerSourcePerSecond Maximum number of replies per second to one address.
      */
     @ConfigurationProperties("flom.discovery")
     public record Discovery(
@@ -109,11 +110,11 @@ public final class FlomProperties {
             int maxRepliesPerSourcePerSecond) {}
 
     /**
-     * Access rules.
+     * Rules that allow or deny the requests of clients.
      *
-     * @param rules Ordered rules, at most 100, such as "deny what=shutdown|discover from=192.0.2.0/24". The first
-     *     matching rule decides; a request without one is allowed.
-     * @param dryRun Whether the service only logs and counts what the rules would refuse.
+     * @param rules Up to 100 rules, such as "deny what=shutdown|discover from=192.0.2.0/24". The first matching rule
+     *     applies. A request that matches no rule is allowed.
+     * @param dryRun Whether the server only logs and counts denied requests instead of refusing them.
      */
     @ConfigurationProperties("flom.access")
     public record Access(
@@ -138,15 +139,14 @@ public final class FlomProperties {
     /**
      * Limits of the HTTP server.
      *
-     * @param allowedHosts Further host names that HTTP accepts, besides IP addresses, localhost and the name of this
-     *     host. Refusing others keeps web pages from reading locks under their own name.
-     * @param maxListings Lists of locks that clients read at the same time; further requests get 503 and Retry-After.
-     * @param maxHttpConnections Maximum number of open HTTP connections; a further one replaces the one that has been
-     *     idle longest.
-     * @param idleTimeout Time after which an idle HTTP connection is closed: no request arrives, and no answer is read.
-     *     A load balancer must close idle connections sooner.
-     * @param stopTimeout Time for HTTP requests to finish when the service stops, after all locks have ended. Then
-     *     their connections are closed.
+     * @param allowedHosts Names accepted in the Host header, in addition to IP addresses, localhost and this host's
+     *     name.
+     * @param maxListings Maximum number of lock listings served concurrently. Further requests get status 503.
+     * @param maxHttpConnections Maximum number of HTTP connections. At the limit, a new connection replaces the one
+     *     that has been idle longest.
+     * @param idleTimeout Time after which an idle HTTP connection is closed. A load balancer's idle timeout must be
+     *     shorter.
+     * @param stopTimeout Time that HTTP requests get to complete in the last step of a shutdown.
      */
     @ConfigurationProperties("flom.http")
     public record Http(
@@ -163,13 +163,13 @@ public final class FlomProperties {
             Duration stopTimeout) {}
 
     /**
-     * Limits of leases, which hold locks without a connection.
+     * Limits on leases, which hold locks independently of a connection.
      *
-     * @param minTtl Shortest time that a lease may live without renewal.
-     * @param maxTtl Longest time that a lease may live without renewal.
-     * @param maxHold Longest time that a request may wait, hold a lock, or keep it from others.
-     * @param maxPolls Maximum number of clients that wait for answers about leases, including streams of their events;
-     *     further ones get 503.
+     * @param minTtl Shortest time to live that a client may request for a lease.
+     * @param maxTtl Longest time to live that a client may request for a lease.
+     * @param maxHold Longest wait, hold or keep time that a request may specify.
+     * @param maxPolls Maximum number of concurrent long polls and event streams for leases. Further requests get status
+     *     503.
      */
     @ConfigurationProperties("flom.lease")
     public record Lease(
@@ -190,28 +190,26 @@ public final class FlomProperties {
     }
 
     /**
-     * Who may see and change locks over HTTP, and limits for events.
+     * Authentication for the HTTP API, limits on its events, and the console's environment label.
      *
-     * @param readerToken Bearer token for clients on other hosts that may see locks.
-     * @param readerTokenFile File with that token; read again when it has changed.
-     * @param clientToken Bearer token for clients on other hosts that may take locks over HTTP. They see only their own
-     *     locks.
-     * @param clientTokenFile File with that token; read again when it has changed.
-     * @param operatorToken Bearer token for clients on other hosts that may release locks and end sessions.
-     * @param operatorTokenFile File with that token; read again when it has changed.
-     * @param tokenDirectory Folder for the operator token that the service creates for its own user at each start. auto
-     *     is /run/flomd if that exists, else flomd-USER in the temporary folder; the flom command looks only there.
-     * @param trustLoopback Whether programs on this host, which connect from 127.0.0.1 or ::1, may see and take locks
-     *     without a token. Set false if a proxy on this host forwards requests, because the service cannot tell its
-     *     clients from local programs.
-     * @param maxWrongTokens Number of different wrong tokens per address and minute. After that, requests with another
-     *     token from there wait a second or longer, and get 429 if the token is wrong.
-     * @param maxEventStreams Maximum number of open event streams; further ones get 503.
-     * @param maxKeptEvents Number of events that are kept for streams that resume. The histories and the timelines of
-     *     resources each have the same limit.
-     * @param environmentName Name of this environment, such as Production. The console shows it, so that operators do
-     *     not end locks in the wrong one.
-     * @param environmentColor Colour of that name in the console. A colour that begins with # needs quotes in YAML.
+     * @param readerToken Bearer token that lets remote clients view locks.
+     * @param readerTokenFile File that contains the reader token.
+     * @param clientToken Bearer token that lets remote clients take locks over HTTP and view their own locks.
+     * @param clientTokenFile File that contains the client token.
+     * @param operatorToken Bearer token that lets remote clients release any lock and close any session.
+     * @param operatorTokenFile File that contains the operator token.
+     * @param tokenDirectory Directory in which the server stores a generated operator token at startup. The flom
+     *     command only finds it with auto, which means /run/flomd if that exists, and otherwise flomd-USER in the
+     *     temporary directory.
+     * @param trustLoopback Whether clients on 127.0.0.1 or ::1 may view and take locks without a token. Set it to false
+     *     if a local proxy forwards remote requests.
+     * @param maxWrongTokens Number of distinct wrong tokens that one address may try per minute. Further attempts are
+     *     delayed, and get status 429 if the token is wrong.
+     * @param maxEventStreams Maximum number of open event streams. Further requests get status 503.
+     * @param maxKeptEvents Number of events retained so that streams can resume. The same limit applies to resource
+     *     histories and to timelines.
+     * @param environmentName Label that the console shows for this environment, such as Production.
+     * @param environmentColor Colour of that label. In YAML, quote a value that starts with #.
      */
     @ConfigurationProperties("flom.admin")
     public record Admin(
@@ -241,11 +239,11 @@ public final class FlomProperties {
             @DefaultValue("") @AllowedText(TextRule.COLOR) String environmentColor) {}
 
     /**
-     * Limits of the log output.
+     * Limits that keep logging from slowing down the server.
      *
-     * @param maxQueuedLines Lines that wait while the output is blocked; more are dropped and counted.
-     * @param maxLinesPerSecond Warnings and errors of one kind per second, at most a quarter of them about one source;
-     *     more are dropped and counted.
+     * @param maxQueuedLines Maximum number of lines buffered while the log output is blocked.
+     * @param maxLinesPerSecond Maximum number of warnings or errors per second from one log statement. One client
+     *     address may cause a quarter of them.
      */
     @ConfigurationProperties("flom.logging")
     public record Logging(
@@ -256,10 +254,10 @@ public final class FlomProperties {
             int maxLinesPerSecond) {}
 
     /**
-     * Optional meters.
+     * Optional metrics.
      *
-     * @param resources Resources with their own gauges, labelled with their names. Name only a few, because each
-     *     creates new series.
+     * @param resources Resources that get their own holder and waiter gauges. Each name adds time series, so keep the
+     *     list short.
      */
     @ConfigurationProperties("flom.metrics")
     public record Metrics(
@@ -267,12 +265,10 @@ public final class FlomProperties {
             List<String> resources) {}
 
     /**
-     * Traces of locks. Spring's own keys set their destination.
+     * Distributed tracing of locks. Spring Boot's tracing settings determine where the spans are sent.
      *
-     * @param enabled Whether waiting for locks and holding them is traced; requires libraries that the jar does not
-     *     contain.
-     * @param maxTracedLocks Maximum number of locks, held or awaited, that are traced at the same time; flom.limits
-     *     counts the others.
+     * @param enabled Whether the server records spans for waiting for a lock and for holding it.
+     * @param maxTracedLocks Maximum number of held or requested locks that are traced at one time.
      */
     @ConfigurationProperties("flom.tracing")
     public record Tracing(

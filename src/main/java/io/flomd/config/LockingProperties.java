@@ -9,25 +9,23 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Limits of the lock table.
+ * Limits and policies of the lock table.
  *
  * @param maxResources Maximum number of resources.
- * @param maxResourcesPerSource Maximum number of resources created from one address, or one /64 network of IPv6; 0 for
- *     no limit.
- * @param maxWaitersPerResource Maximum number of requests in the queue of one resource.
- * @param maxLocksPerSession Maximum number of locks that one connection holds or waits for.
- * @param maxOvertakes How often later requests may overtake a waiter; 0 for strict first come first served, -1 for no
- *     limit.
- * @param maxTimestampElements Elements that a timestamp resource remembers, so that it never grants one twice.
- * @param maxTableBytes Maximum bytes of heap for all resources, holders and waiters together.
- * @param maxPathLevels Maximum number of levels in a hierarchical name; a deeper name is refused with return code -14.
- * @param maxLeases Maximum number of leases; 0 allows none.
- * @param maxLeasesPerSource Maximum number of leases opened from one address, or one /64 network of IPv6; 0 for no
- *     limit.
- * @param deadlocks What happens to requests that wait for each other: end refuses the latest one, report only logs and
- *     counts them, ignore does not look for them.
- * @param timeZone Time zone of timestamp resources; empty for the one of the server. Nodes without this setting keep
- *     the zone of their cluster.
+ * @param maxResourcesPerSource Maximum number of resources created by one source; 0 means no limit.
+ * @param maxWaitersPerResource Maximum number of requests in one resource's queue.
+ * @param maxLocksPerSession Maximum number of locks that one session holds or waits for.
+ * @param maxOvertakes Number of times that later requests may overtake a waiting request. Use 0 for strict FIFO order,
+ *     or -1 for no limit.
+ * @param maxTimestampElements Maximum number of values that a timestamp resource remembers to avoid granting one twice.
+ * @param maxTableBytes Maximum heap size of all resources, holders and waiters, in bytes.
+ * @param maxPathLevels Maximum number of levels in a hierarchical name. Deeper names are refused with return code -14.
+ * @param maxLeases Maximum number of leases; 0 disables leases.
+ * @param maxLeasesPerSource Maximum number of leases opened by one source; 0 means no limit.
+ * @param deadlocks How deadlocks are handled: "end" refuses the newest request, "report" only logs and counts the
+ *     deadlock, and "ignore" disables detection.
+ * @param timeZone Time zone of timestamp resources, such as Europe/Rome. If empty, a server uses its host's zone, and a
+ *     cluster keeps its current zone.
  */
 @ConfigurationProperties("flom.locking")
 public record LockingProperties(

@@ -10,31 +10,29 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Limits of the lock listener.
+ * Limits and options of the listener that serves FLoM's protocol.
  *
- * @param maxMessageBytes Longest message accepted from a client, in bytes.
- * @param maxConnections Maximum number of open connections; further ones are closed at once.
- * @param maxConnectionsPerSource Maximum number of open connections from one address, or one /64 network of IPv6;
- *     further ones are closed at once. 0 for no limit.
- * @param maxHandshakesPerSource Maximum number of connections of one address or /64 network that have not sent a whole
- *     message; further ones are closed at once. 0 for no limit.
- * @param maxRequestsPerSourcePerSecond Messages from one address, or one /64 network of IPv6, that the server handles
- *     per second; others wait. A lock and its release are two. 0 for no limit.
- * @param firstMessageTimeout How long a new connection may take to send its first whole message.
- * @param maxPendingAnswerBytes Bytes of unread answers after which a client is disconnected.
- * @param maxUnansweredRequests Requests of one connection that wait for their first answer; at this number the server
- *     stops reading from it.
- * @param maxPendingAnswerBytesTotal Bytes of unread answers to all clients together; above that, the server disconnects
- *     clients with more than an even share.
- * @param socketPermissions Permissions of the Unix domain socket.
- * @param shutdownFrom Addresses from which the server accepts the remote shutdown message, besides the Unix domain
- *     socket; empty for none.
- * @param drainTimeout How long holders may finish when the service shuts down; waiters are refused at once. With 0,
- *     holders have no time after a signal, and unlimited time after a shutdown message or a drain over HTTP.
- * @param eventLoops Threads that serve connections; auto for half the number of processors, and at least one.
- * @param transport System interface for the sockets of clients. io_uring is faster with many busy clients, but most
- *     containers forbid it; then the service does not start, and says why.
- * @param nodeId Number of this node, part of every session id.
+ * @param maxMessageBytes Maximum size of a client message, in bytes.
+ * @param maxConnections Maximum number of open connections. Further connections are closed immediately.
+ * @param maxConnectionsPerSource Maximum number of open connections from one source; 0 means no limit.
+ * @param maxHandshakesPerSource Maximum number of connections from one source that have not yet sent a complete
+ *     message; 0 means no limit.
+ * @param maxRequestsPerSourcePerSecond Maximum number of messages per second from one source; 0 means no limit. Further
+ *     messages are delayed. Taking and releasing a lock counts as two.
+ * @param firstMessageTimeout Time within which a new connection must send its first complete message.
+ * @param maxPendingAnswerBytes Maximum bytes of responses that a client may leave unread before it is disconnected.
+ * @param maxUnansweredRequests Number of unanswered requests at which the server pauses reading from a connection.
+ * @param maxPendingAnswerBytesTotal Maximum bytes of unread responses for all clients. Above it, clients that use more
+ *     than an equal share are disconnected.
+ * @param socketPermissions File permissions of the Unix domain socket.
+ * @param shutdownFrom Networks from which the server accepts a shutdown message. The Unix domain socket is always
+ *     allowed.
+ * @param drainTimeout Time that lock holders get to finish during a shutdown. With 0, the server does not wait after a
+ *     signal, but waits indefinitely after a shutdown message or an HTTP drain request.
+ * @param eventLoops Number of threads that serve connections; auto means half the number of processors.
+ * @param transport Linux I/O interface: epoll or io_uring. io_uring is faster with many busy clients, but most
+ *     containers block it, and startup then fails.
+ * @param nodeId Number that this node includes in every session ID.
  */
 @ConfigurationProperties("flom.server")
 public record ServerProperties(

@@ -10,16 +10,17 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * TLS on every TCP connection of the lock listener: section [TLS] of flom.conf. It is on if the three files or a bundle
- * are set.
+ * TLS for the TCP connections of lock clients, corresponding to the [TLS] section of flom.conf. TLS is enabled if all
+ * three files are set, or if a bundle is set.
  *
- * @param certificate PEM file with the certificate of this server, followed by any intermediate certificates.
- * @param privateKey PEM file with the key of the certificate, in PKCS#8, PKCS#1 or SEC 1, without a pass phrase.
- * @param caCertificate PEM file with the authorities of the clients' certificates.
- * @param checkPeerId Whether the machine id of a client must be the common name of its certificate.
- * @param bundle Name of an SSL bundle of Spring to use instead of the three files.
- * @param clientAuth Whether clients need a certificate.
- * @param reloadInterval How often the service checks the three files; new connections use changed ones.
+ * @param certificate PEM file with the server's certificate, followed by any intermediate certificates.
+ * @param privateKey PEM file with the unencrypted private key, in PKCS#8, PKCS#1 or SEC 1 format.
+ * @param caCertificate PEM file with the certificate authorities trusted to sign client certificates.
+ * @param checkPeerId Whether a client's machine ID must match the common name in its certificate.
+ * @param bundle Spring SSL bundle to use instead of the three files.
+ * @param clientAuth Whether clients must present a certificate: "need" or "none".
+ * @param reloadInterval Interval at which the server checks the three files for changes. Changes apply to new
+ *     connections.
  */
 @ConfigurationProperties("flom.tls")
 public record TlsProperties(

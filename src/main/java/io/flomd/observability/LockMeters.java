@@ -14,216 +14,215 @@ public enum LockMeters implements MeterDocumentation {
     REQUESTS(
             "flom.requests",
             COUNTER,
-            "Lock requests by their first answer: granted, enqueued, awaits-creation, or the reason of a refusal",
+            "Lock requests by first response: granted, enqueued, awaits-creation, or the reason for refusal",
             Tag.TYPE,
             Tag.MODE,
             Tag.OUTCOME),
-    HOLDERS("flom.holders", GAUGE, "Locks held now", Tag.TYPE, Tag.MODE),
+    HOLDERS("flom.holders", GAUGE, "Locks currently held", Tag.TYPE, Tag.MODE),
     WAITERS(
             "flom.waiters",
             GAUGE,
-            "Requests that wait now, in line or for a resource to be created",
+            "Requests waiting for a lock or for a resource to be created",
             Tag.TYPE,
             Tag.MODE),
-    OLDEST_WAITER("flom.waiters.oldest", GAUGE, "seconds", "Age of the request that waits longest; 0 if none waits"),
+    OLDEST_WAITER("flom.waiters.oldest", GAUGE, "seconds", "Age of the oldest waiting request, or 0"),
     OLDEST_HOLDER(
             "flom.holders.oldest",
             GAUGE,
             "seconds",
-            "Age of the lock that is held longest, looked up now and then; 0 if none is held"),
+            "Age of the oldest held lock, or 0 (sampled)"),
     MAX_LINE(
             "flom.waiters.longest.line",
             GAUGE,
-            "Requests that wait for the resource with the longest line, looked up now and then"),
+            "Length of the longest queue (sampled)"),
     RESOURCE_HOLDERS(
             "flom.resource.holders",
             GAUGE,
-            "Locks held now of a resource that flom.metrics.resources names; only there if it names any",
+            "Holders of each resource listed in flom.metrics.resources",
             Tag.RESOURCE),
     RESOURCE_WAITERS(
             "flom.resource.waiters",
             GAUGE,
-            "Requests that wait now for a resource that flom.metrics.resources names; only there if it names any",
+            "Waiters for each resource listed in flom.metrics.resources",
             Tag.RESOURCE),
     WAITS_ENDED(
             "flom.waits.ended",
             COUNTER,
-            "Waits that ended without a grant: abandoned by the client, or refused late",
+            "Waiting requests that were abandoned or refused",
             Tag.TYPE,
             Tag.OUTCOME),
-    WAIT("flom.wait", TIMER, "Time from request to grant, of requests that had to wait", Tag.TYPE),
+    WAIT("flom.wait", TIMER, "Time from request to grant, for requests that had to wait", Tag.TYPE),
     HOLD("flom.hold", TIMER, "Time from grant to release", Tag.TYPE),
     HOLDS_LOST(
             "flom.holds.lost",
             COUNTER,
-            "Locks that ended before their holder released them, because its connection ended, its time was over or an operator took them",
+            "Locks lost through a closed connection, expiry or an operator's action",
             Tag.TYPE),
     DEADLOCKS(
             "flom.deadlocks",
             COUNTER,
-            "Deadlocks: ended by refusing their latest request, or reported, which are for operators to end; too-many-steps counts requests for which "
-                    + "it was given up to find out",
+            "Deadlocks that were broken (ended) or only logged (reported), and searches that were abandoned "
+                    + "(too-many-steps)",
             Tag.OUTCOME),
-    LEASES("flom.leases", GAUGE, "Leases that live now: clients that hold locks without a connection"),
+    LEASES("flom.leases", GAUGE, "Active leases"),
     LEASES_ENDED(
             "flom.leases.ended",
             COUNTER,
-            "Leases that ended: closed by their client, revoked by an operator, retired by a server that ends, expired because nobody renewed "
-                    + "them, or vanished: expired with locks",
+            "Leases closed by the client, revoked by an operator, retired at shutdown, or timed out with "
+                    + "locks (vanished) or without (expired)",
             Tag.REASON),
-    RESOURCES("flom.resources", GAUGE, "Resources that exist now", Tag.TYPE),
-    CONNECTIONS("flom.connections", GAUGE, "Connections open now", Tag.TRANSPORT),
-    CONNECTIONS_ACCEPTED("flom.connections.accepted", COUNTER, "Connections accepted", Tag.TRANSPORT),
-    CONNECTIONS_REJECTED("flom.connections.rejected", COUNTER, "New connections that were closed at once", Tag.REASON),
+    RESOURCES("flom.resources", GAUGE, "Resources in the lock table", Tag.TYPE),
+    CONNECTIONS("flom.connections", GAUGE, "Open connections", Tag.TRANSPORT),
+    CONNECTIONS_ACCEPTED("flom.connections.accepted", COUNTER, "Accepted connections", Tag.TRANSPORT),
+    CONNECTIONS_REJECTED("flom.connections.rejected", COUNTER, "New connections that were closed immediately", Tag.REASON),
     CONNECTIONS_LOST(
             "flom.connections.lost",
             COUNTER,
-            "Connections that their clients did not close: the client had vanished or was not-reading for the keepalive detection time, its "
-                    + "side sent a reset, an operator revoked the session, the cluster lost the node (node-lost), or the server failed and "
-                    + "logged why",
+            "Connections lost because the client vanished or stopped reading, or through a reset, a revoked "
+                    + "session, a lost node or a server failure",
             Tag.REASON),
     /** Kept for dashboards and alerts of the first release. */
     CONNECTIONS_VANISHED(
             "flom.connections.vanished",
             COUNTER,
-            "The same as flom_connections_lost_total with the reason vanished; new dashboards use that"),
+            "Older name for flom_connections_lost_total with the reason vanished"),
     PROTOCOL_ERRORS(
             "flom.protocol.errors",
             COUNTER,
-            "Connections ended because the client sent something wrong, or nothing in time",
+            "Connections closed because a message was invalid or late",
             Tag.REASON),
-    SHUTDOWN_MESSAGES("flom.shutdown.messages", COUNTER, "Remote shutdown messages: honoured or ignored", Tag.OUTCOME),
+    SHUTDOWN_MESSAGES("flom.shutdown.messages", COUNTER, "Remote shutdown messages, honoured or ignored", Tag.OUTCOME),
     ACCESS_REFUSED(
             "flom.access.refused",
             COUNTER,
-            "Refused requests by the index of the rule in flom.access.rules, or by shutdown-from",
+            "Requests denied by an access rule (labelled with its index) or by shutdown-from",
             Tag.RULE),
     ACCESS_DRY_RUN(
             "flom.access.dryrun",
             COUNTER,
-            "Requests that a rule would refuse, by its index in flom.access.rules; only in a dry run",
+            "Requests that an access rule would have denied in a dry run",
             Tag.RULE),
     DISCOVERY_REQUESTS(
-            "flom.discovery.requests", COUNTER, "Discovery datagrams by what the server did with them", Tag.OUTCOME),
+            "flom.discovery.requests", COUNTER, "Discovery datagrams received", Tag.OUTCOME),
     HTTP_REFUSED(
             "flom.http.refused",
             COUNTER,
-            "HTTP requests refused because their Host is unknown, a page of another site sent them, or their token is wrong or does not allow them",
+            "HTTP requests refused for an unknown Host, a cross-site origin, or a wrong or insufficient token",
             Tag.REASON),
     OPERATOR_CHANGES(
             "flom.operator.changes",
             COUNTER,
-            "Locks and sessions that operators ended, servers that they drained, and changes of the cluster",
+            "Operator actions on locks, sessions, servers and the cluster",
             Tag.WHAT),
-    EVENT_STREAMS("flom.event.streams", GAUGE, "Streams of events open now"),
+    EVENT_STREAMS("flom.event.streams", GAUGE, "Open event streams"),
     EVENT_STREAMS_LOST(
-            "flom.event.streams.lost", COUNTER, "Streams of events that ended because their reader was too slow"),
+            "flom.event.streams.lost", COUNTER, "Event streams closed because the reader was too slow"),
     DRAINING(
             "flom.draining",
             GAUGE,
             "seconds",
-            "How long the server has waited for the last holders before it ends; 0 while it serves"),
-    LIMITS("flom.limits", COUNTER, "How often a configured limit refused something", Tag.LIMIT),
+            "Duration of the current drain, or 0"),
+    LIMITS("flom.limits", COUNTER, "Number of times that each limit was enforced", Tag.LIMIT),
     LIMITS_ALLOWED(
-            "flom.limits.allowed", GAUGE, "What a limit allows, as configured or computed from the heap", Tag.LIMIT),
+            "flom.limits.allowed", GAUGE, "Effective value of each limit", Tag.LIMIT),
     TABLE_BYTES(
             "flom.table.bytes",
             GAUGE,
-            "Computed size of all resources, holders and waiters, of flom.locking.max-table-bytes"),
+            "Estimated size of the lock table, limited by flom.locking.max-table-bytes"),
     ANSWERS_PENDING(
             "flom.answers.pending",
             GAUGE,
             "bytes",
-            "Bytes of answers that clients have not read, of flom.server.max-pending-answer-bytes-total"),
+            "Size of the responses that clients have not yet read"),
     TLS_EXPIRY(
             "flom.tls.certificate.expiry",
             GAUGE,
             "seconds",
-            "When the certificate of the lock listener ends, in seconds since 1970; only with TLS"),
+            "Expiry of the certificate presented to lock clients, in Unix time (only with TLS)"),
     TLS_RELOADS(
             "flom.tls.reloads",
             COUNTER,
-            "Changed certificates of the lock listener: replaced, or failed and not used; only with TLS",
+            "Reloads of the certificate presented to lock clients: replaced or failed",
             Tag.OUTCOME),
     CLUSTER_READY(
             "flom.cluster.ready",
             GAUGE,
-            "1 while this node takes clients; the meters of the cluster exist only in a cluster"),
+            "1 if this node accepts clients"),
     CLUSTER_ROLE(
             "flom.cluster.role",
             GAUGE,
-            "1 for the present role of this node: leader, follower, candidate or listener",
+            "1 for this node's current Raft role: leader, follower, candidate or listener",
             Tag.ROLE),
-    CLUSTER_LEADER_KNOWN("flom.cluster.leader.known", GAUGE, "1 while this node knows the leader"),
-    CLUSTER_TERM("flom.cluster.term", GAUGE, "Number of the last election that this node knows"),
+    CLUSTER_LEADER_KNOWN("flom.cluster.leader.known", GAUGE, "1 if this node knows the leader"),
+    CLUSTER_TERM("flom.cluster.term", GAUGE, "Current Raft term on this node"),
     CLUSTER_LEADER_CHANGES(
             "flom.cluster.leader.changes",
             COUNTER,
-            "How often a leader was elected, including the first after the start"),
+            "Leader changes, including the first leader after startup"),
     CLUSTER_COMMITTED(
             "flom.cluster.committed",
             GAUGE,
-            "Number of the last log entry that is on the disks of a majority, as far as this node knows"),
+            "Index of the last log entry that this node knows to be committed"),
     CLUSTER_APPLIED(
-            "flom.cluster.applied", GAUGE, "Number of the last log entry that this node has applied to its table"),
+            "flom.cluster.applied", GAUGE, "Index of the last log entry applied on this node"),
     CLUSTER_PROPOSALS(
-            "flom.cluster.proposals", TIMER, "Duration of the log entries that this node proposed as the leader"),
+            "flom.cluster.proposals", TIMER, "Latency of the log entries that this node proposed as leader"),
     CLUSTER_PROPOSALS_FAILED(
             "flom.cluster.proposals.failed",
             COUNTER,
-            "Proposed log entries that were not taken, or whose fate is unknown; the node proposes their content again"),
+            "Proposals that were rejected or had an unknown outcome, and are retried"),
     CLUSTER_PROPOSED_BYTES(
             "flom.cluster.proposed.bytes",
             COUNTER,
-            "Bytes of the log entries that this node proposed; divided by their number, the size of a batch"),
-    CLUSTER_QUEUE("flom.cluster.queue", GAUGE, "Commands of this node's clients that the cluster has not decided yet"),
+            "Total size of the log entries that this node proposed"),
+    CLUSTER_QUEUE("flom.cluster.queue", GAUGE, "Commands from this node's clients that are not yet committed"),
     CLUSTER_LEASE(
             "flom.cluster.lease.left",
             GAUGE,
             "seconds",
-            "How long this node keeps its clients if it hears nothing more from the cluster"),
-    CLUSTER_OPEN_NODES("flom.cluster.nodes.open", GAUGE, "Nodes that may have clients now, as this node's table says"),
+            "Time until this node disconnects its clients, unless its node lease is renewed"),
+    CLUSTER_OPEN_NODES("flom.cluster.nodes.open", GAUGE, "Nodes that are currently allowed to serve clients"),
     CLUSTER_LEVEL(
-            "flom.cluster.level", GAUGE, "Level of the lock table, which nodes of different releases have in common"),
+            "flom.cluster.level", GAUGE, "Feature level at which the cluster runs"),
     CLUSTER_TABLES(
             "flom.cluster.tables",
             GAUGE,
-            "Different lock tables that the last comparison found among the nodes: 1 if all are equal, 0 before the first comparison"),
-    CLUSTER_MEMBERS("flom.cluster.members", GAUGE, "Nodes that belong to the cluster"),
+            "Distinct lock tables found by the last consistency check: 1 if all nodes agree, 0 before the first check"),
+    CLUSTER_MEMBERS("flom.cluster.members", GAUGE, "Number of cluster members"),
     CLUSTER_MEMBERS_DIFFER(
             "flom.cluster.members.differ",
             GAUGE,
-            "1 while flom.cluster.members of this node differs from the members of the cluster"),
+            "1 if this node's flom.cluster.members differs from the actual membership"),
     CLUSTER_CLOCK_DIFFERENCE(
             "flom.cluster.clock.difference",
             GAUGE,
             "seconds",
-            "How far the time of this node is ahead of the median of the members; the node does not lead beyond flom.cluster.max-clock-difference"),
-    CLUSTER_LOG_BYTES("flom.cluster.log", GAUGE, "bytes", "Size of log and snapshots on the disk of this node"),
-    CLUSTER_FREE_BYTES("flom.cluster.disk.free", GAUGE, "bytes", "Free space on the disk of the log"),
-    CLUSTER_SNAPSHOT_BYTES("flom.cluster.snapshot", GAUGE, "bytes", "Size of this node's last snapshot; 0 for none"),
+            "How far this node's clock is ahead of the cluster's median"),
+    CLUSTER_LOG_BYTES("flom.cluster.log", GAUGE, "bytes", "Disk space used by this node's log and snapshots"),
+    CLUSTER_FREE_BYTES("flom.cluster.disk.free", GAUGE, "bytes", "Free space on the disk that holds the log"),
+    CLUSTER_SNAPSHOT_BYTES("flom.cluster.snapshot", GAUGE, "bytes", "Size of this node's latest snapshot, or 0"),
     CLUSTER_SNAPSHOT_TIME(
             "flom.cluster.snapshot.time",
             GAUGE,
             "seconds",
-            "When this node's last snapshot was made, in seconds since 1970; 0 for none"),
+            "Unix time of this node's latest snapshot, or 0"),
     CLUSTER_TLS_EXPIRY(
             "flom.cluster.tls.certificate.expiry",
             GAUGE,
             "seconds",
-            "When the certificate for other nodes ends, in seconds since 1970; only with flom.cluster.bundle"),
+            "Expiry of the certificate presented to other nodes, in Unix time (only with flom.cluster.bundle)"),
     CLUSTER_TLS_RELOADS(
             "flom.cluster.tls.reloads",
             COUNTER,
-            "Changed certificates for other nodes: replaced, or failed and not used; only with flom.cluster.bundle",
+            "Reloads of the certificate presented to other nodes: replaced or failed",
             Tag.OUTCOME),
-    METERS_FAILED("flom.meters.failed", COUNTER, "Meters that failed and are not updated any more; the log says which"),
+    METERS_FAILED("flom.meters.failed", COUNTER, "Meters that failed and are no longer updated; the log names them"),
     CLOCK_DIFFERENCE(
             "flom.clock.difference",
             GAUGE,
             "seconds",
-            "How far the clock of the host is ahead of the server's time, which approaches it"),
-    BUILD_INFO("flom.build.info", GAUGE, "Always 1; the labels say what is running", Tag.VERSION, Tag.JAVA);
+            "How far the host's clock is ahead of the server's time"),
+    BUILD_INFO("flom.build.info", GAUGE, "Always 1; the labels identify the running versions", Tag.VERSION, Tag.JAVA);
 
     public enum Tag implements KeyName {
         /** {@link io.flomd.resource.ResourceType#word()}. */

@@ -31,7 +31,7 @@ import org.springframework.core.io.ClassPathResource;
  */
 class SettingPagesTest {
     private static final int WIDTH = 120;
-    private static final String TABLE_HEAD = "| key | default | allowed | what it is |";
+    private static final String TABLE_HEAD = "| Key | Default | Description |";
 
     private final Map<String, String> descriptions = descriptions();
 
@@ -73,7 +73,7 @@ class SettingPagesTest {
         Path file = Path.of("src/docs/configuration.md");
         List<String> lines = new ArrayList<>(Files.readAllLines(file));
         bySection().forEach((section, keys) -> {
-            int heading = lines.indexOf(section.equals("flom") ? "## The file of the original" : "## " + section);
+            int heading = lines.indexOf(section.equals("flom") ? "## flom.conf" : "## " + section);
             assertThat(heading).as("the heading of " + section).isNotNegative();
             int from = heading + lines.subList(heading, lines.size()).indexOf(TABLE_HEAD) + 2;
             int to = from;
@@ -146,7 +146,7 @@ class SettingPagesTest {
 
     private String inGuide(FlomKey key) {
         String defaultText = key.defaultText().isEmpty() ? "empty" : "`" + key.defaultText() + "`";
-        return "| `" + key.name() + "` | " + defaultText + " | " + key.allowed() + " | "
+        return "| `" + key.name() + "` | " + defaultText + " | "
                 + description(key).replace("|", "\\|") + " |";
     }
 

@@ -20,14 +20,15 @@ public class MetricsPageTest {
     private static final String HEAD = """
             # Metrics
 
-            Prometheus finds these series below `/actuator/prometheus`, beside those of the JVM (`jvm_`, `process_`), of HTTP (`http_server_`) and of the log (`logback_`).
-            Names and labels are an interface for dashboards and alerts. [Alerts](runbooks/README.md) are ready to use.
+            The server exposes these Prometheus metrics at `/actuator/prometheus`, along with the standard `jvm_`, `process_`, `http_server_` and `logback_` metrics.
+            Names and labels are stable across releases. The Helm chart includes [alerts](runbooks/README.md) that use them.
 
-            Clients choose the names of resources, so no series has them as a label, except for the resources that `flom.metrics.resources` names. A histogram has
-            `_bucket`, `_count` and `_sum` behind its name, and a gauge `_max` with its greatest recent value. Values *looked up now and then* need a scan of the whole
-            table. It runs only if Prometheus scrapes, so they are as old as the previous scrape.
+            * The `flom_cluster_` metrics exist only in a cluster.
+            * Each histogram has `_bucket`, `_count` and `_sum` series, and a `_max` gauge with the largest recent value.
+            * *Sampled* values require a scan of the lock table. Each scrape triggers a scan and returns the result of the previous one.
+            * Resource names appear as labels only if you list them in `flom.metrics.resources`, because clients can create any number of names.
 
-            | series | kind | labels | what it is |
+            | Metric | Type | Labels | Description |
             |---|---|---|---|
             """;
 
