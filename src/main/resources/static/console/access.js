@@ -9,8 +9,8 @@ import { sentence } from './text.js';
 
 const ROLES = {
   none: ['No access', 'You need a token to see locks.'],
-  reader: ['Read only', 'You can see everything, but not change it.'],
-  client: ['Locks only', 'You can take locks over HTTP, but not see them here.'],
+  reader: ['Read only', 'You can view everything, but cannot make changes.'],
+  client: ['Locks only', 'You can take locks over HTTP, but cannot view them in the console.'],
   operator: ['Operator', 'You can see everything, release locks and end sessions.'],
 };
 

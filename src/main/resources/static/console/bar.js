@@ -69,7 +69,7 @@ function search(event) {
 async function copyLink() {
   try {
     await navigator.clipboard.writeText(location.href);
-    say('The link to this view is copied.');
+    say('Link copied to the clipboard.');
   } catch {
     // Browsers allow it only to pages of this host and to those with TLS.
     openDialog('Link', () => html`<h2>A link to this view</h2>

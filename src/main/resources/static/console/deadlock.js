@@ -24,7 +24,7 @@ export function deadlocks(graph) {
     /** @param {string} kind @param {string} session */
     const names = (kind, session) => [...new Set(ends(kind, session))].filter((id) => circle.has(id)).map((id) => html`<div>${resourceName(labels.get(id) ?? id)}</div>`);
     return html`<section class="alarm" aria-label="Deadlock">
-      <header><h2 role="alert">Deadlock: ${members.size === 1 ? 'a session waits for itself' : `${members.size} sessions wait for each other`}</h2><span>None of them can proceed until one is ended.</span></header>
+      <header><h2 role="alert">Deadlock: ${members.size === 1 ? 'a session waits for itself' : `${members.size} sessions wait for each other`}</h2><span>To break the deadlock, end one of these sessions.</span></header>
       <table class="rows deadlock"><thead><tr><th scope="col">Client</th><th scope="col">Holds</th><th scope="col">Waits for</th>
         <th scope="col" class="c-act"><span class="unseen">Action</span></th></tr></thead>
       <tbody>${cycle.map((session) => html`<tr>

@@ -31,7 +31,7 @@ const KINDS = {
   downgraded: ['downgraded', ''],
   refused: ['was refused', 'bad'],
   revoked: ['lost', 'bad'],
-  draining: ['began to drain', 'bad'],
+  draining: ['started draining', 'bad'],
   'cluster-changed': ['was changed', ''],
 };
 
@@ -120,7 +120,7 @@ function causes({ kind, at, client, reason: cause = '', details, waitedMillis, h
     case 'granted':
     case 'wait-ended': return [waitedMillis ? `waited ${duration(waitedMillis)}` : ''];
     case 'released': return [`held ${duration(heldMillis ?? 0)}`];
-    case 'kept': return [`held ${duration(heldMillis ?? 0)}`, client?.keptUntil ? `kept for ${duration(Date.parse(client.keptUntil) - Date.parse(at))}` : 'kept until its jobs end'];
+    case 'kept': return [`held ${duration(heldMillis ?? 0)}`, client?.keptUntil ? `kept for ${duration(Date.parse(client.keptUntil) - Date.parse(at))}` : 'kept until its jobs finish'];
     case 'expired': return [EXPIRIES[cause]];
     case 'refused': return [cause.replaceAll('-', ' '), details];
     case 'revoked': return [`revoked: ${cause}`];

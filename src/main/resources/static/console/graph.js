@@ -48,7 +48,7 @@ export function graph(whole, name) {
   const rows = 1 + Math.max(...[...places.values()].map(({ row }) => row));
   const width = columns * (WIDTH + GAP_X) - GAP_X + 2 * MARGIN;
   const height = rows * (HEIGHT + GAP_Y) - GAP_Y + 2 * MARGIN + (circle.size ? BACK : 0);
-  return html`${circle.size ? html`<p class="refusal">Deadlock: none of the sessions in red can proceed until one is ended.</p>` : nothing}
+  return html`${circle.size ? html`<p class="refusal">Deadlock: the sessions in red cannot proceed until you end one of them.</p>` : nothing}
     <div class="graph" tabindex="0" role="group" aria-label="Waiters and holders">
     <svg viewBox="0 0 ${width} ${height}" width=${width} height=${height}>
       <defs>${['holds', 'waits', 'circle'].map((kind) => svg`<marker id="tip-${kind}" class="tip ${kind}" viewBox="0 0 6 6" refX="5.5" refY="3" markerWidth="6" markerHeight="6"

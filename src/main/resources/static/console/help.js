@@ -16,7 +16,7 @@ const KEYS = [
 
 /** Opens the help. */
 export const openHelp = () => openDialog('Help', () => html`
-  <h2>Keys</h2>
+  <h2>Keyboard shortcuts</h2>
   <dl class="facts keys">${KEYS.map(([keys, what]) => html`<dt>${keys.map((key) => html`<kbd>${key}</kbd> `)}</dt><dd>${what}</dd>`)}</dl>
   <h2>Lock modes</h2>
   <dl class="facts keys">${Object.entries(MODES).map(([mode, what]) => html`<dt>${mode}</dt><dd>${what}</dd>`)}</dl>

@@ -7,14 +7,14 @@ import { visible } from './text.js';
 
 /** A word for the state of the server, with a class for its colour. */
 export function health() {
-  if (isAway()) return { word: 'No answer', colour: 'bad', meaning: 'The server does not answer.' };
+  if (isAway()) return { word: 'No response', colour: 'bad', meaning: 'The server is not responding.' };
   if (!info) return { word: '…', colour: '', meaning: '' };
   if (info.draining) return { word: 'Draining', colour: 'warn', meaning: 'The server accepts no new connections. It shuts down when its holders have finished, or at the drain timeout.' };
   if (info.cutOffMillis) {
-    return { word: `Cut off for ${duration(info.cutOffMillis)}`, colour: 'bad', meaning: 'This node cannot reach its cluster. It shows the locks as they were when it was cut off.' };
+    return { word: `Cut off for ${duration(info.cutOffMillis)}`, colour: 'bad', meaning: 'This node cannot reach its cluster. It shows the last known state of the locks.' };
   }
-  if (!info.ready) return { word: 'Not ready', colour: 'bad', meaning: 'The lock listener accepts no connections.' };
-  return { word: 'Ready', colour: 'good', meaning: `The server grants locks. Up for ${age(info.startedAt)}, since ${moment(info.startedAt)}.` };
+  if (!info.ready) return { word: 'Not ready', colour: 'bad', meaning: 'The server is not accepting lock clients.' };
+  return { word: 'Ready', colour: 'good', meaning: `The server is granting locks. Up for ${age(info.startedAt)}, since ${moment(info.startedAt)}.` };
 }
 
 /** The name of the environment in its colour, so that nobody ends a lock in the wrong one. */

@@ -19,5 +19,5 @@ export function nodes() {
 /** @param {ClusterNode} node */
 function state({ leads, answers, entriesBehind, votes }) {
   const behind = entriesBehind ? `${count(entriesBehind)} entries behind` : entriesBehind === 0 ? 'up to date' : '';
-  return [leads ? 'leader' : '', votes ? '' : 'joining', answers === false ? 'does not answer' : '', leads ? '' : behind].filter(Boolean).join(', ') || 'follower';
+  return [leads ? 'leader' : '', votes ? '' : 'joining', answers === false ? 'not responding' : '', leads ? '' : behind].filter(Boolean).join(', ') || 'follower';
 }

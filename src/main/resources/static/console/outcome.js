@@ -4,7 +4,7 @@ import { count, counted } from './format.js';
 import { claim, requestedName } from './requests.js';
 import { visible } from './text.js';
 
-const FENCING = 'Its work may continue until it notices the loss.';
+const FENCING = 'The client may keep working until it notices that it has lost the lock.';
 
 /**
  * Describes the outcome for other clients, and then for the holder.
@@ -14,7 +14,7 @@ const FENCING = 'Its work may continue until it notices the loss.';
 export function outcome({ holder, outcome: known }) {
   if (!known) {
     return html`<div id="outcome" class="outcome"><p class="summary">The outcome cannot be predicted, because too many locks and requests are involved.</p>
-      <p class="quiet">${isConnection(holder) ? 'The connection of the client may be closed, which ends its other locks. ' : ''}${FENCING}</p></div>`;
+      <p class="quiet">${isConnection(holder) ? 'The client may be disconnected and lose its other locks. ' : ''}${FENCING}</p></div>`;
   }
   const name = requestedName(holder);
   return html`<div id="outcome" class="outcome">
@@ -48,7 +48,7 @@ function summary(holder, { granted, holders, waiters, alsoReleased, cancelled })
     holders.total ? `${counted(holders.total, 'other holder')} will remain.` : '',
     granted.total || holders.total || waiters.total ? '' : unused,
     sentenceFor(waiters.total, 'request will keep waiting.', 'requests will keep waiting.'),
-    sentenceFor(alsoReleased.total, 'other lock will end.', 'other locks will end.'),
+    sentenceFor(alsoReleased.total, 'other lock will be released.', 'other locks will be released.'),
     sentenceFor(cancelled.total, 'waiting request will be cancelled.', 'waiting requests will be cancelled.'),
   ].filter(Boolean).map((text) => html`<span>${text} </span>`);
 }
@@ -72,9 +72,9 @@ function group(title, { total, first }, name) {
  * @param {Outcome} known
  */
 function effect(holder, { disconnects }) {
-  if (holder.client?.keptUntil) return 'The client no longer needs this lock. The lock ends now instead of being kept.';
-  if (holder.several?.complete === false) return 'The client still waits for other locks of the same request. The whole request is refused.';
-  if (disconnects) return `The connection of the client is closed. ${FENCING}`;
-  if (holder.several) return `The client is notified, and keeps the other locks of its request until its job has ended. ${FENCING}`;
-  return isConnection(holder) ? `The client is notified and stays connected. ${FENCING}` : `The lease of the client stays open. ${FENCING}`;
+  if (holder.client?.keptUntil) return 'The client no longer needs this lock. The lock will be released before its keep time has elapsed.';
+  if (holder.several?.complete === false) return 'The client is still waiting for other locks in the same request. The whole request will be refused.';
+  if (disconnects) return `The client will be disconnected. ${FENCING}`;
+  if (holder.several) return `The client will be notified, and will keep the other locks in its request until its job finishes. ${FENCING}`;
+  return isConnection(holder) ? `The client will be notified and will stay connected. ${FENCING}` : `The client will keep its lease. ${FENCING}`;
 }

@@ -57,9 +57,9 @@ export function endSession(id) {
         <dt>Holds</dt><dd class="long">${some(holds, Boolean(next))}</dd>
         <dt>Waits for</dt><dd class="long">${some(awaits, Boolean(next))}</dd>
       </dl>
-      <p class="hint">${client.keptUntil ? 'The lock ends now instead of being kept.'
-    : `${client.leaseUntil ? 'The lease ends' : 'The connection is closed'}. Its locks are released, and its waiting requests are cancelled.`}
-        ${holds.some((lock) => lock.jobs) ? 'The jobs under its reservation lose their locks, too.' : ''}</p>`,
+      <p class="hint">${client.keptUntil ? 'The lock will be released before its keep time has elapsed.'
+    : `${client.leaseUntil ? 'The lease will be revoked' : 'The connection will be closed'}. Its locks will be released, and its waiting requests will be cancelled.`}
+        ${holds.some((lock) => lock.jobs) ? 'The jobs under its reservation will also lose their locks.' : ''}</p>`,
     act: (reason) => /** @type {Promise<{released: number}>} */ (ask(path, { reason }, { method: 'DELETE' })),
     done: (answer) => `Session ended, ${counted(answer.released, 'lock')} released.`,
   });
@@ -78,14 +78,14 @@ export const drain = () => confirm({
   act: (reason) => ask('drain', { reason }, { method: 'POST' }),
   done: () => {
     loadInfo();
-    return 'The server shuts down when the last lock is released.';
+    return 'The server will shut down when the last lock is released.';
   },
 });
 
 /** Explains why this user may not change anything. */
 export const explain = () => openDialog('Not allowed', () => html`
   <h2>Read-only access</h2>
-  <p>${sentence(info?.access.why ?? 'this needs the token of an operator')}</p>
+  <p>${sentence(info?.access.why ?? 'this action requires an operator token')}</p>
   <div class="buttons"><button @click=${closeDialog}>Close</button>
     <button class="primary" @click=${openAccess}>Enter a token</button></div>`);
 

@@ -35,10 +35,10 @@ export const reason = (text) => (text ? html`<span class="reason" title=${visibl
  */
 export function term(client, hasJobs = false) {
   if (client?.keptUntil) {
-    if (Date.parse(client.keptUntil) <= now()) return tag(hasJobs ? 'kept until its jobs end' : 'kept', 'The client no longer needs the lock.');
+    if (Date.parse(client.keptUntil) <= now()) return tag(hasJobs ? 'kept until its jobs finish' : 'kept', 'The client no longer needs the lock.');
     return tag(`kept, free in ${left(client.keptUntil)}${hasJobs ? ' or later' : ''}`, `The client no longer needs the lock. It is kept until ${moment(client.keptUntil)}.`);
   }
-  return client?.leaseUntil ? tag(`lease, ${left(client.leaseUntil)} left`, 'The lease ends then, unless its client renews it.') : nothing;
+  return client?.leaseUntil ? tag(`lease, ${left(client.leaseUntil)} left`, 'The lease expires after this time unless its client renews it.') : nothing;
 }
 
 /** @param {Several} several */
@@ -58,7 +58,7 @@ export function details(request) {
   return html`${request.mode === 'EX' ? nothing : html`${mode(request.mode)} `}${tag(element ? visible(element) : quantity && counted(quantity, 'unit'))}${
     tag(priority && `priority ${priority}`)}${tag(group && `group ${visible(group)}`)}${several ? severalTag(several) : nothing}${
     under ? tag('under reservation', under.name && `Runs under the lock on ${visible(under.name)}${under.reason ? `: ${visible(under.reason)}` : ''}`) : nothing}${
-    tag(jobs && `reservation, ${counted(jobs.count, 'job')}`, 'Jobs wait or run under this lock.')}${term(request.client, Boolean(jobs))}${reason(request.reason)}`;
+    tag(jobs && `reservation, ${counted(jobs.count, 'job')}`, 'Jobs are waiting or running under this lock.')}${term(request.client, Boolean(jobs))}${reason(request.reason)}`;
 }
 
 /**

@@ -33,7 +33,7 @@ export function reserve(name) {
         ${held.length > HOLDERS_SHOWN ? `and ${count(held.length - HOLDERS_SHOWN)} more` : nothing}</dd></dl>`,
     fields: (held) => html`<label for="time">Duration</label>
       <select id="time" name="time">${TIMES.map(([value, text]) => html`<option value=${value}>${text}</option>`)}</select>
-      ${held.length ? html`<label class="check"><input type="checkbox" name="over"> Take the lock from its holders, whose work may continue</label>` : nothing}`,
+      ${held.length ? html`<label class="check"><input type="checkbox" name="over"> Revoke the lock from its current holders, which may keep working</label>` : nothing}`,
     act: async (reason, form) => {
       key = newKey();
       const headers = { 'Flom-Lease': key };
@@ -48,7 +48,7 @@ export function reserve(name) {
     },
     done: () => {
       openDialog('Reserved', () => html`<h2>Reserved</h2>
-        <p>This command ends the reservation early. The key is shown only once.</p>
+        <p>Use this command to release the reservation early. The key is shown only once.</p>
         <pre class="key"><code>flom --release-key=${key}</code></pre>
         <p class="quiet">Operators can also release the lock in this console.</p>
         <div class="buttons"><button class="primary" autofocus @click=${closeDialog}>Close</button></div>`);

@@ -52,7 +52,7 @@ export function resources(parameters) {
     const here = sort === column;
     const turned = here ? (order === 'asc' ? 'desc' : 'asc') : '';
     return html`<a class="sort ${here ? order : ''}" href=${link('resources', { ...parameters, sort: column, order: turned })}
-      aria-label=${`${title}: sort${here ? ' the other way' : ''}`}>${title}</a>`;
+      aria-label=${`${title}: sort${here ? ' in reverse order' : ''}`}>${title}</a>`;
   };
   const isFiltered = FILTERS.some((name) => parameters[name]);
 

@@ -119,7 +119,7 @@ export async function ask(path, parameters = {}, { method = 'GET', as, headers, 
   } catch (error) {
     if (error instanceof Problem) throw error;
     unheard();
-    throw new Error('The server does not answer.', { cause: error });
+    throw new Error('The server is not responding.', { cause: error });
   }
 }
 

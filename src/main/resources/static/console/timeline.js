@@ -60,7 +60,7 @@ export function timeline() {
 function reach({ recordedSince, completeSince, longCompleteSince }) {
   /** @param {string} iso */
   const when = (iso) => `${moment(iso)}${Date.parse(iso) - Date.parse(recordedSince) < STARTUP_MILLIS ? ', when this server started' : ''}`;
-  if (Date.parse(completeSince) - Date.parse(recordedSince) < STARTUP_MILLIS) return `Complete since ${when(completeSince)}. Nothing earlier is known.`;
+  if (Date.parse(completeSince) - Date.parse(recordedSince) < STARTUP_MILLIS) return `Complete since ${when(completeSince)}. There are no earlier records.`;
   const longer = longCompleteSince === completeSince ? '' : ` Waits and holds of a second or longer are complete since ${when(longCompleteSince)}.`;
   return `Complete since ${when(completeSince)}.${longer} Earlier entries may be missing.`;
 }

@@ -43,7 +43,7 @@ export function view(load, concerns) {
 }
 
 /** What the silence of the server means for locks. */
-const meaning = () => (info?.alone === true ? 'If this standalone server has stopped, its locks have ended.'
+const meaning = () => (info?.alone === true ? 'If this standalone server has stopped, all its locks are lost.'
   : info?.alone === false ? 'If only this node has stopped, the other nodes continue, and only its own clients lose their locks.' : '');
 
 /**
@@ -53,7 +53,7 @@ const meaning = () => (info?.alone === true ? 'If this standalone server has sto
  * @param {number} atMillis
  */
 const outdated = (problem, atMillis) => html`<div class="outdated">
-  <p role="alert"><b>${problem instanceof Problem ? problem.message : 'The server does not answer.'}</b> This page shows the state at ${time(atMillis)}.
+  <p role="alert"><b>${problem instanceof Problem ? problem.message : 'The server is not responding.'}</b> This page shows the state at ${time(atMillis)}.
     ${problem instanceof Problem ? nothing : meaning()}</p>
   <span>${duration(Math.max(1000, now() - atMillis))} ago</span></div>`;
 
@@ -64,9 +64,9 @@ const outdated = (problem, atMillis) => html`<div class="outdated">
  */
 function trouble(problem) {
   if (!(problem instanceof Problem)) {
-    return html`<div class="empty" role="alert"><h2>The server does not answer</h2><p>The console retries every few seconds. ${meaning()}</p></div>`;
+    return html`<div class="empty" role="alert"><h2>The server is not responding</h2><p>The console retries every few seconds. ${meaning()}</p></div>`;
   }
-  return html`<div class="empty" role="alert"><h2>${problem.status === 404 ? 'Not found' : problem.isAccess ? 'This needs a token' : 'Refused'}</h2>
+  return html`<div class="empty" role="alert"><h2>${problem.status === 404 ? 'Not found' : problem.isAccess ? 'A token is required' : 'Refused'}</h2>
     <p>${problem.message}</p>
     ${problem.isAccess ? html`<p><button class="primary" @click=${openAccess}>Enter a token</button></p>` : nothing}</div>`;
 }

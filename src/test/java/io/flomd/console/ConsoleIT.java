@@ -105,14 +105,14 @@ class ConsoleIT extends ConsoleFixture {
         Locator holder = page.locator("section[aria-label='Held by'] tbody td:first-child");
         assertThat(holder).containsText("nightly");
         assertThat(holder).containsText("lease, 1h 59m left");
-        end(page, "Release the lock", "The lease of the client stays open", "Release lock");
+        end(page, "Release the lock", "The client will keep its lease", "Release lock");
         assertThat(holder).hasCount(0);
 
         page.navigate(service().page("#/resource?name=/kept"));
         assertThat(holder).containsText("kept, free in 2h");
         holder.locator("a").click();
         assertThat(page.locator("h1")).containsText("Session 65537-");
-        end(page, "End session", "The lock ends now", "End session");
+        end(page, "End session", "before its keep time has elapsed", "End session");
         page.navigate(service().page("#/resource?name=/kept"));
         assertThat(page.getByLabel("Held by")).containsText("No client holds");
     }

@@ -50,7 +50,7 @@ class OperatorIT extends ConsoleFixture {
         page.navigate(service().page(""));
         Locator nodes = page.getByLabel("Nodes");
         assertThat(nodes).containsText("lease 7 s");
-        assertThat(nodes.locator("tr")).containsText(new String[] {"leader", "12 entries behind", "does not answer"});
+        assertThat(nodes.locator("tr")).containsText(new String[] {"leader", "12 entries behind", "not responding"});
     }
 
     @Test

@@ -39,9 +39,9 @@ class OutageIT extends ConsoleFixture {
 
             line.freeze();
             page.clock().fastForward(SILENCE);
-            assertThat(button(page, "No answer")).isVisible();
+            assertThat(button(page, "No response")).isVisible();
             assertThat(page.locator(".outdated"))
-                    .containsText("The server does not answer. This page shows the state at ");
+                    .containsText("The server is not responding. This page shows the state at ");
             assertThat(page.locator(".old")).containsText("/outage");
             assertThat(seriousFindings(page)).isEmpty();
 
@@ -50,7 +50,7 @@ class OutageIT extends ConsoleFixture {
             assertThat(page.locator(".old")).hasCount(0);
 
             line.cut();
-            assertThat(button(page, "No answer")).isVisible();
+            assertThat(button(page, "No response")).isVisible();
             assertThat(page.locator(".old")).containsText("/outage");
         }
     }
