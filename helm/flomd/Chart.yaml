@@ -1,11 +1,11 @@
 apiVersion: v2
 name: flomd
-description: A distributed lock manager that speaks the FLoM protocol, found by name or by multicast
+description: A distributed lock manager for jobs, scripts and services, compatible with FLoM clients
 type: application
-# Both are the version of the project; a test holds them to it.
+# Both must equal the project's version, which ChartValuesTest checks.
 version: 0.1.0-SNAPSHOT
 appVersion: 0.1.0-SNAPSHOT
-# preStop.sleep is there since 1.30.
+# preStop.sleep requires Kubernetes 1.30.
 kubeVersion: ">=1.30.0-0"
 keywords:
   - distributed lock

@@ -1,147 +1,144 @@
-# -- Condition for a chart that has this one among its dependencies: `condition: flomd.enabled`.
+# -- Enables this chart when a parent chart declares it with `condition: flomd.enabled`.
 enabled: true
 
-# Values that a chart with several others gives to all of them.
+# Values that a parent chart shares with all its subcharts.
 global:
-  # -- Registry of all images. It replaces the one of `image`.
+  # -- Registry for all images. It overrides the registry in `image`.
   imageRegistry: ""
-  # -- More Secrets for pulling images: names, or a list of `name: …`.
+  # -- Additional image pull Secrets, as names or `name: …` entries.
   imagePullSecrets: []
-  # -- Storage class of all volumes that have none of their own.
+  # -- Storage class to use if `cluster.storageClass` is empty.
   storageClass: ""
 
-# -- Whether the service runs: 1, or 0 to switch it off, also all pods of a cluster. More is refused: the lock table lives
-# in the memory of one process, and two of them would grant the same lock twice.
+# -- Use 1 to run flomd, or 0 to stop all its pods. Higher values are rejected, because independent servers would grant
+# the same lock twice. For high availability, use `cluster.enabled`.
 replicaCount: 1
 
 cluster:
-  # -- Run pods with one lock table on their disks, which survives the loss of a pod.
+  # -- Runs a Raft cluster, which stores its locks on persistent volumes.
   enabled: false
-  # -- Number of pods: 3 survive the loss of one, 5 of two, 7 of three; 1 keeps leases and counters over its own restart.
-  # src/docs/cluster.md says how to change it later.
+  # -- Number of pods. A cluster of 3, 5 or 7 tolerates 1, 2 or 3 failures. A single node keeps leases and counters
+  # across restarts.
   nodes: 3
-  # -- TCP port on which the pods talk to each other.
+  # -- TCP port for traffic between the pods.
   port: 28016
-  # -- Name of a Secret whose key `secret` has the common secret of the pods, at least 16 characters. Empty: the chart makes
-  # one at the installation and keeps it. Tools that render the chart without the cluster, as Argo CD does, need a name here.
+  # -- Secret whose `secret` key holds the nodes' shared secret (at least 16 characters). If empty, the chart generates
+  # one. Required with tools that only render templates, such as Argo CD.
   secretName: ""
-  # -- Seconds for which a terminating pod keeps running while the majority needs it; 0 for no wait. They are added to the
-  # grace period of the pod, so a sidecar that ignores SIGTERM delays each stop by this time.
+  # -- Maximum seconds that a terminating pod keeps running to preserve the quorum. This is added to the grace period,
+  # so a sidecar that ignores SIGTERM delays every shutdown by this long.
   majorityWaitSeconds: 3600
-  # -- Keep the volumes when the release is uninstalled, or its StatefulSet deleted.
+  # -- Keeps the volumes when the release or its StatefulSet is deleted.
   keepVolumes: true
-  # -- Size of each pod's volume. The runbook FlomdDiskNearFull says how to change it later.
+  # -- Size of each pod's volume. To resize it later, follow the FlomdDiskNearFull runbook.
   storage: 4Gi
-  # -- Storage class of the volumes; empty for the cluster's default. A lock waits for the disks: use fast ones.
+  # -- Storage class of the volumes. Use fast disks, because every lock waits for a write.
   storageClass: ""
 
 image:
-  # -- Registry that the image was pushed to, such as registry.example.com; empty if `repository` has it.
+  # -- Image registry, such as registry.example.com. Leave it empty if `repository` includes the registry.
   registry: ""
-  # -- Name of the image, also with its registry in front.
+  # -- Image name, optionally including the registry.
   repository: flomd
-  # -- Tag; empty for the chart's appVersion.
+  # -- Image tag. Defaults to the chart's appVersion.
   tag: ""
-  # -- Digest as sha256:…; replaces the tag.
+  # -- Image digest (sha256:…). It overrides the tag.
   digest: ""
-  # -- When the node pulls the image: Always, IfNotPresent or Never.
+  # -- Image pull policy: Always, IfNotPresent or Never.
   pullPolicy: IfNotPresent
 
-# -- Secrets for pulling the image, as a list of `name: …`.
+# -- Image pull Secrets, as `name: …` entries.
 imagePullSecrets: []
 
-# -- Replaces the chart's name in names and labels.
+# -- Overrides the chart's name in object names and labels.
 nameOverride: ""
 
-# -- Replaces the whole name of every object.
+# -- Overrides the base name of all objects.
 fullnameOverride: ""
 
-# -- Settings of the service, as in its application.yml: keys below `flom`, `logging`, `management`, `spring`, and so on.
-# The chart refuses unknown keys below `flom`, values that they do not allow, and settings that other values of the chart
-# decide (ports, discovery). Write numbers without separators, because Helm reads 60.000 as 60. Put texts that look like
-# numbers, such as a token of digits, in quotes.
+# -- Server settings, in the format of application.yml. The chart rejects invalid `flom` settings, and settings that it
+# manages itself, such as ports. Quote strings that look like numbers.
 config: {}
 
 tokens:
-  # -- Name of a Secret whose key `operator-token` has the token with which clients may see and end locks over HTTP. Empty:
-  # the chart makes one at the installation and keeps it, with the tokens of `config.flom.admin`. Tools that render the
-  # chart without the cluster, as Argo CD does, would change the token each time: name a Secret for them.
+  # -- Secret whose `operator-token` key holds the operator token for HTTP. If empty, the chart generates a Secret,
+  # which also holds the tokens in `config.flom.admin`. Required with tools that only render templates, such as Argo CD.
   existingSecret: ""
 
 tls:
-  # -- Name of a Secret with `tls.crt`, `tls.key` and `ca.crt`, as cert-manager makes it. Clients then need TLS and a
-  # certificate of the authority in `ca.crt`. The service takes changed files without a restart.
+  # -- Secret with `tls.crt`, `tls.key` and `ca.crt`. Lock clients then need a certificate signed by that CA. Changes
+  # apply without a restart.
   existingSecret: ""
-  # -- Name of an issuer of cert-manager, which then makes this Secret.
+  # -- Name of a cert-manager issuer that creates the TLS Secret.
   issuer: ""
-  # -- Kind of the issuer: Issuer or ClusterIssuer.
+  # -- Kind of that issuer: Issuer or ClusterIssuer.
   issuerKind: Issuer
 
-# -- Options of the JVM, such as -Xlog:gc.
+# -- Additional JVM options, such as -Xlog:gc.
 javaOpts: ""
 
 discovery:
-  # -- Whether clients can find the service by multicast. `none`: no, they use its name; pod networks carry no multicast.
-  # `hostNetwork`: yes, each pod runs in its host's network and takes the ports there, so no two pods share a host.
+  # -- Use `hostNetwork` to enable multicast discovery. Each pod then binds its ports on its host, so it needs a host of
+  # its own. With `none`, clients use the Service's name.
   mode: none
-  # -- Multicast group for the clients' queries.
+  # -- Multicast group for discovery queries.
   multicastAddress: 239.255.0.1
-  # -- UDP port for the clients' queries.
+  # -- UDP port for discovery queries.
   multicastPort: 28015
-  # -- Interface of the host on which the service joins the group; empty for all. Hosts have an interface for each pod:
-  # name the one that clients use.
+  # -- Host interface on which to join the group. Set it, because the default is all interfaces, including those of
+  # other pods.
   networkInterface: ""
 
 service:
-  # -- TCP port for locks, of the pod and of the Service.
+  # -- TCP port for lock clients.
   lockPort: 28015
-  # -- TCP port for HTTP (lock view, health, meters), of the pod and of the Service.
+  # -- TCP port for the API, the console, health checks and metrics.
   httpPort: 8080
-  # -- Separate TCP port for health and meters, so that clients can reach these without the lock view; 0 for none.
+  # -- Separate TCP port for health checks and metrics; 0 disables it.
   managementPort: 0
-  # -- Which clients can take locks. `ClusterIP`: those inside the cluster. `LoadBalancer` or `NodePort`: also those
-  # outside, through a second Service called …-external, which has only the lock port, not HTTP.
+  # -- With `ClusterIP`, only clients inside Kubernetes can connect. `LoadBalancer` or `NodePort` adds a second Service,
+  # …-external, which exposes only the lock port.
   type: ClusterIP
-  # -- Port on the nodes for the type NodePort or LoadBalancer; 0 for any free one.
+  # -- Node port of the external Service; 0 selects a free port.
   nodePort: 0
-  # -- Class of the load balancer; empty for the cluster's default.
+  # -- Load balancer class of the external Service.
   loadBalancerClass: ""
-  # -- Networks that the load balancer accepts, such as 192.0.2.0/24; empty for all.
+  # -- Networks that the load balancer accepts, such as 192.0.2.0/24. An empty list accepts all.
   loadBalancerSourceRanges: []
-  # -- With `Local` the service sees the addresses of clients, with `Cluster` those of nodes.
+  # -- `Local` preserves client addresses. With `Cluster`, the server sees node addresses instead.
   externalTrafficPolicy: Local
-  # -- SingleStack, PreferDualStack or RequireDualStack; empty for the cluster's default.
+  # -- IP family policy: SingleStack, PreferDualStack or RequireDualStack.
   ipFamilyPolicy: ""
-  # -- Annotations of the internal Service.
+  # -- Annotations for the internal Service.
   annotations: {}
-  # -- Annotations of the external Service, from which cloud providers read their settings.
+  # -- Annotations for the external Service.
   externalAnnotations: {}
 
 ingress:
-  # -- Make an Ingress for the console and the API, with TLS. Clients need a token there.
+  # -- Creates an Ingress with TLS for the console and the API. Its clients need a token.
   enabled: false
-  # -- Its host name, such as locks.example.com. HTTP accepts it without an entry in allowedHosts.
+  # -- Host name of the Ingress, such as locks.example.com.
   host: ""
-  # -- Its class; empty for the cluster's default.
+  # -- Ingress class name.
   className: ""
-  # -- Name of the Secret with its certificate, which cert-manager may make; empty for the certificate of the controller.
+  # -- Secret with the Ingress certificate. Defaults to the controller's certificate.
   tlsSecret: ""
-  # -- Its annotations, such as `cert-manager.io/cluster-issuer`.
+  # -- Ingress annotations, such as `cert-manager.io/cluster-issuer`.
   annotations: {}
 
-# -- More host names that HTTP accepts, beside the names of the Service, that of the ingress and every IP address. Refusing
-# all others keeps web pages from reading locks under their own name.
+# -- Additional names accepted in the HTTP Host header. IP addresses and the names of the Service and the Ingress are
+# always accepted.
 allowedHosts: []
 
-# -- Domain of the cluster, the end of the Service's longest name.
+# -- DNS domain of the Kubernetes cluster.
 clusterDomain: cluster.local
 
 serviceAccount:
-  # -- Make a ServiceAccount. It gets no token: the service never talks to Kubernetes.
+  # -- Creates a ServiceAccount. Its token is not mounted, because flomd does not use the Kubernetes API.
   create: true
-  # -- Its name; empty for the name of the release, or `default` where none is made.
+  # -- Name of the ServiceAccount. Defaults to the release's name, or to `default` if none is created.
   name: ""
-  # -- Its annotations.
+  # -- Annotations for the ServiceAccount.
   annotations: {}
 
 # -- Resources of the pod. There is no CPU limit on purpose: throttling delays every lock. Memory is requested in full,
@@ -155,35 +152,34 @@ resources:
     memory: 1Gi
 
 startupProbe:
-  # -- Seconds between checks while the service starts.
+  # -- Seconds between startup probes.
   periodSeconds: 2
-  # -- Seconds that an answer may take.
+  # -- Timeout of each probe, in seconds.
   timeoutSeconds: 2
-  # -- Failures after which the start has failed. A node with a large table on a busy host may need minutes.
+  # -- Failed probes before the container is restarted. Loading a large lock table can take minutes.
   failureThreshold: 300
 
 livenessProbe:
-  # -- Seconds between checks that the process is alive. A restart ends every lock, so give the process time.
+  # -- Seconds between liveness probes. Be generous, because clients lose locks in a restart.
   periodSeconds: 10
-  # -- Seconds that an answer may take.
+  # -- Timeout of each probe, in seconds.
   timeoutSeconds: 5
-  # -- Failures in a row after which the container restarts.
+  # -- Consecutive failures before the container is restarted.
   failureThreshold: 6
 
 readinessProbe:
-  # -- Seconds between checks that clients can be served.
+  # -- Seconds between readiness probes.
   periodSeconds: 5
-  # -- Seconds that an answer may take.
+  # -- Timeout of each probe, in seconds.
   timeoutSeconds: 2
-  # -- Failures in a row after which the pod gets no new clients.
+  # -- Consecutive failures before the pod stops receiving new clients.
   failureThreshold: 2
 
-# -- Seconds between the pod's removal from the Service and the signal to stop, so that no new client reaches a pod that
-# stops.
+# -- Seconds between removing a pod from the Service and sending it SIGTERM.
 preStopSeconds: 5
 
-# -- Seconds that a pod may take to stop, preStopSeconds included. Holders of locks may finish until 10 seconds before
-# the end. Meanwhile no new client is served, here or in the next pod.
+# -- Seconds that a pod has to stop, including preStopSeconds. Holders can use all but the last 10 seconds to finish. A
+# standalone server grants no locks during this time.
 terminationGracePeriodSeconds: 30
 
 # -- Security context of the pod.
@@ -204,136 +200,134 @@ securityContext:
       - ALL
 
 podDisruptionBudget:
-  # -- Delay drains of the node, because an eviction ends every lock. A drain then waits until an administrator deletes
-  # the pod. A cluster always has a budget.
+  # -- Protects a standalone server from eviction. Draining its node then blocks until you delete the pod. A cluster
+  # always has a budget.
   enabled: false
-  # -- Pods that may be evicted at a time. 0 means none of a single server, and one of a cluster. A majority has to stay.
+  # -- Number of pods that may be evicted at once. In a cluster, 0 is treated as 1, and a majority must remain.
   maxUnavailable: 0
 
 networkPolicy:
-  # -- Allow only connections from the peers below, and none from the service except those in `egress`. The network
-  # plugin of the cluster must support this. Not with discovery.mode hostNetwork.
+  # -- Creates a NetworkPolicy that allows only the traffic listed below. It cannot be combined with host networking.
   enabled: false
-  # -- Peers that may lock, as in a NetworkPolicy's `from`. The default is all pods of the release's namespace. Clients
-  # outside need an `ipBlock`. An empty list allows no client.
+  # -- Peers allowed to reach the lock port, in the format of a NetworkPolicy's `from`. The default allows the release's
+  # namespace, and an empty list allows nobody. External clients need an `ipBlock`.
   lockFrom:
     - podSelector: {}
-  # -- Peers that may scrape health and meters, on managementPort; without such a port, on httpPort. Empty: with
-  # serviceMonitor.enabled the pods of the Prometheus operator, else none.
+  # -- Peers allowed to reach managementPort, or httpPort if that is 0. With `serviceMonitor.enabled`, it defaults to
+  # the Prometheus Operator's pods.
   scrapeFrom: []
-  # -- Peers that may reach httpPort, with the console and the API, such as the controller of the ingress. They also need a
-  # token there.
+  # -- Peers allowed to reach httpPort, such as the ingress controller.
   adminFrom: []
-  # -- Connections that the service may open, as in a NetworkPolicy's `egress`, for example those of added agents.
+  # -- Allowed outgoing connections, in the format of a NetworkPolicy's `egress`.
   egress: []
 
 serviceMonitor:
-  # -- Have the Prometheus operator scrape the meters.
+  # -- Creates a ServiceMonitor for the Prometheus Operator.
   enabled: false
-  # -- Time between scrapes.
+  # -- Interval between scrapes.
   interval: 30s
-  # -- Limit of a scrape.
+  # -- Timeout of each scrape.
   scrapeTimeout: 10s
-  # -- Labels by which the Prometheus finds it.
+  # -- Labels that Prometheus uses to select the ServiceMonitor.
   labels: {}
-  # -- Relabelings of the target.
+  # -- Relabeling rules for targets.
   relabelings: []
-  # -- Relabelings of the series.
+  # -- Relabeling rules for metrics.
   metricRelabelings: []
 
 prometheusRule:
-  # -- Make the alerts of src/docs/runbooks for the Prometheus operator.
+  # -- Creates a PrometheusRule with the alerts described in src/docs/runbooks.
   enabled: false
-  # -- Labels by which the Prometheus finds it.
+  # -- Labels that Prometheus uses to select the PrometheusRule.
   labels: {}
-  # -- Labels of every alert.
+  # -- Labels added to every alert.
   alertLabels: {}
-  # -- URL at which you publish the folder src/docs/runbooks. Each alert then links to ALERT.md below it. If it is empty, alerts have no links.
+  # -- Base URL of your copy of src/docs/runbooks. If set, each alert links to its runbook there.
   runbookUrl: ""
-  # -- Matchers of this release's series; empty for those of its ServiceMonitor, namespace and job.
+  # -- Label matchers for this release's metrics. Defaults to the ServiceMonitor's namespace and job.
   selector: ""
   thresholds:
-    # -- Share of a limit in use beyond which FlomdResourcesNearLimit and FlomdConnectionsNearLimit fire.
+    # -- Fraction of a limit that triggers FlomdResourcesNearLimit or FlomdConnectionsNearLimit.
     limits: 0.8
-    # -- Seconds of waiting beyond which FlomdWaitTooLong fires.
+    # -- Wait time that triggers FlomdWaitTooLong.
     waitSeconds: 600
-    # -- Seconds of holding beyond which FlomdHoldTooLong fires.
+    # -- Hold time that triggers FlomdHoldTooLong.
     holdSeconds: 86400
-    # -- Requests in the longest line beyond which FlomdLineTooLong fires.
+    # -- Queue length that triggers FlomdLineTooLong.
     lineWaiters: 100
-    # -- Share of the heap that is in use after a collection beyond which FlomdMemoryNearLimit fires.
+    # -- Heap usage after garbage collection that triggers FlomdMemoryNearLimit.
     heap: 0.85
-    # -- Clients that vanished, or whose connection was reset, within 15 minutes beyond which FlomdClientsVanish fires.
+    # -- Number of lost clients in 15 minutes that triggers FlomdClientsVanish.
     vanished: 5
-    # -- Connections ended for bad messages within 15 minutes beyond which FlomdBadMessages fires.
+    # -- Number of protocol errors in 15 minutes that triggers FlomdBadMessages.
     badMessages: 10
-    # -- Requests that were refused within 15 minutes, by access rules or over HTTP, beyond which FlomdRefusals fires.
+    # -- Number of denied requests in 15 minutes that triggers FlomdRefusals.
     refusals: 20
-    # -- Seconds to the end of a certificate below which FlomdCertificateExpires and FlomdNodeCertificateExpires fire.
+    # -- Remaining validity that triggers FlomdCertificateExpires or FlomdNodeCertificateExpires.
     certificateSeconds: 1209600
-    # -- Seconds of shutting down beyond which FlomdDrainStuck fires.
+    # -- Shutdown duration that triggers FlomdDrainStuck.
     drainSeconds: 300
 
 dashboard:
-  # -- Make a ConfigMap with a Grafana dashboard.
+  # -- Creates a ConfigMap with a Grafana dashboard.
   enabled: false
-  # -- Labels by which Grafana's sidecar finds it.
+  # -- Labels that Grafana's sidecar uses to find the dashboard.
   labels:
     grafana_dashboard: "1"
-  # -- Annotations, such as the folder in Grafana.
+  # -- Annotations for the dashboard, such as its Grafana folder.
   annotations: {}
 
-# -- Node labels that the pod needs.
+# -- Node selector for the pods.
 nodeSelector: {}
 
-# -- Affinity of the pod.
+# -- Affinity rules for the pods.
 affinity: {}
 
-# -- Taints that the pod tolerates.
+# -- Tolerations for the pods.
 tolerations: []
 
-# -- Topology spread of the pods, which are counted by the labels of the chart unless a constraint has a selector. Empty:
-# the nodes of a cluster spread over zones where they can.
+# -- Topology spread constraints; `labelSelector` defaults to the chart's pods. If empty, a cluster is spread across
+# zones where possible.
 topologySpreadConstraints: []
 
-# -- Priority class of the pod. Choose a high one, because other programs wait for its locks.
+# -- Priority class of the pods. Choose a high priority, because other workloads depend on flomd.
 priorityClassName: ""
 
-# -- Environment variables, as a list of `name: …`, `value: …` or `valueFrom: …`.
+# -- Additional environment variables, in the format of a container's `env`.
 extraEnv: []
 
-# -- Sources of environment variables, as a list of `secretRef: …` or `configMapRef: …`.
+# -- Additional environment sources, in the format of a container's `envFrom`.
 extraEnvFrom: []
 
-# -- Volumes of the pod.
+# -- Additional volumes for the pods.
 extraVolumes: []
 
-# -- Mounts of these volumes in the container.
+# -- Additional volume mounts for the flomd container.
 extraVolumeMounts: []
 
-# -- Containers that run before the service starts.
+# -- Additional init containers.
 initContainers: []
 
-# -- Containers beside the service.
+# -- Additional sidecar containers.
 extraContainers: []
 
-# -- More objects of the release, each as an object or as a text; templates in them are rendered.
+# -- Additional Kubernetes manifests, as objects or strings. They are rendered as templates.
 extraObjects: []
 
-# -- How Kubernetes replaces pods after a change, one after the other: `type: OnDelete` waits until you delete them.
+# -- Update strategy of the StatefulSet. With `type: OnDelete`, a pod is updated only when you delete it.
 updateStrategy:
   type: RollingUpdate
 
-# -- Labels of every object.
+# -- Labels added to every object.
 commonLabels: {}
 
-# -- Annotations of the StatefulSet.
+# -- Annotations for the StatefulSet.
 annotations: {}
 
-# -- Labels of the pod.
+# -- Additional labels for the pods.
 podLabels: {}
 
-# -- Annotations of the pod.
+# -- Annotations for the pods.
 podAnnotations: {}
 
 tests:

@@ -1,4 +1,4 @@
-# Three nodes, in three zones if there are so many: locks of leases survive the loss of one.
+# A three-node cluster, spread across zones where possible. Locks held by leases survive the loss of one node.
 cluster:
   enabled: true
   storage: 8Gi

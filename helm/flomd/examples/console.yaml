@@ -1,4 +1,4 @@
-# Operators open the console in the browser, under a name of its own. cert-manager makes the certificate.
+# Exposes the console through an Ingress, with a certificate from cert-manager.
 ingress:
   enabled: true
   host: locks.example.com

@@ -1,4 +1,4 @@
-# Everything that can be switched on together, each value other than its default; nobody wants all of it.
+# Enables all compatible options with non-default values. It is meant for tests, not for real installations.
 image:
   repository: registry.example.com/locks/flomd
   digest: sha256:0000000000000000000000000000000000000000000000000000000000000000

@@ -1,4 +1,4 @@
-# Named namespaces may lock, Prometheus may scrape, operators may look; drains wait for a person.
+# Restricts locking, scraping and administration to specific peers, and protects the pod from eviction.
 service:
   managementPort: 8081
 networkPolicy:

@@ -1,9 +1,9 @@
-# Clients outside find any of three nodes by multicast, each on a host of its own, and locks survive the loss of a host.
+# A three-node cluster with host networking. External clients discover the nodes by multicast.
 cluster:
   enabled: true
 discovery:
   mode: hostNetwork
   networkInterface: eth0
-# Hosts in the network of the clients.
+# Run only on hosts that are in the clients' network.
 nodeSelector:
   flomd.io/node: "true"

@@ -1,8 +1,8 @@
-# Clients outside find the server by multicast: the pod runs in the network of a node.
+# A standalone server with host networking. External clients discover it by multicast.
 discovery:
   mode: hostNetwork
   networkInterface: eth0
-# Only one node has the address that clients may have written down.
+# Pin the pod to one host, because clients may be configured with its address.
 nodeSelector:
   flomd.io/node: "true"
 prometheusRule:

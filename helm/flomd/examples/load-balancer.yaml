@@ -1,4 +1,4 @@
-# Clients outside reach the lock port, and nothing else, through a load balancer.
+# Exposes only the lock port to external clients, through a load balancer.
 service:
   type: LoadBalancer
   loadBalancerSourceRanges:

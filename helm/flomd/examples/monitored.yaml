@@ -1,4 +1,4 @@
-# The Prometheus operator scrapes and alerts, and Grafana shows a dashboard.
+# Adds scraping and alerts for the Prometheus Operator, and a Grafana dashboard.
 serviceMonitor:
   enabled: true
   labels:

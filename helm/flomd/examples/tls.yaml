@@ -1,4 +1,4 @@
-# Clients need TLS and a certificate of your authority. cert-manager makes the one of the service, with this issuer.
+# Requires TLS with client certificates. cert-manager creates the server's certificate with this issuer.
 tls:
   issuer: locks-ca
 config:

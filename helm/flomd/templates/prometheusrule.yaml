@@ -1,15 +1,15 @@
 {{- include "flomd.defaults" . -}}
-{{/* Matchers of the series of this release. */}}
+{{/* The label matchers that select this release's series. */}}
 {{- define "flomd.seriesSelector" -}}
 {{- default (printf "namespace=%q,job=%q" .Release.Namespace (include "flomd.fullname" .)) .Values.prometheusRule.selector -}}
 {{- end -}}
-{{/* Labels of an alert, given as (list $ "severity"). */}}
+{{/* The labels of an alert. Argument: (list $ "severity"). */}}
 {{- define "flomd.alertLabels" -}}
 {{- $root := first . -}}
 {{- $labels := dict "severity" (last .) "namespace" $root.Release.Namespace "service" (include "flomd.fullname" $root) -}}
 {{- mergeOverwrite $labels $root.Values.prometheusRule.alertLabels | toYaml -}}
 {{- end -}}
-{{/* Where to read what to do about an alert, given as (list $ "alert"). */}}
+{{/* The runbook_url annotation of an alert. Argument: (list $ "alert"). */}}
 {{- define "flomd.runbook" -}}
 {{- $alert := last . -}}
 {{- with (first .).Values.prometheusRule.runbookUrl -}}
@@ -34,8 +34,8 @@ spec:
           labels:
             {{- include "flomd.alertLabels" (list $ "critical") | nindent 12 }}
           annotations:
-            summary: 'flomd does not answer scrapes'
-            description: 'No scrape of flomd succeeded for 2 minutes. If flomd has ended, all locks are lost, and no client can take one.'
+            summary: 'flomd is down or unreachable'
+            description: 'Prometheus has not scraped flomd successfully for 2 minutes. If flomd is down, no client can take a lock.'
             {{- include "flomd.runbook" (list $ "FlomdDown") }}
         - alert: FlomdNotReady
           expr: >-
@@ -45,8 +45,8 @@ spec:
           labels:
             {{- include "flomd.alertLabels" (list $ "critical") | nindent 12 }}
           annotations:
-            summary: 'flomd says that it is not ready'
-            description: 'flomd runs, but does not listen for clients, or has not joined its multicast group; /actuator/health says which.'
+            summary: 'flomd is not ready'
+            description: 'flomd is running, but is not accepting clients or has not joined its multicast group. See /actuator/health.'
             {{- include "flomd.runbook" (list $ "FlomdNotReady") }}
         - alert: FlomdRestarted
           expr: >-
@@ -54,8 +54,8 @@ spec:
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
           annotations:
-            summary: 'A pod of flomd was started {{ "{{ $value }}" }} times within an hour'
-            description: 'Each restart ended the locks of its clients.'
+            summary: 'A flomd pod restarted {{ "{{ $value }}" }} times within an hour'
+            description: 'At each restart, the locks held through connections to this pod were lost.'
             {{- include "flomd.runbook" (list $ "FlomdRestarted") }}
         - alert: FlomdErrors
           expr: >-
@@ -64,8 +64,8 @@ spec:
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
           annotations:
-            summary: 'flomd logs errors'
-            description: 'The log says what went wrong and what to do.'
+            summary: 'flomd is logging errors'
+            description: 'See the server log for details.'
             {{- include "flomd.runbook" (list $ "FlomdErrors") }}
         - alert: FlomdMemoryNearLimit
           expr: >-
@@ -74,8 +74,8 @@ spec:
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
           annotations:
-            summary: '{{ "{{ $value | humanizePercentage }}" }} of the heap is in use after a collection'
-            description: 'The memory of flomd is nearly full.'
+            summary: '{{ "{{ $value | humanizePercentage }}" }} of the heap is in use after garbage collection'
+            description: 'flomd is running out of memory.'
             {{- include "flomd.runbook" (list $ "FlomdMemoryNearLimit") }}
         - alert: FlomdFilesNearLimit
           expr: >-
@@ -84,8 +84,8 @@ spec:
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
           annotations:
-            summary: '{{ "{{ $value | humanizePercentage }}" }} of the open files allowed are in use'
-            description: 'Each client takes one; at the limit no client can connect.'
+            summary: '{{ "{{ $value | humanizePercentage }}" }} of the allowed file descriptors are in use'
+            description: 'Each connection uses one file descriptor. At the limit, new clients cannot connect.'
             {{- include "flomd.runbook" (list $ "FlomdFilesNearLimit") }}
         - alert: FlomdResourcesNearLimit
           expr: >-
@@ -97,7 +97,7 @@ spec:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
           annotations:
             summary: '{{ "{{ $value | humanizePercentage }}" }} of the lock table is in use'
-            description: 'At flom.locking.max-table-bytes and max-resources, requests that need more are refused with return code 4, and at max-leases new leases are.'
+            description: 'flomd will refuse requests when it reaches max-table-bytes, max-resources or max-leases.'
             {{- include "flomd.runbook" (list $ "FlomdResourcesNearLimit") }}
         - alert: FlomdConnectionsNearLimit
           expr: >-
@@ -106,8 +106,8 @@ spec:
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
           annotations:
-            summary: '{{ "{{ $value | humanizePercentage }}" }} of the connections allowed are open'
-            description: 'At flom.server.max-connections, flomd refuses new clients.'
+            summary: '{{ "{{ $value | humanizePercentage }}" }} of the allowed connections are open'
+            description: 'flomd will refuse new clients when it reaches flom.server.max-connections.'
             {{- include "flomd.runbook" (list $ "FlomdConnectionsNearLimit") }}
         - alert: FlomdLimitReached
           expr: >-
@@ -115,8 +115,8 @@ spec:
           labels:
             {{- include "flomd.alertLabels" (list $ "critical") | nindent 12 }}
           annotations:
-            summary: '{{ "{{ $labels.limit }}" }} refuses clients'
-            description: 'Clients were refused because the limit {{ "{{ $labels.limit }}" }} is reached.'
+            summary: '{{ "{{ $labels.limit }}" }} has been reached'
+            description: 'flomd refused clients because the limit {{ "{{ $labels.limit }}" }} was reached.'
             {{- include "flomd.runbook" (list $ "FlomdLimitReached") }}
         - alert: FlomdWaitTooLong
           expr: >-
@@ -125,8 +125,8 @@ spec:
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
           annotations:
-            summary: 'A client has waited for {{ "{{ $value | humanizeDuration }}" }}'
-            description: 'A client holds a lock for long, or holders wait for each other.'
+            summary: 'A client has been waiting for {{ "{{ $value | humanizeDuration }}" }}'
+            description: 'A client is holding a lock for a long time, or clients are deadlocked.'
             {{- include "flomd.runbook" (list $ "FlomdWaitTooLong") }}
         - alert: FlomdHoldTooLong
           expr: >-
@@ -136,7 +136,7 @@ spec:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
           annotations:
             summary: 'A client has held a lock for {{ "{{ $value | humanizeDuration }}" }}'
-            description: 'The client may hang, or has forgotten the lock.'
+            description: 'The client may be hung, or may have failed to release the lock.'
             {{- include "flomd.runbook" (list $ "FlomdHoldTooLong") }}
         - alert: FlomdLineTooLong
           expr: >-
@@ -145,8 +145,8 @@ spec:
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
           annotations:
-            summary: '{{`{{ printf "%.0f" $value }}`}} requests wait for one resource'
-            description: 'Too many clients want its lock, or its holder hangs.'
+            summary: '{{`{{ printf "%.0f" $value }}`}} requests are waiting for one resource'
+            description: 'Too many clients want the same lock, or its holder is hung.'
             {{- include "flomd.runbook" (list $ "FlomdLineTooLong") }}
         - alert: FlomdClientsVanish
           expr: >-
@@ -155,8 +155,8 @@ spec:
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
           annotations:
-            summary: '{{`{{ printf "%.0f" $value }}`}} clients vanished within 15 minutes'
-            description: 'Their hosts or the network failed. Their locks are free, but they may still run.'
+            summary: '{{`{{ printf "%.0f" $value }}`}} clients became unreachable in 15 minutes'
+            description: 'Their hosts or the network failed. Their locks were released, but the clients may still be running.'
             {{- include "flomd.runbook" (list $ "FlomdClientsVanish") }}
         - alert: FlomdBadMessages
           expr: >-
@@ -164,8 +164,8 @@ spec:
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
           annotations:
-            summary: '{{`{{ printf "%.0f" $value }}`}} connections ended because of bad messages'
-            description: 'A client is broken, or is not a FLoM client; the log names its address.'
+            summary: '{{`{{ printf "%.0f" $value }}`}} connections were closed because of invalid messages'
+            description: 'A client is faulty or does not speak the FLoM protocol. The log shows its address.'
             {{- include "flomd.runbook" (list $ "FlomdBadMessages") }}
         - alert: FlomdRefusals
           expr: >-
@@ -174,8 +174,8 @@ spec:
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
           annotations:
-            summary: '{{`{{ printf "%.0f" $value }}`}} requests were refused within 15 minutes'
-            description: 'A client lacks a right that it needs, or asks for something forbidden.'
+            summary: '{{`{{ printf "%.0f" $value }}`}} requests were denied in 15 minutes'
+            description: 'A client lacks a permission or a valid token, or is attempting unauthorized access.'
             {{- include "flomd.runbook" (list $ "FlomdRefusals") }}
         - alert: FlomdCertificateExpires
           expr: >-
@@ -184,8 +184,8 @@ spec:
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
           annotations:
-            summary: 'The certificate of the lock listener expires in {{ "{{ $value | humanizeDuration }}" }}'
-            description: 'From then on no client that checks certificates can connect.'
+            summary: 'The certificate presented to lock clients expires in {{ "{{ $value | humanizeDuration }}" }}'
+            description: 'Once it has expired, clients that verify it cannot connect.'
             {{- include "flomd.runbook" (list $ "FlomdCertificateExpires") }}
         - alert: FlomdDrainStuck
           expr: >-
@@ -194,7 +194,7 @@ spec:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
           annotations:
             summary: 'flomd has been shutting down for {{ "{{ $value | humanizeDuration }}" }}'
-            description: 'It waits for a client that still holds a lock, and grants none to others.'
+            description: 'The server is waiting for clients to release their locks, and grants no new locks.'
             {{- include "flomd.runbook" (list $ "FlomdDrainStuck") }}
         {{- if include "flomd.hostNetwork" . }}
         - alert: FlomdDiscoveryUnanswered
@@ -203,8 +203,8 @@ spec:
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
           annotations:
-            summary: 'Clients do not find flomd: {{ "{{ $labels.outcome }}" }}'
-            description: 'flomd did not answer multicast queries, so clients without its address may not find it.'
+            summary: 'Discovery queries are not being answered: {{ "{{ $labels.outcome }}" }}'
+            description: 'Clients that rely on multicast discovery may not find flomd.'
             {{- include "flomd.runbook" (list $ "FlomdDiscoveryUnanswered") }}
         {{- end }}
         {{- if .Values.cluster.enabled }}
@@ -215,8 +215,8 @@ spec:
           labels:
             {{- include "flomd.alertLabels" (list $ "critical") | nindent 12 }}
           annotations:
-            summary: 'No node of the cluster leads'
-            description: 'Nobody can take a lock until a majority of the nodes reach each other.'
+            summary: 'The flomd cluster has no leader'
+            description: 'No client can take a lock until a majority of the nodes can reach each other.'
             {{- include "flomd.runbook" (list $ "FlomdNoLeader") }}
         - alert: FlomdNodeMissing
           expr: >-
@@ -226,8 +226,8 @@ spec:
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
           annotations:
-            summary: 'A node of the cluster takes no clients'
-            description: 'One more failure may leave no majority.'
+            summary: 'A cluster node is not accepting clients'
+            description: 'One more failure may cost the cluster its quorum.'
             {{- include "flomd.runbook" (list $ "FlomdNodeMissing") }}
         - alert: FlomdNodeBehind
           expr: >-
@@ -236,8 +236,8 @@ spec:
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
           annotations:
-            summary: 'A node is {{`{{ printf "%.0f" $value }}`}} entries behind the others'
-            description: 'Its clients wait for long, and it cannot replace another node that fails.'
+            summary: 'A node is {{`{{ printf "%.0f" $value }}`}} log entries behind the others'
+            description: 'Its clients are delayed, and it cannot take over promptly if another node fails.'
             {{- include "flomd.runbook" (list $ "FlomdNodeBehind") }}
         - alert: FlomdLeaseNearEnd
           expr: >-
@@ -246,8 +246,8 @@ spec:
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
           annotations:
-            summary: 'A node hardly reaches the others'
-            description: 'When its lease ends, its clients lose their connections and locks.'
+            summary: 'A node is barely renewing its lease in time'
+            description: 'If its lease expires, the node disconnects its clients and their locks are lost.'
             {{- include "flomd.runbook" (list $ "FlomdLeaseNearEnd") }}
         - alert: FlomdDiskNearFull
           expr: >-
@@ -256,8 +256,8 @@ spec:
           labels:
             {{- include "flomd.alertLabels" (list $ "critical") | nindent 12 }}
           annotations:
-            summary: '{{`{{ humanize1024 $value }}`}}B are left on the disk of a node'
-            description: 'A node whose disk is full ends.'
+            summary: '{{`{{ humanize1024 $value }}`}}B of disk space is left on a node'
+            description: 'The node will stop when its disk is full.'
             {{- include "flomd.runbook" (list $ "FlomdDiskNearFull") }}
         - alert: FlomdMembersDiffer
           expr: >-
@@ -266,8 +266,8 @@ spec:
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
           annotations:
-            summary: 'flom.cluster.members differs from the members of the cluster'
-            description: 'If the node loses its disk, it may not find its cluster.'
+            summary: 'flom.cluster.members differs from the actual membership'
+            description: 'If the node loses its data, it may be unable to find its cluster.'
             {{- include "flomd.runbook" (list $ "FlomdMembersDiffer") }}
         - alert: FlomdTablesDiffer
           expr: >-
@@ -276,7 +276,7 @@ spec:
             {{- include "flomd.alertLabels" (list $ "critical") | nindent 12 }}
           annotations:
             summary: 'The nodes have {{`{{ printf "%.0f" $value }}`}} different lock tables'
-            description: 'Two clients may hold one lock.'
+            description: 'Two clients may hold the same lock.'
             {{- include "flomd.runbook" (list $ "FlomdTablesDiffer") }}
         - alert: FlomdNodeCertificateExpires
           expr: >-
@@ -285,8 +285,8 @@ spec:
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
           annotations:
-            summary: 'The certificate that a node shows to the others expires in {{ "{{ $value | humanizeDuration }}" }}'
-            description: 'From then on that node and the others cannot connect to each other.'
+            summary: 'The certificate that a node presents to its peers expires in {{ "{{ $value | humanizeDuration }}" }}'
+            description: 'Once it has expired, this node and its peers cannot connect to each other.'
             {{- include "flomd.runbook" (list $ "FlomdNodeCertificateExpires") }}
         {{- end }}
 {{- end }}

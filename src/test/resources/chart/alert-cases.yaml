@@ -17,8 +17,8 @@ tests:
               namespace: locking
               service: flomd
             exp_annotations:
-              summary: 'flomd does not answer scrapes'
-              description: 'No scrape of flomd succeeded for 2 minutes. If flomd has ended, all locks are lost, and no client can take one.'
+              summary: 'flomd is down or unreachable'
+              description: 'Prometheus has not scraped flomd successfully for 2 minutes. If flomd is down, no client can take a lock.'
   # There is no target.
   - interval: 30s
     input_series: []
@@ -31,8 +31,8 @@ tests:
               namespace: locking
               service: flomd
             exp_annotations:
-              summary: 'flomd does not answer scrapes'
-              description: 'No scrape of flomd succeeded for 2 minutes. If flomd has ended, all locks are lost, and no client can take one.'
+              summary: 'flomd is down or unreachable'
+              description: 'Prometheus has not scraped flomd successfully for 2 minutes. If flomd is down, no client can take a lock.'
   # One scrape fails.
   - interval: 30s
     input_series:
@@ -57,8 +57,8 @@ tests:
               service: flomd
               job: flomd
             exp_annotations:
-              summary: 'flomd says that it is not ready'
-              description: 'flomd runs, but does not listen for clients, or has not joined its multicast group; /actuator/health says which.'
+              summary: 'flomd is not ready'
+              description: 'flomd is running, but is not accepting clients or has not joined its multicast group. See /actuator/health.'
   # It failed at the start and is well since.
   - interval: 30s
     input_series:
@@ -87,8 +87,8 @@ tests:
               service: flomd
               job: flomd
             exp_annotations:
-              summary: 'A pod of flomd was started 2 times within an hour'
-              description: 'Each restart ended the locks of its clients.'
+              summary: 'A flomd pod restarted 2 times within an hour'
+              description: 'At each restart, the locks held through connections to this pod were lost.'
   # One upgrade.
   - interval: 30s
     input_series:
@@ -115,8 +115,8 @@ tests:
               service: flomd
               job: flomd
             exp_annotations:
-              summary: 'flomd logs errors'
-              description: 'The log says what went wrong and what to do.'
+              summary: 'flomd is logging errors'
+              description: 'See the server log for details.'
   # Warnings are not errors, and an error of long ago is over.
   - interval: 30s
     input_series:
@@ -143,8 +143,8 @@ tests:
               service: flomd
               job: flomd
             exp_annotations:
-              summary: '90% of the heap is in use after a collection'
-              description: 'The memory of flomd is nearly full.'
+              summary: '90% of the heap is in use after garbage collection'
+              description: 'flomd is running out of memory.'
   # Just enough memory.
   - interval: 30s
     input_series:
@@ -171,8 +171,8 @@ tests:
               service: flomd
               job: flomd
             exp_annotations:
-              summary: '90% of the open files allowed are in use'
-              description: 'Each client takes one; at the limit no client can connect.'
+              summary: '90% of the allowed file descriptors are in use'
+              description: 'Each connection uses one file descriptor. At the limit, new clients cannot connect.'
   # Files are plenty.
   - interval: 30s
     input_series:
@@ -208,7 +208,7 @@ tests:
               job: flomd
             exp_annotations:
               summary: '81% of the lock table is in use'
-              description: 'At flom.locking.max-table-bytes and max-resources, requests that need more are refused with return code 4, and at max-leases new leases are.'
+              description: 'flomd will refuse requests when it reaches max-table-bytes, max-resources or max-leases.'
   # Few resources, but large ones.
   - interval: 30s
     input_series:
@@ -231,7 +231,7 @@ tests:
               job: flomd
             exp_annotations:
               summary: '90% of the lock table is in use'
-              description: 'At flom.locking.max-table-bytes and max-resources, requests that need more are refused with return code 4, and at max-leases new leases are.'
+              description: 'flomd will refuse requests when it reaches max-table-bytes, max-resources or max-leases.'
   # As many as the threshold.
   - interval: 30s
     input_series:
@@ -302,8 +302,8 @@ tests:
               service: flomd
               job: flomd
             exp_annotations:
-              summary: '82% of the connections allowed are open'
-              description: 'At flom.server.max-connections, flomd refuses new clients.'
+              summary: '82% of the allowed connections are open'
+              description: 'flomd will refuse new clients when it reaches flom.server.max-connections.'
   # A peak of a minute.
   - interval: 30s
     input_series:
@@ -331,8 +331,8 @@ tests:
               job: flomd
               limit: max-connections
             exp_annotations:
-              summary: 'max-connections refuses clients'
-              description: 'Clients were refused because the limit max-connections is reached.'
+              summary: 'max-connections has been reached'
+              description: 'flomd refused clients because the limit max-connections was reached.'
   # Limits that hold off bad clients only.
   - interval: 30s
     input_series:
@@ -359,8 +359,8 @@ tests:
               service: flomd
               job: flomd
             exp_annotations:
-              summary: 'A client has waited for 14m 0s'
-              description: 'A client holds a lock for long, or holders wait for each other.'
+              summary: 'A client has been waiting for 14m 0s'
+              description: 'A client is holding a lock for a long time, or clients are deadlocked.'
   # Long waits that end in time.
   - interval: 30s
     input_series:
@@ -387,8 +387,8 @@ tests:
               service: flomd
               job: flomd
             exp_annotations:
-              summary: '8 clients vanished within 15 minutes'
-              description: 'Their hosts or the network failed. Their locks are free, but they may still run.'
+              summary: '8 clients became unreachable in 15 minutes'
+              description: 'Their hosts or the network failed. Their locks were released, but the clients may still be running.'
   # Now and then one.
   - interval: 30s
     input_series:
@@ -419,8 +419,8 @@ tests:
               service: flomd
               job: flomd
             exp_annotations:
-              summary: '16 connections ended because of bad messages'
-              description: 'A client is broken, or is not a FLoM client; the log names its address.'
+              summary: '16 connections were closed because of invalid messages'
+              description: 'A client is faulty or does not speak the FLoM protocol. The log shows its address.'
   # A few.
   - interval: 30s
     input_series:
@@ -446,8 +446,8 @@ tests:
               job: flomd
               outcome: send-failed
             exp_annotations:
-              summary: 'Clients do not find flomd: send-failed'
-              description: 'flomd did not answer multicast queries, so clients without its address may not find it.'
+              summary: 'Discovery queries are not being answered: send-failed'
+              description: 'Clients that rely on multicast discovery may not find flomd.'
   # Answered, or no query at all.
   - interval: 30s
     input_series:
@@ -475,7 +475,7 @@ tests:
               job: flomd
             exp_annotations:
               summary: 'A client has held a lock for 1d 1h 0m 0s'
-              description: 'The client may hang, or has forgotten the lock.'
+              description: 'The client may be hung, or may have failed to release the lock.'
   # It does not.
   - interval: 30s
     input_series:
@@ -500,8 +500,8 @@ tests:
               service: flomd
               job: flomd
             exp_annotations:
-              summary: '101 requests wait for one resource'
-              description: 'Too many clients want its lock, or its holder hangs.'
+              summary: '101 requests are waiting for one resource'
+              description: 'Too many clients want the same lock, or its holder is hung.'
   # It does not.
   - interval: 30s
     input_series:
@@ -526,8 +526,8 @@ tests:
               service: flomd
               job: flomd
             exp_annotations:
-              summary: '40 requests were refused within 15 minutes'
-              description: 'A client lacks a right that it needs, or asks for something forbidden.'
+              summary: '40 requests were denied in 15 minutes'
+              description: 'A client lacks a permission or a valid token, or is attempting unauthorized access.'
   # It does not.
   - interval: 30s
     input_series:
@@ -552,8 +552,8 @@ tests:
               service: flomd
               job: flomd
             exp_annotations:
-              summary: 'The certificate of the lock listener expires in 10d 0h 0m 0s'
-              description: 'From then on no client that checks certificates can connect.'
+              summary: 'The certificate presented to lock clients expires in 10d 0h 0m 0s'
+              description: 'Once it has expired, clients that verify it cannot connect.'
   # It does not.
   - interval: 30s
     input_series:
@@ -579,7 +579,7 @@ tests:
               job: flomd
             exp_annotations:
               summary: 'flomd has been shutting down for 10m 0s'
-              description: 'It waits for a client that still holds a lock, and grants none to others.'
+              description: 'The server is waiting for clients to release their locks, and grants no new locks.'
   # The last one finishes in time.
   - interval: 30s
     input_series:

@@ -20,8 +20,8 @@ tests:
               service: flomd
               job: flomd
             exp_annotations:
-              summary: 'No node of the cluster leads'
-              description: 'Nobody can take a lock until a majority of the nodes reach each other.'
+              summary: 'The flomd cluster has no leader'
+              description: 'No client can take a lock until a majority of the nodes can reach each other.'
   # One node does not reach the others.
   - interval: 30s
     input_series:
@@ -56,8 +56,8 @@ tests:
               service: flomd
               job: flomd
             exp_annotations:
-              summary: 'A node of the cluster takes no clients'
-              description: 'One more failure may leave no majority.'
+              summary: 'A cluster node is not accepting clients'
+              description: 'One more failure may cost the cluster its quorum.'
   # A node was replaced.
   - interval: 30s
     input_series:
@@ -92,8 +92,8 @@ tests:
               service: flomd
               job: flomd
             exp_annotations:
-              summary: 'A node is 2000000 entries behind the others'
-              description: 'Its clients wait for long, and it cannot replace another node that fails.'
+              summary: 'A node is 2000000 log entries behind the others'
+              description: 'Its clients are delayed, and it cannot take over promptly if another node fails.'
   # Scrapes are not at the same moment.
   - interval: 30s
     input_series:
@@ -122,8 +122,8 @@ tests:
               service: flomd
               job: flomd
             exp_annotations:
-              summary: 'A node hardly reaches the others'
-              description: 'When its lease ends, its clients lose their connections and locks.'
+              summary: 'A node is barely renewing its lease in time'
+              description: 'If its lease expires, the node disconnects its clients and their locks are lost.'
   # A node that takes no clients has none to lose.
   - interval: 30s
     input_series:
@@ -150,8 +150,8 @@ tests:
               service: flomd
               job: flomd
             exp_annotations:
-              summary: '256MiB are left on the disk of a node'
-              description: 'A node whose disk is full ends.'
+              summary: '256MiB of disk space is left on a node'
+              description: 'The node will stop when its disk is full.'
   # A whole one.
   - interval: 30s
     input_series:
@@ -176,8 +176,8 @@ tests:
               service: flomd
               job: flomd
             exp_annotations:
-              summary: 'flom.cluster.members differs from the members of the cluster'
-              description: 'If the node loses its disk, it may not find its cluster.'
+              summary: 'flom.cluster.members differs from the actual membership'
+              description: 'If the node loses its data, it may be unable to find its cluster.'
   # Somebody changes them one by one.
   - interval: 30s
     input_series:
@@ -208,7 +208,7 @@ tests:
               job: flomd
             exp_annotations:
               summary: 'The nodes have 2 different lock tables'
-              description: 'Two clients may hold one lock.'
+              description: 'Two clients may hold the same lock.'
   # The certificate of one node ends in 10 days.
   - interval: 30s
     input_series:
@@ -226,8 +226,8 @@ tests:
               service: flomd
               job: flomd
             exp_annotations:
-              summary: 'The certificate that a node shows to the others expires in 10d 0h 0m 0s'
-              description: 'From then on that node and the others cannot connect to each other.'
+              summary: 'The certificate that a node presents to its peers expires in 10d 0h 0m 0s'
+              description: 'Once it has expired, this node and its peers cannot connect to each other.'
   # None does.
   - interval: 30s
     input_series:

@@ -53,8 +53,8 @@ spec:
             service: flomd
             severity: critical
           annotations:
-            summary: flomd does not answer scrapes
-            description: No scrape of flomd succeeded for 2 minutes. If flomd has ended, all locks are lost, and no client can take one.
+            summary: flomd is down or unreachable
+            description: Prometheus has not scraped flomd successfully for 2 minutes. If flomd is down, no client can take a lock.
             runbook_url: https://runbooks.example.com/flomd/FlomdDown.md
         - alert: FlomdNotReady
           expr: sum by (namespace, job, instance) (rate(http_server_requests_seconds_count{namespace="locking",job="flomd",uri=~"/actuator/health.*",status="503"}[2m])) > 0 unless on (namespace, job, instance) max_over_time(flom_draining_seconds{namespace="locking",job="flomd"}[2m]) > 0
@@ -64,8 +64,8 @@ spec:
             service: flomd
             severity: critical
           annotations:
-            summary: flomd says that it is not ready
-            description: flomd runs, but does not listen for clients, or has not joined its multicast group; /actuator/health says which.
+            summary: flomd is not ready
+            description: flomd is running, but is not accepting clients or has not joined its multicast group. See /actuator/health.
             runbook_url: https://runbooks.example.com/flomd/FlomdNotReady.md
         - alert: FlomdRestarted
           expr: max by (namespace, job) (changes(max by (namespace, job, pod) (process_start_time_seconds{namespace="locking",job="flomd"})[1h:1m])) > 1
@@ -74,8 +74,8 @@ spec:
             service: flomd
             severity: warning
           annotations:
-            summary: A pod of flomd was started {{ $value }} times within an hour
-            description: Each restart ended the locks of its clients.
+            summary: A flomd pod restarted {{ $value }} times within an hour
+            description: At each restart, the locks held through connections to this pod were lost.
             runbook_url: https://runbooks.example.com/flomd/FlomdRestarted.md
         - alert: FlomdErrors
           expr: sum by (namespace, job) (increase(logback_events_total{namespace="locking",job="flomd",level="error"}[5m]) unless on (namespace, job, instance) max_over_time(flom_draining_seconds{namespace="locking",job="flomd"}[5m]) > 0) > 0
@@ -84,8 +84,8 @@ spec:
             service: flomd
             severity: warning
           annotations:
-            summary: flomd logs errors
-            description: The log says what went wrong and what to do.
+            summary: flomd is logging errors
+            description: See the server log for details.
             runbook_url: https://runbooks.example.com/flomd/FlomdErrors.md
         - alert: FlomdMemoryNearLimit
           expr: max by (namespace, job) (jvm_memory_usage_after_gc{namespace="locking",job="flomd",area="heap",pool="long-lived"}) > 0.85
@@ -95,8 +95,8 @@ spec:
             service: flomd
             severity: warning
           annotations:
-            summary: '{{ $value | humanizePercentage }} of the heap is in use after a collection'
-            description: The memory of flomd is nearly full.
+            summary: '{{ $value | humanizePercentage }} of the heap is in use after garbage collection'
+            description: flomd is running out of memory.
             runbook_url: https://runbooks.example.com/flomd/FlomdMemoryNearLimit.md
         - alert: FlomdFilesNearLimit
           expr: max by (namespace, job) (process_files_open_files{namespace="locking",job="flomd"} / process_files_max_files{namespace="locking",job="flomd"}) > 0.8
@@ -106,8 +106,8 @@ spec:
             service: flomd
             severity: warning
           annotations:
-            summary: '{{ $value | humanizePercentage }} of the open files allowed are in use'
-            description: Each client takes one; at the limit no client can connect.
+            summary: '{{ $value | humanizePercentage }} of the allowed file descriptors are in use'
+            description: Each connection uses one file descriptor. At the limit, new clients cannot connect.
             runbook_url: https://runbooks.example.com/flomd/FlomdFilesNearLimit.md
         - alert: FlomdResourcesNearLimit
           expr: max by (namespace, job) (flom_table_bytes{namespace="locking",job="flomd"}) / max by (namespace, job) (flom_limits_allowed{namespace="locking",job="flomd",limit="max-table-bytes"}) > 0.8 or max by (namespace, job) (sum by (namespace, job, instance) (flom_resources{namespace="locking",job="flomd"})) / max by (namespace, job) (flom_limits_allowed{namespace="locking",job="flomd",limit="max-resources"}) > 0.8 or max by (namespace, job) (flom_leases{namespace="locking",job="flomd"}) / max by (namespace, job) (flom_limits_allowed{namespace="locking",job="flomd",limit="max-leases"}) > 0.8
@@ -118,7 +118,7 @@ spec:
             severity: warning
           annotations:
             summary: '{{ $value | humanizePercentage }} of the lock table is in use'
-            description: At flom.locking.max-table-bytes and max-resources, requests that need more are refused with return code 4, and at max-leases new leases are.
+            description: flomd will refuse requests when it reaches max-table-bytes, max-resources or max-leases.
             runbook_url: https://runbooks.example.com/flomd/FlomdResourcesNearLimit.md
         - alert: FlomdConnectionsNearLimit
           expr: max by (namespace, job) (sum by (namespace, job, instance) (flom_connections{namespace="locking",job="flomd"})) / max by (namespace, job) (flom_limits_allowed{namespace="locking",job="flomd",limit="max-connections"}) > 0.8
@@ -128,8 +128,8 @@ spec:
             service: flomd
             severity: warning
           annotations:
-            summary: '{{ $value | humanizePercentage }} of the connections allowed are open'
-            description: At flom.server.max-connections, flomd refuses new clients.
+            summary: '{{ $value | humanizePercentage }} of the allowed connections are open'
+            description: flomd will refuse new clients when it reaches flom.server.max-connections.
             runbook_url: https://runbooks.example.com/flomd/FlomdConnectionsNearLimit.md
         - alert: FlomdLimitReached
           expr: sum by (namespace, job, limit) (increase(flom_limits_total{namespace="locking",job="flomd",limit=~"max-resources|max-table-bytes|max-waiters-per-resource|max-locks-per-session|max-connections|max-leases|max-leases-per-source|max-polls"}[5m])) > 0
@@ -138,8 +138,8 @@ spec:
             service: flomd
             severity: critical
           annotations:
-            summary: '{{ $labels.limit }} refuses clients'
-            description: Clients were refused because the limit {{ $labels.limit }} is reached.
+            summary: '{{ $labels.limit }} has been reached'
+            description: flomd refused clients because the limit {{ $labels.limit }} was reached.
             runbook_url: https://runbooks.example.com/flomd/FlomdLimitReached.md
         - alert: FlomdWaitTooLong
           expr: max by (namespace, job) (flom_waiters_oldest_seconds{namespace="locking",job="flomd"}) > 600
@@ -149,8 +149,8 @@ spec:
             service: flomd
             severity: warning
           annotations:
-            summary: A client has waited for {{ $value | humanizeDuration }}
-            description: A client holds a lock for long, or holders wait for each other.
+            summary: A client has been waiting for {{ $value | humanizeDuration }}
+            description: A client is holding a lock for a long time, or clients are deadlocked.
             runbook_url: https://runbooks.example.com/flomd/FlomdWaitTooLong.md
         - alert: FlomdHoldTooLong
           expr: max by (namespace, job) (flom_holders_oldest_seconds{namespace="locking",job="flomd"}) > 86400
@@ -161,7 +161,7 @@ spec:
             severity: warning
           annotations:
             summary: A client has held a lock for {{ $value | humanizeDuration }}
-            description: The client may hang, or has forgotten the lock.
+            description: The client may be hung, or may have failed to release the lock.
             runbook_url: https://runbooks.example.com/flomd/FlomdHoldTooLong.md
         - alert: FlomdLineTooLong
           expr: max by (namespace, job) (flom_waiters_longest_line{namespace="locking",job="flomd"}) > 100
@@ -171,8 +171,8 @@ spec:
             service: flomd
             severity: warning
           annotations:
-            summary: '{{ printf "%.0f" $value }} requests wait for one resource'
-            description: Too many clients want its lock, or its holder hangs.
+            summary: '{{ printf "%.0f" $value }} requests are waiting for one resource'
+            description: Too many clients want the same lock, or its holder is hung.
             runbook_url: https://runbooks.example.com/flomd/FlomdLineTooLong.md
         - alert: FlomdClientsVanish
           expr: sum by (namespace, job) (increase(flom_connections_lost_total{namespace="locking",job="flomd",reason=~"vanished|reset"}[15m])) + sum by (namespace, job) (increase(flom_leases_ended_total{namespace="locking",job="flomd",reason="vanished"}[15m])) > 5
@@ -181,8 +181,8 @@ spec:
             service: flomd
             severity: warning
           annotations:
-            summary: '{{ printf "%.0f" $value }} clients vanished within 15 minutes'
-            description: Their hosts or the network failed. Their locks are free, but they may still run.
+            summary: '{{ printf "%.0f" $value }} clients became unreachable in 15 minutes'
+            description: Their hosts or the network failed. Their locks were released, but the clients may still be running.
             runbook_url: https://runbooks.example.com/flomd/FlomdClientsVanish.md
         - alert: FlomdBadMessages
           expr: sum by (namespace, job) (increase(flom_protocol_errors_total{namespace="locking",job="flomd"}[15m])) > 10
@@ -191,8 +191,8 @@ spec:
             service: flomd
             severity: warning
           annotations:
-            summary: '{{ printf "%.0f" $value }} connections ended because of bad messages'
-            description: A client is broken, or is not a FLoM client; the log names its address.
+            summary: '{{ printf "%.0f" $value }} connections were closed because of invalid messages'
+            description: A client is faulty or does not speak the FLoM protocol. The log shows its address.
             runbook_url: https://runbooks.example.com/flomd/FlomdBadMessages.md
         - alert: FlomdRefusals
           expr: sum by (namespace, job) (increase(flom_access_refused_total{namespace="locking",job="flomd"}[15m])) > 20 or sum by (namespace, job) (increase(flom_http_refused_total{namespace="locking",job="flomd",reason=~"wrong-token|forbidden|unknown-host|cross-site"}[15m])) > 20
@@ -201,8 +201,8 @@ spec:
             service: flomd
             severity: warning
           annotations:
-            summary: '{{ printf "%.0f" $value }} requests were refused within 15 minutes'
-            description: A client lacks a right that it needs, or asks for something forbidden.
+            summary: '{{ printf "%.0f" $value }} requests were denied in 15 minutes'
+            description: A client lacks a permission or a valid token, or is attempting unauthorized access.
             runbook_url: https://runbooks.example.com/flomd/FlomdRefusals.md
         - alert: FlomdCertificateExpires
           expr: min by (namespace, job) (flom_tls_certificate_expiry_seconds{namespace="locking",job="flomd"}) - time() < 1209600
@@ -212,8 +212,8 @@ spec:
             service: flomd
             severity: warning
           annotations:
-            summary: The certificate of the lock listener expires in {{ $value | humanizeDuration }}
-            description: From then on no client that checks certificates can connect.
+            summary: The certificate presented to lock clients expires in {{ $value | humanizeDuration }}
+            description: Once it has expired, clients that verify it cannot connect.
             runbook_url: https://runbooks.example.com/flomd/FlomdCertificateExpires.md
         - alert: FlomdDrainStuck
           expr: max by (namespace, job) (flom_draining_seconds{namespace="locking",job="flomd"}) > 300
@@ -223,7 +223,7 @@ spec:
             severity: warning
           annotations:
             summary: flomd has been shutting down for {{ $value | humanizeDuration }}
-            description: It waits for a client that still holds a lock, and grants none to others.
+            description: The server is waiting for clients to release their locks, and grants no new locks.
             runbook_url: https://runbooks.example.com/flomd/FlomdDrainStuck.md
 ---
 apiVersion: monitoring.coreos.com/v1

@@ -39,7 +39,7 @@ record ChartValue(String path, String comment, Object value) {
 
     /** All of them as a table of Markdown. */
     static String table() {
-        StringBuilder table = new StringBuilder("| value | default | what it is |\n|---|---|---|\n");
+        StringBuilder table = new StringBuilder("| Value | Default | Description |\n|---|---|---|\n");
         for (ChartValue value : all()) {
             String defaultText = JsonMapper.shared().writeValueAsString(value.value);
             table.append(

@@ -153,9 +153,9 @@ class ChartValuesTest {
     @Test
     void theNotesWarnOnlyOfWhatIsOpen() {
         assertThat(Chart.install(Chart.values("console"))).contains("https://locks.example.com/");
-        assertThat(Chart.install(Chart.values("guarded"))).doesNotContain("Everybody who reaches");
-        assertThat(Chart.install(Chart.values("host-network"))).contains("The node's firewall decides");
-        assertThat(Chart.install("replicaCount: 0")).contains("the service is switched off");
+        assertThat(Chart.install(Chart.values("guarded"))).doesNotContain("Any client that can reach");
+        assertThat(Chart.install(Chart.values("host-network"))).contains("Use the host's firewall");
+        assertThat(Chart.install("replicaCount: 0")).contains("flomd is not running");
     }
 
     /** The keys of the schema, down to those that are documented as a whole. */

@@ -37,8 +37,8 @@ class RunbooksTest {
         String name = alert.getAlert();
         String severity = alert.getLabels().get("severity");
         assertThat(Chart.read(PAGES.resolve(name + ".md")))
-                .startsWith("# " + name + "\n\n" + severity + ". ")
-                .containsSubsequence("**Means.** ", "**Check.**", "```sh\n", "**Do.** ");
+                .startsWith("# " + name + "\n\nSeverity: " + severity + "\n")
+                .containsSubsequence("## Meaning", "## Diagnosis", "```sh\n", "## Mitigation");
         assertThat(Chart.read(PAGES.resolve(INDEX)))
                 .contains("| [" + name + "](" + name + ".md) | " + severity + " | ");
     }
