@@ -12,7 +12,7 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Requires a text, or each text of a list, to match the rule. */
+/** Requires a string setting, or each element of a list setting, to satisfy a {@link TextRule}. */
 @Target({ElementType.FIELD, ElementType.PARAMETER})
 @Retention(RetentionPolicy.RUNTIME)
 @Constraint(validatedBy = AllowedText.Validator.class)

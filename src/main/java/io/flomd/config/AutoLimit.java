@@ -6,17 +6,22 @@ import jakarta.validation.valueextraction.ValueExtractor;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Limit that is a number, or null for {@code auto}: computed, usually from the heap ({@link EffectiveLimits}). */
+/**
+ * A limit that is configured either as a number or as {@code auto}. Most automatic values are derived from the heap
+ * size by {@link EffectiveLimits}.
+ *
+ * @param number the configured number, or null for {@code auto}
+ */
 record AutoLimit(@Nullable Long number) {
     private static final String AUTO = "auto";
 
-    /** Converts a configured text, which must be {@code auto} or a number. */
+    /** Parses {@code auto} or a number. Spring calls the {@code valueOf} methods when it binds a setting. */
     public static AutoLimit valueOf(String text) {
         String word = text.trim();
         return new AutoLimit(word.toLowerCase(Locale.ROOT).equals(AUTO) ? null : (Long) Long.parseLong(word));
     }
 
-    /** Converts a number from YAML. */
+    /** Converts a value that YAML has already parsed as a number. */
     public static AutoLimit valueOf(Integer number) {
         return new AutoLimit((long) number);
     }
@@ -29,8 +34,8 @@ record AutoLimit(@Nullable Long number) {
         return number == null;
     }
 
-    long orElse(long fitting) {
-        return number == null ? fitting : number;
+    long orElse(long automaticValue) {
+        return number == null ? automaticValue : number;
     }
 
     @Override
@@ -38,7 +43,7 @@ record AutoLimit(@Nullable Long number) {
         return number == null ? AUTO : number.toString();
     }
 
-    /** Lets constraints check the number, if there is one. */
+    /** Lets Bean Validation apply constraints such as {@code @Range} to the number inside the limit. */
     @UnwrapByDefault
     public static final class Extractor implements ValueExtractor<@ExtractedValue(type = Long.class) AutoLimit> {
         @Override

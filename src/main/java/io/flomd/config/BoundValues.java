@@ -15,14 +15,16 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.PropertyResolver;
 
 /**
- * Corrects invisible errors in configured values.
+ * Handles two mistakes that are easy to overlook, while Spring binds the settings.
  *
- * <p>Strips whitespace around texts, as Spring does for numbers, because many files keep it at the end of a line.
- * Rejects a duration without a unit, even in keys of Spring: {@code 30} would mean milliseconds, which is hardly ever
- * intended.
+ * <p>It strips whitespace around the string values under {@code flom}, because many file formats preserve trailing
+ * spaces. It also rejects any duration without a unit, even in Spring's own settings: Spring would read {@code 30} as
+ * 30 milliseconds, which is rarely what the user meant.
  */
 final class BoundValues implements ApplicationContextInitializer<ConfigurableApplicationContext> {
-    /** Not stripped, because every node must use the same secret, and earlier releases keep whitespace. */
+    /**
+     * The cluster secret is not stripped, because it must match on nodes of earlier releases, which keep whitespace.
+     */
     private static final ConfigurationPropertyName SECRET = ConfigurationPropertyName.of("flom.cluster.secret");
 
     private static final Pattern NUMBER = Pattern.compile("\\s*[+-]?[0-9]+\\s*");

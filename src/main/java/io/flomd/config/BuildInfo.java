@@ -5,10 +5,11 @@ import java.io.InputStream;
 import java.util.Properties;
 
 /**
- * Version of the running program.
+ * The version of the running program.
  *
- * @param version release; {@code unpacked} without a jar
- * @param commit first seven digits of the source commit; {@code unknown} for a build without a repository
+ * @param version the release number, or {@code unpacked} if the program does not run from a jar
+ * @param commit the first seven characters of the Git commit ID, or {@code unknown} if it was built outside a
+ *     repository
  */
 record BuildInfo(String version, String commit) {
     static BuildInfo read() throws IOException {

@@ -80,7 +80,7 @@ public record ClusterProperties(
         long snapshotBytes) {
     private static final int MAX_MEMBERS = 7;
 
-    /** Whether this is a cluster node, even the only one. */
+    /** Whether this server is a cluster node. A cluster may consist of a single node. */
     boolean isOn() {
         return !members.isEmpty();
     }
@@ -116,18 +116,18 @@ public record ClusterProperties(
     }
 
     /**
-     * Rejects cluster settings without {@code members}. A node that lost the list, for example through an empty
-     * template, must not grant locks that its cluster holds.
+     * Rejects cluster settings if {@code members} is empty. If the list were lost, for example through a templating
+     * error, the node would run standalone and grant locks that are already held in its cluster.
      */
     private void checkNoNode() {
-        Map<String, String> ofNodes = new LinkedHashMap<>();
-        ofNodes.put("node", node);
-        ofNodes.put("data-directory", dataDirectory);
-        ofNodes.put("secret", secret);
-        ofNodes.put("bundle", bundle);
-        ofNodes.values().removeIf(String::isEmpty);
-        if (!ofNodes.isEmpty()) {
-            throw new StartException("flom.cluster has " + String.join(", ", ofNodes.keySet())
+        Map<String, String> nodeSettings = new LinkedHashMap<>();
+        nodeSettings.put("node", node);
+        nodeSettings.put("data-directory", dataDirectory);
+        nodeSettings.put("secret", secret);
+        nodeSettings.put("bundle", bundle);
+        nodeSettings.values().removeIf(String::isEmpty);
+        if (!nodeSettings.isEmpty()) {
+            throw new StartException("flom.cluster has " + String.join(", ", nodeSettings.keySet())
                     + " and no members: this node would grant locks without its cluster; allowed are"
                     + " flom.cluster.members as n1=host1,n2=host2,n3=host3, or none of node, data-directory, secret"
                     + " and bundle");
@@ -161,11 +161,11 @@ public record ClusterProperties(
                     + " characters; allowed are at least " + SharedSecret.MIN_LENGTH
                     + ", better 32 random ones: whoever reaches the port can try secrets at home");
         }
-        boolean isForOthers = !listenAddress.isEmpty() && !isLoopback(listenAddress);
-        if (!isSecured() && (isForOthers || all.stream().anyMatch(member -> !isLoopback(member.host())))) {
+        boolean listensBeyondLoopback = !listenAddress.isEmpty() && !isLoopback(listenAddress);
+        if (!isSecured() && (listensBeyondLoopback || all.stream().anyMatch(member -> !isLoopback(member.host())))) {
             throw new StartException(
                     "flom.cluster.secret is empty; allowed for "
-                            + (isForOthers ? "flom.cluster.listen-address = " + listenAddress : "nodes on other hosts")
+                            + (listensBeyondLoopback ? "flom.cluster.listen-address = " + listenAddress : "nodes on other hosts")
                             + " is a secret, the same for each, or flom.cluster.bundle: whoever reaches the port could change every lock");
         }
     }
@@ -175,7 +175,7 @@ public record ClusterProperties(
         return !secret.isEmpty() || !bundle.isEmpty();
     }
 
-    /** Compares the full name, because a name that only begins like a loopback address may lead anywhere. */
+    /** Matches the whole name, because a name such as {@code 127.0.0.1.example.com} can resolve to any address. */
     private static boolean isLoopback(String host) {
         return host.matches("127\\.[0-9.]+") || host.equals("localhost") || host.equals("::1");
     }

@@ -11,7 +11,10 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
-/** Endpoint for the effective values of FLoM's own keys, in the original's format: {@code [Section]/Key=value}. */
+/**
+ * An actuator endpoint that shows the effective values of the settings inherited from FLoM. It uses FLoM's notation,
+ * {@code [Section]/Key=value}.
+ */
 @Endpoint(id = "flomconf")
 public final class EffectiveFlomConf {
     private static final Logger LOG = LoggerFactory.getLogger(EffectiveFlomConf.class);

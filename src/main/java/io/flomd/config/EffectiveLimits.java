@@ -12,17 +12,17 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Limits in force: as configured, or for {@code auto} computed from the heap, so that floods within the limits cannot
- * exhaust it. Pure calculation.
+ * The limits that the server enforces. Each is either the configured number or, for {@code auto}, a value derived from
+ * the heap size, so that clients cannot exhaust the heap while they stay within the limits.
  *
- * <p>The lock table gets half of the heap that the program leaves free, connections get 15 percent, and unread answers
- * 5 percent. The rest is for short-lived objects and the garbage collector.
+ * <p>After a fixed reserve for the program itself, the lock table gets 50% of the heap, connections get 15%, and unread
+ * responses get 5%. The rest is left for short-lived objects and the garbage collector.
  *
- * @param wantedConnections connections as configured or computed; more than {@code maxConnections} if there are too few
- *     descriptors
- * @param maxPendingAnswerBytesTotal maximum bytes of unread answers to all clients
- * @param neededBytes heap that the program needs when every limit is reached
- * @param all human-readable limits by their keys
+ * @param wantedConnections the configured or derived connection limit, which exceeds {@code maxConnections} if the
+ *     process has too few file descriptors
+ * @param maxPendingAnswerBytesTotal the maximum size of all responses that clients have not yet read
+ * @param neededBytes the heap that the server needs if every limit is reached at the same time
+ * @param all the value of each limit by setting name, formatted for the log
  */
 record EffectiveLimits(
         Heap heap,
@@ -32,11 +32,11 @@ record EffectiveLimits(
         long maxPendingAnswerBytesTotal,
         long neededBytes,
         Map<String, String> all) {
-    /** Heap of the program with an empty table and without clients: measured (16 MB), plus half. */
+    /** The heap used by an idle server: the measured 16 MB plus a margin of 50%. */
     static final long PROGRAM_BYTES = 24L << 20;
     /**
-     * Heap of a connection with socket, pipeline, session and timers, without its unfinished message: measured (2.7
-     * KB), plus half.
+     * The heap used by one connection's socket, pipeline, session and timers: the measured 2.7 KB plus a margin of 50%.
+     * The buffer for a partly received message is counted separately.
      */
     static final long CONNECTION_BYTES = 4 << 10;
 
@@ -48,23 +48,25 @@ record EffectiveLimits(
     private static final int MIN_CONNECTIONS = 64;
     private static final long MIN_ANSWER_BYTES = 256 << 10;
 
-    // Greater values would take too much time: the end of one session or queue would block all other clients.
+    // These upper bounds limit latency, not memory. Closing a larger session or queue would block all other clients for
+    // too long.
     private static final int MAX_WAITERS = 200_000;
     private static final int MAX_LOCKS = 10_000;
     private static final int MAX_TIMESTAMP_ELEMENTS = 100_000;
     private static final int MAX_LEASES = 100_000;
     private static final int MAX_CONNECTIONS = 10_000;
 
-    /** From this heap size on, object references take eight bytes, and objects up to twice as much. */
+    /** In heaps of this size or more, the JVM cannot compress references, so objects can be twice as large. */
     private static final long WIDE_REFERENCES_FROM = 32L << 30;
 
     private static final ResourceName SHORT_NAME = ResourceName.of("r");
     private static final int SHORT_ELEMENT = 8;
 
     /**
-     * Allows only as many connections as there are file descriptors; more would block HTTP as well.
+     * Computes the limits. Connections are also limited by the available file descriptors, because running out of
+     * descriptors would block HTTP too.
      *
-     * @param tables number of tables; a cluster node has a second one for snapshots
+     * @param tables the number of lock tables in memory; a cluster node keeps a second one for snapshots
      */
     static EffectiveLimits of(
             Heap heap, long descriptors, LockingProperties locking, ServerProperties server, int tables) {
@@ -75,7 +77,7 @@ record EffectiveLimits(
         LockLimits lockLimits = LockLimits.INITIAL;
         for (TableLimit limit : TableLimit.values()) {
             lockLimits = lockLimits.with(
-                    limit, choose(all, "flom.locking." + limit.key(), locking.of(limit), fitting(limit, tableBytes)));
+                    limit, choose(all, "flom.locking." + limit.key(), locking.of(limit), automaticValue(limit, tableBytes)));
         }
         long connectionBytes = CONNECTION_BYTES + server.maxMessageBytes();
         int wanted = (int) choose(
@@ -99,14 +101,14 @@ record EffectiveLimits(
         return new EffectiveLimits(heap, wanted, lockLimits, connections, answerBytes, (long) needed, all);
     }
 
-    private static long choose(Map<String, String> all, String key, AutoLimit configured, long fitting) {
-        long value = configured.orElse(fitting);
+    private static long choose(Map<String, String> all, String key, AutoLimit configured, long automaticValue) {
+        long value = configured.orElse(automaticValue);
         all.put(key, value + (configured.isAuto() ? "" : " (as configured)"));
         return value;
     }
 
-    private static long fitting(TableLimit limit, long tableBytes) {
-        long fitting = switch (limit) {
+    private static long automaticValue(TableLimit limit, long tableBytes) {
+        long automaticValue = switch (limit) {
             case TABLE_BYTES -> tableBytes;
             case RESOURCES -> Math.min(limit.max(), tableBytes / MemoryEstimate.ofLockedResource(SHORT_NAME));
             case WAITERS_PER_RESOURCE -> Math.min(MAX_WAITERS, tableBytes / 2 / MemoryEstimate.ofWaiter(SHORT_NAME));
@@ -116,10 +118,10 @@ record EffectiveLimits(
                 Math.min(MAX_TIMESTAMP_ELEMENTS, tableBytes / 10 / MemoryEstimate.ofRemembered(SHORT_ELEMENT));
             case LEASES -> Math.min(MAX_LEASES, tableBytes / 2 / MemoryEstimate.ofLease());
             case LEASES_PER_SOURCE -> Math.min(MAX_LEASES / 10, tableBytes / 4 / MemoryEstimate.ofLease());
-            // These do not follow the heap.
+            // These limits do not depend on the heap size.
             case OVERTAKES, PATH_LEVELS, RESOURCES_PER_SOURCE -> limit.initial();
         };
-        return Math.max(1, fitting);
+        return Math.max(1, automaticValue);
     }
 
     /** Whether the heap is large enough for the limits. */
@@ -139,10 +141,10 @@ record EffectiveLimits(
     }
 
     /**
-     * Size of the heap that limits must fit.
+     * The heap that the limits must fit into.
      *
-     * @param lastingBytes part for long-lived objects, without a separate young generation
-     * @param lastingPool name of that part in the Java runtime
+     * @param lastingBytes the space for long-lived objects, which excludes a separate young generation
+     * @param lastingPool the JVM's name for that memory pool
      */
     record Heap(long maxBytes, long lastingBytes, String lastingPool) {
         static Heap ofThisProcess() {
@@ -150,7 +152,7 @@ record EffectiveLimits(
             return ManagementFactory.getMemoryPoolMXBeans().stream()
                     .filter(pool -> pool.getType() == MemoryType.HEAP)
                     .map(pool -> new Heap(maxBytes, Math.min(pool.getUsage().getMax(), maxBytes), pool.getName()))
-                    // Collectors without such a limit return -1 for every pool.
+                    // A pool reports -1 if the garbage collector defines no maximum for it.
                     .filter(heap -> heap.lastingBytes > 0)
                     .max(Comparator.comparingLong(Heap::lastingBytes))
                     .orElse(new Heap(maxBytes, maxBytes, "heap"));
@@ -158,19 +160,19 @@ record EffectiveLimits(
     }
 
     /**
-     * Shares of the file descriptors of this process, of which each connection takes one.
+     * Divides the process's file descriptors between lock clients and HTTP clients. Each connection uses one.
      *
-     * @param forLocks connections to the lock listener; {@link Long#MAX_VALUE} without a limit
-     * @param forHttp HTTP connections, except those of {@code forPolls}
-     * @param forPolls HTTP connections of clients that wait for an answer about a lease
+     * @param forLocks the number for lock clients, or {@link Long#MAX_VALUE} if the system reports no limit
+     * @param forHttp the number for ordinary HTTP connections
+     * @param forPolls the number for HTTP connections that long-poll a lease
      */
     record FileDescriptorBudget(long forLocks, int forHttp, int forPolls) {
-        /** Descriptors that the program opens after its start, for libraries, event loops and reloaded files. */
-        private static final int LATER = 60;
+        /** Descriptors reserved for libraries, event loops and files that are opened after startup. */
+        private static final int RESERVED = 60;
 
         private static final int HTTP_PERCENT = 20;
         private static final int POLLS_PERCENT = 10;
-        /** Enough for probes, a scrape and an operator. */
+        /** Enough connections for the health probes, a Prometheus scrape and an operator. */
         private static final int MIN_FOR_HTTP = 8;
 
         static FileDescriptorBudget ofThisProcess(FlomProperties.Http http, FlomProperties.Lease leases) {
@@ -180,9 +182,9 @@ record EffectiveLimits(
                     : new FileDescriptorBudget(Long.MAX_VALUE, http.maxHttpConnections(), leases.maxPolls());
         }
 
-        /** @param left number of descriptors that can still be opened */
+        /** Divides the descriptors that the process can still open, whose number is {@code left}. */
         static FileDescriptorBudget share(long left, FlomProperties.Http http, FlomProperties.Lease leases) {
-            long forClients = left - LATER;
+            long forClients = left - RESERVED;
             int forHttp = part(forClients, HTTP_PERCENT, http.maxHttpConnections());
             int forPolls = part(forClients, POLLS_PERCENT, leases.maxPolls());
             return new FileDescriptorBudget(forClients - forHttp - forPolls, forHttp, forPolls);

@@ -31,14 +31,15 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Adds the values of flom.conf between the built-in defaults and application.yml. Maps its keys to our names, and reads
- * their values like the original.
+ * Adds the values of flom.conf to Spring's environment, with a precedence between the built-in defaults and
+ * application.yml. It maps FLoM's keys to flomd's settings, and parses the values as FLoM does.
  *
- * <p>The commented list of defaults is also an application.yml, in the jar and in copies of it. In such a full list,
- * only values that differ from the default override flom.conf.
+ * <p>The built-in defaults are themselves an application.yml that lists every setting, and users often copy that file.
+ * Such a copy would hide all of flom.conf. In a file that lists every setting, only the values that differ from their
+ * defaults therefore override flom.conf.
  */
 final class FlomConfSource implements EnvironmentPostProcessor, Ordered {
-    /** Server keys, in the order in which the original prints them, and ours. */
+    /** Maps each server key of flom.conf to its flomd setting, in the order in which FLoM prints the keys. */
     static final Map<FlomConfKey, FlomKey> PROPERTIES = properties();
 
     private static final Set<FlomConfKey> TLS_FILES =
@@ -60,7 +61,7 @@ final class FlomConfSource implements EnvironmentPostProcessor, Ordered {
     private static Map<FlomConfKey, FlomKey> properties() {
         Map<FlomConfKey, FlomKey> properties = new EnumMap<>(FlomConfKey.class);
         for (FlomConfKey key : FlomConfKey.values()) {
-            // Our names are the same in another spelling, but leave out Tls after the section of that name.
+            // A setting has the same name as FLoM's key, except that the keys in [TLS] lose their "Tls" prefix.
             String name = "flom." + key.section() + "." + key.key().replaceFirst("^Tls", "");
             FlomKey ours = FlomKey.find(ConfigurationPropertyName.of(name.toLowerCase(Locale.ROOT)));
             if (ours != null) {
@@ -79,7 +80,7 @@ final class FlomConfSource implements EnvironmentPostProcessor, Ordered {
     public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
         String file = text(environment, FlomKey.CONFIG_FILE.name().toString());
         if (!file.isEmpty()) {
-            // With TLS from elsewhere, the file's TLS keys do not count.
+            // If TLS is configured elsewhere, incomplete TLS keys in this file are harmless.
             boolean hasTls = !text(environment, "flom.tls.bundle").isEmpty()
                     || !text(environment, "flom.tls.certificate").isEmpty();
             insert(environment.getPropertySources(), read(file, hasTls));
@@ -122,14 +123,14 @@ final class FlomConfSource implements EnvironmentPostProcessor, Ordered {
         }
     }
 
-    /** Whether this is a copy of the commented defaults. */
+    /** Whether the source is the built-in application.yml or a complete copy of it. */
     private static boolean isFullList(PropertySource<?> source) {
         return source instanceof OriginTrackedMapPropertySource
                 && PROPERTIES.values().stream()
                         .allMatch(key -> source.containsProperty(key.name().toString()));
     }
 
-    /** Returns the file's values by our names, if all of them are allowed. */
+    /** Returns the file's values by setting name, and throws if any of them is invalid. */
     private static Map<String, OriginTrackedValue> values(FlomConf conf) throws FlomConfException {
         Map<String, OriginTrackedValue> values = new LinkedHashMap<>();
         boolean isTls = demandsTls(conf);
@@ -139,7 +140,7 @@ final class FlomConfSource implements EnvironmentPostProcessor, Ordered {
             Object value = value(conf, key);
             if (entry != null && value != null && (isTls || !TLS.contains(key))) {
                 String origin = key.label() + " in line " + entry.line() + " of " + conf.source();
-                values.put(mapping.getValue().name().toString(), OriginTrackedValue.of(value, new Place(origin)));
+                values.put(mapping.getValue().name().toString(), OriginTrackedValue.of(value, new LineOrigin(origin)));
             }
         }
         return values;
@@ -169,7 +170,7 @@ final class FlomConfSource implements EnvironmentPostProcessor, Ordered {
         return warnings;
     }
 
-    /** Rejects a file with incomplete TLS settings, because everything would be sent unencrypted. */
+    /** Rejects a file with incomplete TLS settings, because the server would otherwise run without encryption. */
     private static void checkTls(FlomConf conf) throws FlomConfException {
         FlomConf.Entry unknown = conf.unknownTlsKey();
         FlomConfKey missing = FlomConfKey.missingTlsFile(
@@ -190,12 +191,12 @@ final class FlomConfSource implements EnvironmentPostProcessor, Ordered {
         }
     }
 
-    /** Whether the file requires TLS on every connection: like the original, if it has all three files. */
+    /** Whether the file enables TLS. As in FLoM, this is the case if it names all three TLS files. */
     private static boolean demandsTls(FlomConf conf) {
         return TLS_FILES.stream().allMatch(key -> conf.text(key) != null);
     }
 
-    private record Place(String text) implements Origin {
+    private record LineOrigin(String text) implements Origin {
         @Override
         public String toString() {
             return text;

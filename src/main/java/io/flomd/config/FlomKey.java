@@ -22,17 +22,17 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.core.env.Environment;
 
 /**
- * Configuration key, as declared by its record.
+ * Describes one setting, as declared by a component of a properties record.
  *
- * @param name full name, for example {@code flom.daemon.unicast-port}
- * @param defaultText default as written in application.yml; a list is separated by commas
- * @param allowed human-readable description of allowed values
- * @param isText whether its values are texts, not numbers, durations or booleans
+ * @param name the full name, for example {@code flom.daemon.unicast-port}
+ * @param defaultText the default as written in application.yml, with list elements separated by commas
+ * @param allowed a description of the allowed values, for error messages
+ * @param isText whether the values are strings rather than numbers, durations or booleans
  */
 record FlomKey(ConfigurationPropertyName name, String defaultText, String allowed, boolean isList, boolean isText) {
     static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("flom");
 
-    /** The original's configuration file; belongs to no section. */
+    /** The setting that names a flom.conf file. It is the only one outside a section. */
     static final FlomKey CONFIG_FILE =
             new FlomKey(ROOT.append("config-file"), "", "empty (none), or the path of a file", false, true);
 
@@ -44,22 +44,28 @@ record FlomKey(ConfigurationPropertyName name, String defaultText, String allowe
                             .flatMap(FlomKey::ofSection))
             .toList();
 
-    /** Finds a key by its name in any spelling, or by that of an entry of its list; null if there is none. */
+    /**
+     * Returns the setting with this name, or null if there is none. The name may use any spelling that Spring accepts,
+     * and may end with a list index.
+     */
     static @Nullable FlomKey find(ConfigurationPropertyName name) {
         return ALL.stream().filter(key -> key.includes(name)).findFirst().orElse(null);
     }
 
-    /** Whether this is the name of the key, or of an entry of its list. */
+    /** Whether {@code other} names this setting or one of its list elements. */
     boolean includes(ConfigurationPropertyName other) {
         return name.equals(other) || (isList && other.isLastElementIndexed() && name.isParentOf(other));
     }
 
-    /** Returns the name of its section, for example {@code flom.daemon}. */
+    /** Returns the name of the setting's section, for example {@code flom.daemon}. */
     ConfigurationPropertyName section() {
         return name.getParent();
     }
 
-    /** Returns the configured values as they are written, one property per entry of a list; empty for the default. */
+    /**
+     * Returns the raw values from the source with the highest precedence, with one property for each list element. The
+     * result is empty if no source has this setting.
+     */
     List<ConfigurationProperty> valuesIn(Environment environment) {
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
             ConfigurationProperty whole = source.getConfigurationProperty(name);
@@ -83,7 +89,7 @@ record FlomKey(ConfigurationPropertyName name, String defaultText, String allowe
     private static Stream<FlomKey> ofSection(Class<?> section) {
         ConfigurationProperties annotation = section.getAnnotation(ConfigurationProperties.class);
         ConfigurationPropertyName prefix = ConfigurationPropertyName.of(annotation.value());
-        // Spring's annotation of the default is only on the parameters of the constructor.
+        // @DefaultValue is present only on the constructor's parameters, not on the record's components.
         return Arrays.stream(section.getDeclaredConstructors()[0].getParameters())
                 .map(parameter -> new FlomKey(
                         prefix.append(dashed(parameter.getName())),

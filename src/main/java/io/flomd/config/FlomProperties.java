@@ -12,7 +12,7 @@ import org.hibernate.validator.constraints.time.DurationMin;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
-/** Settings below {@code flom}, a record for each section. Larger sections have files of their own. */
+/** The settings under {@code flom}, with one record for each section. The larger sections have their own files. */
 public final class FlomProperties {
     private FlomProperties() {}
 
@@ -125,7 +125,8 @@ public final class FlomProperties {
         /**
          * Parses the rules.
          *
-         * @throws StartException if a rule is not valid; names its index and value, and what is allowed
+         * @throws StartException if a rule is invalid; the message gives the rule's index, its text and the allowed
+         *     syntax
          */
         AccessRules read() {
             try {

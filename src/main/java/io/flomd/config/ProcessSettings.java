@@ -5,40 +5,42 @@ import java.security.Security;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
-/** Settings of the whole process, which the service needs before it starts. */
+/** JVM-wide settings that must be applied before the server starts. */
 public final class ProcessSettings {
-    /** Property of Java's security, and system property of gRPC, which has its own cache. */
-    private static final String FOUND = "networkaddress.cache.ttl";
+    /**
+     * The JVM reads this name as a security property. gRPC, which has its own DNS cache, reads it as a system property.
+     */
+    private static final String DNS_TTL = "networkaddress.cache.ttl";
 
-    private static final String NOT_FOUND = "networkaddress.cache.negative.ttl";
+    private static final String DNS_NEGATIVE_TTL = "networkaddress.cache.negative.ttl";
     private static final String SECONDS = "1";
 
     private ProcessSettings() {}
 
     /**
-     * Makes this process find hosts that have moved, such as containers after a restart: caches names for one second
-     * instead of half a minute. Keeps an administrator's setting for Java. Must be called before the first name is
-     * resolved.
+     * Reduces the DNS cache time from 30 seconds to one second, so that the server quickly finds hosts whose address
+     * has changed, such as restarted containers. A value set by the administrator is kept. Call this method before the
+     * first name is resolved.
      */
     public static void followMovedHosts() {
-        if (Security.getProperty(FOUND) == null) {
-            Security.setProperty(FOUND, SECONDS);
-            Security.setProperty(NOT_FOUND, SECONDS);
+        if (Security.getProperty(DNS_TTL) == null) {
+            Security.setProperty(DNS_TTL, SECONDS);
+            Security.setProperty(DNS_NEGATIVE_TTL, SECONDS);
         }
-        if (System.getProperty(FOUND) == null) {
-            System.setProperty(FOUND, SECONDS);
+        if (System.getProperty(DNS_TTL) == null) {
+            System.setProperty(DNS_TTL, SECONDS);
         }
     }
 
     /**
-     * Makes TERM and INT close the application and exit with status 0. The JVM's own status, 143 or 130, looks like a
-     * failure to supervisors. Signals that the process was started to ignore, such as INT for a background job, stay
-     * ignored; with {@code -Xrs} the JVM keeps its default behaviour.
+     * Makes SIGTERM and SIGINT close the application and exit with status 0, because supervisors treat the JVM's usual
+     * 143 and 130 as failures. A signal that was ignored when the process started, such as SIGINT in a background job,
+     * stays ignored. With {@code -Xrs}, the JVM keeps its default behaviour.
      */
     public static void exitInOrder() {
         for (String name : List.of("TERM", "INT")) {
-            // Each signal has its own thread, which waits in exit until the shutdown hooks have ended, and holds
-            // nothing that they need.
+            // The handler runs on its own thread, which blocks in System.exit until the shutdown hooks finish. This
+            // cannot deadlock, because the thread holds no lock that the hooks need.
             ProcessSignals.receive(name, ProcessSettings::exit);
         }
     }

@@ -14,10 +14,10 @@ import org.springframework.core.annotation.Order;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.Resource;
 
-/** Reads application.properties, which Spring's loader would always take for Latin-1. */
+/** Reads application.properties in UTF-8, UTF-16 or Latin-1. Spring's own loader always assumes Latin-1. */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class PropertiesFileLoader extends PropertiesPropertySourceLoader {
-    /** Separates documents of a file; a later one may replace values of an earlier one. */
+    /** Separates the documents within one file. A later document may override the values of an earlier one. */
     private static final Pattern DOCUMENT = Pattern.compile("(?m)^[#!]---\\s*$");
 
     @Override
@@ -27,7 +27,7 @@ final class PropertiesFileLoader extends PropertiesPropertySourceLoader {
 
     @Override
     public List<PropertySource<?>> load(String name, Resource saved, @Nullable Charset encoding) throws IOException {
-        SavedFile file = SavedFile.read(saved, encoding, true);
+        SettingsFile file = SettingsFile.read(saved, encoding, true);
         for (String document : DOCUMENT.split(file.text(), -1)) {
             new UniqueEntries(file.getDescription()).load(new StringReader(document));
         }
@@ -35,8 +35,8 @@ final class PropertiesFileLoader extends PropertiesPropertySourceLoader {
     }
 
     /**
-     * Rejects list entries that a file has twice, such as a copied {@code flom.access.rules[0]}. Only the last one
-     * would count, so a rule would be lost silently.
+     * Rejects a list index that appears twice in a document, such as a copied {@code flom.access.rules[0]}. The second
+     * entry would silently replace the first.
      */
     private static final class UniqueEntries extends Properties {
         private static final long serialVersionUID = 1L;

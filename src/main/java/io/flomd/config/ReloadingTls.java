@@ -36,35 +36,35 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 
 /**
- * Certificate of this process, replaced when its files or its SSL bundle change. Existing connections keep the old one,
- * and so do new ones if the new one cannot be used. Thread-safe.
+ * Holds a TLS context, and rebuilds it when the certificate's files or SSL bundle change. Existing connections keep
+ * their old context. If the new certificate is unusable, the old one stays in use. This class is thread-safe.
  *
- * @param <T> context that connections are created with
+ * @param <T> the type of the TLS context that new connections use
  */
 final class ReloadingTls<T> implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReloadingTls.class);
-    /** Remaining validity from which the log contains a daily warning. */
+    /** The server logs a daily warning once the certificate expires within this time. */
     private static final Duration EXPIRES_SOON = Duration.ofDays(14);
 
     private static final Duration REMINDER = Duration.ofDays(1);
-    /** More than any usable file has. */
+    /** The maximum number of bytes read from a file to detect changes. Any valid PEM file is smaller. */
     private static final int MAX_BYTES = 2_000_000;
 
     private final Use use;
     private final @Nullable TlsFiles files;
     private final String bundle;
     private final SslBundles bundles;
-    private final BiFunction<@Nullable T, Identity, T> maker;
+    private final BiFunction<@Nullable T, Identity, T> contextFactory;
     private final Clock clock;
     private final SafeCounter replaced;
     private final SafeCounter failed;
     private final ScheduledExecutorService watch;
-    /** Last checked contents of the files or bundle, usable or not. */
+    /** Identifies the contents of the files or bundle at the last check, even if they were unusable. */
     private Object lastContent;
 
     private volatile Identity identity;
     private volatile T context;
-    private Instant reminded = Instant.EPOCH;
+    private Instant lastExpiryWarning = Instant.EPOCH;
 
     enum Use {
         CLIENTS("the TLS certificate", "flom.tls", LockMeters.TLS_EXPIRY, LockMeters.TLS_RELOADS),
@@ -87,7 +87,7 @@ final class ReloadingTls<T> implements AutoCloseable {
         }
     }
 
-    /** Certificate with its key, and the trusted authorities. */
+    /** A certificate with its private key, and the trusted certificate authorities. */
     record Identity(KeyManagerFactory keys, TrustManagerFactory trust, PeerNames names, Instant expiry) {
         private static Identity of(TlsIdentity files) {
             return new Identity(files.keyManagers(), files.trustManagers(), files.names(), files.expiry());
@@ -111,12 +111,12 @@ final class ReloadingTls<T> implements AutoCloseable {
     }
 
     /**
-     * Loads the certificate and starts to watch it.
+     * Loads the certificate and starts watching it for changes.
      *
-     * @param files files with the certificate; null to use the bundle
-     * @param interval interval between checks of the files and the expiry date
-     * @param maker creates the context from the previous one, null at first, and the certificate
-     * @throws StartException if the certificate cannot be used
+     * @param files the PEM files, or null to use the bundle
+     * @param interval the time between checks of the files and the expiry date
+     * @param contextFactory builds a context from the previous context (initially null) and the new certificate
+     * @throws StartException if the certificate is unusable
      */
     @SuppressWarnings("FutureReturnValueIgnored") // the check reports its failures itself
     ReloadingTls(
@@ -127,12 +127,12 @@ final class ReloadingTls<T> implements AutoCloseable {
             Duration interval,
             Meters meters,
             Clock clock,
-            BiFunction<@Nullable T, Identity, T> maker) {
+            BiFunction<@Nullable T, Identity, T> contextFactory) {
         this.use = use;
         this.files = files;
         this.bundle = bundle;
         this.bundles = bundles;
-        this.maker = maker;
+        this.contextFactory = contextFactory;
         this.clock = clock;
         String setting = use.section + (files == null ? ".bundle = " + bundle : "") + ": ";
         if (files == null && !bundles.getBundleNames().contains(bundle)) {
@@ -142,7 +142,7 @@ final class ReloadingTls<T> implements AutoCloseable {
         try {
             lastContent = content();
             identity = read();
-            context = maker.apply(null, identity);
+            context = contextFactory.apply(null, identity);
         } catch (TlsFileException | KeyStoreException | RuntimeException e) {
             throw new StartException(EscapedText.of(setting + e.getMessage()), e);
         }
@@ -154,7 +154,7 @@ final class ReloadingTls<T> implements AutoCloseable {
             bundles.addBundleUpdateHandler(bundle, updated -> check());
         }
         watch = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("flom-tls-watch", true));
-        // Check at once, because the bundle may have changed since it was read.
+        // Check immediately, because the bundle may have changed before its update handler was registered.
         watch.scheduleWithFixedDelay(this::check, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -175,7 +175,7 @@ final class ReloadingTls<T> implements AutoCloseable {
         return files == null ? Identity.of(bundles.getBundle(bundle)) : Identity.of(TlsIdentity.load(files));
     }
 
-    /** Returns an object that is equal while the bundle or the files are unchanged. */
+    /** Returns a fingerprint, which stays equal for as long as the bundle or the files are unchanged. */
     private Object content() {
         return files == null
                 ? bundles.getBundle(bundle)
@@ -192,16 +192,18 @@ final class ReloadingTls<T> implements AutoCloseable {
         }
     }
 
-    /** Applies changes. Catches all failures, because they would silently end the watch. */
+    /**
+     * Reloads the certificate if it has changed. It must not throw, because an exception would cancel all later checks.
+     */
     private synchronized void check() {
         try {
             Object now = content();
             if (!now.equals(lastContent)) {
                 lastContent = now;
                 Identity next = read();
-                context = maker.apply(context, next);
+                context = contextFactory.apply(context, next);
                 identity = next;
-                reminded = Instant.EPOCH;
+                lastExpiryWarning = Instant.EPOCH;
                 replaced.increment();
                 LOG.info(
                         "{} is replaced: new connections get that of {}, valid until {}",
@@ -213,18 +215,18 @@ final class ReloadingTls<T> implements AutoCloseable {
             failed.increment();
             LOG.warn("the replacement of {} cannot be used, so the old one stays: {}", use.what, e.getMessage());
         }
-        remind();
+        warnAboutExpiry();
     }
 
-    private void remind() {
+    private void warnAboutExpiry() {
         Instant now = clock.instant();
         Instant expiry = identity.expiry();
         if (now.plus(EXPIRES_SOON).isBefore(expiry)
-                // The clock may have been set back by years.
-                || Duration.between(reminded, now).abs().compareTo(REMINDER) < 0) {
+                // Use the absolute value, because the clock may have been set back since the last warning.
+                || Duration.between(lastExpiryWarning, now).abs().compareTo(REMINDER) < 0) {
             return;
         }
-        reminded = now;
+        lastExpiryWarning = now;
         if (now.isBefore(expiry)) {
             LOG.warn("{} of {} expires at {}", use.what, status().owner(), expiry);
         } else {

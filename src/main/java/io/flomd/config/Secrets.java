@@ -15,7 +15,10 @@ final class Secrets {
         return isSecret(key) ? NOT_SHOWN : String.valueOf(value);
     }
 
-    /** Returns the value of an unknown key, unless it or one of those that may have been intended is a secret. */
+    /**
+     * Returns the value of an unknown key for an error message. The value is hidden if the key looks like a secret, or
+     * if it may be a misspelling of a secret setting.
+     */
     static String shownOfUnknown(String key, Collection<String> allowed, @Nullable Object value) {
         boolean mayBeSecret = SECRET.matcher(key).find() || allowed.stream().anyMatch(Secrets::isSecret);
         return mayBeSecret ? NOT_SHOWN : String.valueOf(value);

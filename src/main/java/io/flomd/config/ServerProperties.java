@@ -78,7 +78,7 @@ public record ServerProperties(
         return (int) eventLoops.orElse(Math.max(1, processors / 2));
     }
 
-    /** Returns the configured interface, or the usual one of systems other than Linux. */
+    /** Returns io_uring if it is configured, and otherwise the best transport that this platform has. */
     SocketTransport socketTransport() {
         return transport.equals("io_uring") ? SocketTransport.IO_URING : SocketTransport.preferred();
     }

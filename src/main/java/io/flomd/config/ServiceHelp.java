@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Answers options of the command line that do not start the service. */
+/** Handles {@code --help} and {@code --version}, which print a text instead of starting the server. */
 public final class ServiceHelp {
     private static final String USAGE = """
             Usage: java -jar flomd.jar [--KEY=VALUE]...
@@ -23,7 +23,7 @@ public final class ServiceHelp {
 
     private ServiceHelp() {}
 
-    /** Returns null if the arguments have no such option. */
+    /** Returns the text to print, or null if the arguments contain neither option. */
     public static @Nullable String answerTo(String... arguments) throws IOException {
         List<String> words = List.of(arguments);
         if (words.contains("--help") || words.contains("-h")) {

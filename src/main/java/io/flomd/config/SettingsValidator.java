@@ -10,8 +10,8 @@ import org.springframework.stereotype.Component;
 import org.springframework.validation.beanvalidation.SpringValidatorAdapter;
 
 /**
- * Checks the constraints of all settings. With {@code @Validated}, Spring would set up Bean Validation again for each
- * record, which slows down the start.
+ * Validates all properties records with one shared validator. With {@code @Validated}, Spring would initialize Bean
+ * Validation again for each record, which slows down the startup.
  */
 @Component(EnableConfigurationProperties.VALIDATOR_BEAN_NAME)
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)

@@ -2,7 +2,7 @@ package io.flomd.config;
 
 import org.jspecify.annotations.Nullable;
 
-/** Thrown if the service cannot start with its configuration. The message is one line for the user. */
+/** Thrown if the server cannot start with its settings. The message is a single line meant for the user. */
 final class StartException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

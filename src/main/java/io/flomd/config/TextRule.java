@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Rules for texts in the configuration. */
+/** The validation rules for string settings. Each has a description of the allowed values for error messages. */
 enum TextRule {
     HOST("a host name or an IP address", TextRule::isHost),
     HOST_OR_EMPTY("empty, a host name or an IP address", text -> text.isEmpty() || isHost(text)),
@@ -25,7 +25,7 @@ enum TextRule {
     INTERFACE(
             "empty (all), or the name of an interface of at most 15 characters",
             text -> !text.contains(" ") && text.length() <= 15),
-    /** Path that fits in the address of a Unix domain socket on Linux. */
+    /** The path must fit into the address of a Unix domain socket on Linux. */
     SOCKET_PATH(
             "empty (none), or a path of at most 107 bytes",
             text -> text.getBytes(StandardCharsets.UTF_8).length <= 107 && isPath(text)),
@@ -36,14 +36,20 @@ enum TextRule {
     CLIENT_AUTH("need or none", text -> text.equals("need") || text.equals("none")),
     TRANSPORT("epoll or io_uring", text -> text.equals("epoll") || text.equals("io_uring")),
     DEADLOCKS("end, report or ignore", text -> text.matches("end|report|ignore")),
-    /** {@link FlomProperties.Access#read} checks the rule, to report its index. */
+    /**
+     * Accepts any text here. {@link FlomProperties.Access#read} checks the rules, so that it can report the index of an
+     * invalid one.
+     */
     ACCESS_RULE("allow or deny, and conditions what=, from=, principal=, resource=, types= and modes=", text -> true),
-    /** Name of a node, which becomes part of file names. */
+    /** Node names are restricted because they become part of file names. */
     NODE(
             "empty (no cluster), or letters, digits and - of at most 63 characters",
             text -> text.isEmpty() || text.matches("[A-Za-z0-9]([A-Za-z0-9-]{0,62})")),
     MEMBER("nodes as n1=host or n1=host:port, separated by commas", TextRule::isMember),
-    /** {@link ClusterProperties#check} checks the secret, without showing it. */
+    /**
+     * Accepts any text here. {@link ClusterProperties#check} checks the secret without revealing it in the error
+     * message.
+     */
     SECRET("empty (none), or a text of at least 16 characters", text -> true),
     PERMISSIONS("permissions of owner, group and others, as rwxrwx---", text -> text.matches("([r-][w-][x-]){3}")),
     TOKEN(
@@ -65,7 +71,7 @@ enum TextRule {
     private static final Pattern PORT = Pattern.compile("(?<=[^:]):(\\d{1,5})$");
     private static final int MAX_PORT = 65_535;
     private static final Pattern COMMENT = Pattern.compile("\\s#\\s");
-    /** Limit of DNS. An answer to a discovery query contains the address, and clients read at most 1024 bytes of it. */
+    /** The maximum length of a DNS name. It also keeps discovery replies within the 1,024 bytes that clients read. */
     private static final int MAX_HOST = 253;
 
     private static final Pattern HOST_NAME = Pattern.compile("[A-Za-z0-9_]([A-Za-z0-9_.-]{0,252})");
@@ -105,19 +111,19 @@ enum TextRule {
     }
 
     private static boolean isHost(String text) {
-        // Text with only digits and dots must be an address, so that a typing error causes no query to a name server.
+        // Text that looks numeric must be a valid IP address, so that a mistyped address is not looked up in DNS.
         boolean looksNumeric = text.contains(":") || text.matches("[0-9.]+");
         return looksNumeric
                 ? text.length() <= MAX_HOST && IpNetwork.isAddress(text)
                 : HOST_NAME.matcher(text).matches();
     }
 
-    /** Whether a value seems to end with a comment, which some file formats take as part of it. */
+    /** Whether the value seems to end with a comment, which some file formats treat as part of the value. */
     static boolean hasComment(String text) {
         return COMMENT.matcher(text).find();
     }
 
-    /** Whether the system can have such a path. In the locale C, for example, it must be ASCII. */
+    /** Whether the text is a valid path on this system. In the C locale, for example, a path must be ASCII. */
     private static boolean isPath(String text) {
         if (TextFileDecoder.isQuoted(text) || hasComment(text)) {
             return false;

@@ -43,7 +43,7 @@ public record TlsProperties(
         return clientAuth.equals("need");
     }
 
-    /** Returns the three files; null if they are not set. */
+    /** Returns the certificate, key and CA files, or null unless all three are set. */
     @Nullable
     TlsFiles files() {
         return certificate.isEmpty() || privateKey.isEmpty() || caCertificate.isEmpty()

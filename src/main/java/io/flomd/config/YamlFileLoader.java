@@ -29,19 +29,20 @@ import org.yaml.snakeyaml.events.ScalarEvent;
 import org.yaml.snakeyaml.reader.ReaderException;
 
 /**
- * Reads application.yml, and keeps values below {@code flom} and passwords as they are written. YAML converts texts to
- * numbers: {@code 60.000} would become 60, {@code +10:00} 600, and a token of digits a different one.
+ * Reads application.yml, and preserves the original text of passwords and of the values under {@code flom}. YAML's
+ * implicit typing would otherwise turn {@code 60.000} into 60 and {@code +10:00} into 600, and could alter a token that
+ * consists of digits.
  */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class YamlFileLoader extends YamlPropertySourceLoader {
-    /** YAML reads {@code 1:30} as 90, and {@code 020560} as 8560. */
-    private static final Pattern OTHER_NUMBER = Pattern.compile(".*:.*|[-+]?0[0-9_]+");
+    /** Matches base-60 and octal numbers: YAML reads {@code 1:30} as 90, and {@code 020560} as 8560. */
+    private static final Pattern NON_DECIMAL_NUMBER = Pattern.compile(".*:.*|[-+]?0[0-9_]+");
 
-    /** Names that Spring gives to a document without keys and to the entries of a list. */
+    /** Matches the property names that Spring makes up if a document is a plain string or a list instead of a map. */
     private static final Pattern NO_KEY = Pattern.compile("document(\\[.*)?");
 
     private static final int NO_BREAK_SPACE = 0xA0;
-    private static final int NEAR = 100;
+    private static final int SEARCH_RADIUS = 100;
 
     @Override
     public List<PropertySource<?>> load(String name, Resource saved) throws IOException {
@@ -50,7 +51,7 @@ final class YamlFileLoader extends YamlPropertySourceLoader {
 
     @Override
     public List<PropertySource<?>> load(String name, Resource saved, @Nullable Charset encoding) throws IOException {
-        SavedFile file = SavedFile.read(saved, encoding, false);
+        SettingsFile file = SettingsFile.read(saved, encoding, false);
         try {
             List<PropertySource<?>> documents = super.load(name, file);
             Map<Location, String> texts = texts(file);
@@ -70,20 +71,20 @@ final class YamlFileLoader extends YamlPropertySourceLoader {
         }
     }
 
-    private static String mistake(SavedFile file, MarkedYAMLException e) {
+    private static String mistake(SettingsFile file, MarkedYAMLException e) {
         Mark mark = e.getProblemMark();
-        // A no-break space looks like a blank, and comes with text that is copied from a web page. YAML may report the
-        // error in the next line.
-        boolean hasHardBlank = Arrays.stream(mark.getBuffer())
-                .skip(Math.max(0, mark.getPointer() - NEAR))
-                .limit(2 * NEAR)
+        // Text copied from a web page often contains no-break spaces, which look like normal spaces. Search around the
+        // error's position, because YAML may report the error in the following line.
+        boolean hasNoBreakSpace = Arrays.stream(mark.getBuffer())
+                .skip(Math.max(0, mark.getPointer() - SEARCH_RADIUS))
+                .limit(2 * SEARCH_RADIUS)
                 .anyMatch(character -> character == NO_BREAK_SPACE);
         return EscapedText.of(file.getDescription() + " line " + (mark.getLine() + 1) + ", column "
                 + (mark.getColumn() + 1) + " is no YAML: " + e.getProblem()
-                + (hasHardBlank ? "; there is a no-break space: write an ordinary blank" : ""));
+                + (hasNoBreakSpace ? "; there is a no-break space: write an ordinary blank" : ""));
     }
 
-    private static Map<Location, String> texts(SavedFile file) {
+    private static Map<Location, String> texts(SettingsFile file) {
         Map<Location, String> texts = new HashMap<>();
         for (Event event : new Yaml().parse(new StringReader(file.text()))) {
             if (event instanceof ScalarEvent scalar) {
@@ -95,11 +96,11 @@ final class YamlFileLoader extends YamlPropertySourceLoader {
     }
 
     /**
-     * Restores the texts of a document. Rejects one without keys, such as {@code key=value} or {@code key:value}, which
-     * Spring would ignore.
+     * Restores the original text of a document's values. It rejects a document that has no keys, such as {@code
+     * key=value} or {@code key:value}, which Spring would silently ignore.
      */
     private static OriginTrackedMapPropertySource asWritten(
-            SavedFile file, OriginTrackedMapPropertySource document, Map<Location, String> texts) {
+            SettingsFile file, OriginTrackedMapPropertySource document, Map<Location, String> texts) {
         Map<String, Object> values = new LinkedHashMap<>(document.getSource());
         if (!values.isEmpty()
                 && values.keySet().stream().allMatch(key -> NO_KEY.matcher(key).matches())) {
@@ -113,7 +114,7 @@ final class YamlFileLoader extends YamlPropertySourceLoader {
         return new OriginTrackedMapPropertySource(document.getName(), values, document.isImmutable());
     }
 
-    /** Returns the original text, unless the key takes a number or boolean and YAML has read it correctly. */
+    /** Returns the original text, unless the setting is a number or a boolean that YAML has parsed correctly. */
     private static OriginTrackedValue asWritten(String key, OriginTrackedValue read, @Nullable String text) {
         ConfigurationPropertyName name = ConfigurationPropertyName.adapt(key, '.');
         boolean isOurs = FlomKey.ROOT.isAncestorOf(name) || Secrets.isSecret(key);
@@ -122,9 +123,9 @@ final class YamlFileLoader extends YamlPropertySourceLoader {
             return read;
         }
         boolean isWhole = value instanceof Integer || value instanceof Long;
-        boolean isMeant = value instanceof Boolean
-                || (isWhole && !OTHER_NUMBER.matcher(text).matches());
+        boolean isParsedCorrectly = value instanceof Boolean
+                || (isWhole && !NON_DECIMAL_NUMBER.matcher(text).matches());
         FlomKey known = FlomKey.find(name);
-        return isMeant && known != null && !known.isText() ? read : OriginTrackedValue.of(text, read.getOrigin());
+        return isParsedCorrectly && known != null && !known.isText() ? read : OriginTrackedValue.of(text, read.getOrigin());
     }
 }

@@ -227,7 +227,7 @@ class SavedFilesTest {
         try (ConfigurableApplicationContext context = start("a.yml", text, StandardCharsets.UTF_8)) {
             assertThatThrownBy(context.getBean(FlomProperties.Access.class)::read)
                     .hasMessageContaining("flom.access.rules[1] = deny resource=/a;/b: ")
-                    .satisfies(refusal -> assertThat(new StartFailures(context.getEnvironment()).analyze(refusal))
+                    .satisfies(refusal -> assertThat(new StartFailureAnalyzer(context.getEnvironment()).analyze(refusal))
                             .extracting(FailureAnalysis::getDescription, InstanceOfAssertFactories.STRING)
                             .contains("a.yml")
                             .contains("5:9"));

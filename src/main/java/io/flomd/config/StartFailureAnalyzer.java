@@ -28,12 +28,12 @@ import org.springframework.validation.FieldError;
 import reactor.netty.ChannelBindException;
 
 /**
- * Explains why the service does not start and which setting is wrong, in one line per invalid value.
+ * Replaces the stack trace of a failed startup with a short explanation, with one line for each invalid setting.
  *
- * @param environment null if there is no context yet
+ * @param environment the Spring environment, or null if the failure occurred before the context was created
  */
 @Order(Ordered.HIGHEST_PRECEDENCE)
-record StartFailures(@Nullable Environment environment) implements FailureAnalyzer {
+record StartFailureAnalyzer(@Nullable Environment environment) implements FailureAnalyzer {
     private static final int LAST_PORT = 65_535;
     private static final ConfigurationPropertyName RULES = ConfigurationPropertyName.of("flom.access.rules");
 
@@ -60,7 +60,7 @@ record StartFailures(@Nullable Environment environment) implements FailureAnalyz
         } else if (cause instanceof WebServerException refused && environment != null) {
             return ofHttp(refused, environment);
         }
-        // For wrong TLS settings, Spring would only print a stack trace.
+        // Spring has no failure analyzer for invalid server.ssl settings, so recognize them by their stack trace.
         boolean isOfTls = Arrays.stream(cause.getStackTrace())
                 .map(StackTraceElement::getClassName)
                 .anyMatch(name -> name.startsWith("org.springframework.boot.web.server.WebServerSslBundle")
@@ -91,7 +91,7 @@ record StartFailures(@Nullable Environment environment) implements FailureAnalyz
                 : "origin unknown";
     }
 
-    /** {@link ListenException} does the same for the lock listener. */
+    /** Explains why the HTTP port cannot be bound. {@link ListenException} does the same for the lock port. */
     private static String ofHttp(WebServerException refused, Environment environment) {
         int port = Stream.iterate((Throwable) refused, Objects::nonNull, Throwable::getCause)
                 .filter(ChannelBindException.class::isInstance)
@@ -131,7 +131,7 @@ record StartFailures(@Nullable Environment environment) implements FailureAnalyz
                 .filter(bound -> key.includes(bound.getName()))
                 .findFirst()
                 .orElse(null);
-        // Prefer the user's text, because a duration would be formatted differently.
+        // Show the value as the user wrote it, because a parsed duration would be formatted differently.
         Object value = property != null && key.name().equals(property.getName())
                 ? property.getValue()
                 : error.getRejectedValue();
@@ -142,11 +142,11 @@ record StartFailures(@Nullable Environment environment) implements FailureAnalyz
         String text = value instanceof Collection<?> values
                 ? values.stream().map(String::valueOf).collect(Collectors.joining(","))
                 : String.valueOf(value);
-        // The value may include quotes or a comment that the user did not mean as part of it.
-        String notMeant = TextFileDecoder.isQuoted(text)
+        // The user may have written quotes or a comment that the file format treats as part of the value.
+        String hint = TextFileDecoder.isQuoted(text)
                 ? ", without quotes around it"
                 : TextRule.hasComment(text) ? ", without a comment behind it" : "";
         return key.name() + " = " + EscapedText.of(Secrets.shown(key.name().toString(), text)) + ": not allowed ("
-                + origin(property) + "). Allowed: " + key.allowed() + notMeant;
+                + origin(property) + "). Allowed: " + key.allowed() + hint;
     }
 }

@@ -16,35 +16,36 @@ import org.springframework.core.io.Resource;
 import org.springframework.util.FileCopyUtils;
 import org.yaml.snakeyaml.reader.UnicodeReader;
 
-/** Settings file in UTF-8 without a byte order mark, however it was saved. */
-final class SavedFile extends ByteArrayResource {
+/** The contents of a settings file, converted from its original encoding to UTF-8 without a byte order mark. */
+final class SettingsFile extends ByteArrayResource {
     private final Resource saved;
 
-    private SavedFile(Resource saved, String text) {
+    private SettingsFile(Resource saved, String text) {
         super(text.getBytes(StandardCharsets.UTF_8));
         this.saved = saved;
     }
 
     /**
-     * Reads a file once, because a pipe cannot be read again.
+     * Reads the whole file into memory, because it may be a pipe that can be read only once.
      *
-     * @param encoding encoding that the user has named; null for UTF-8, or UTF-16 with a byte order mark
-     * @param mayBeLatin1 whether lines that are not UTF-8 are Latin-1, as after editing on several systems
-     * @throws StartException if it is not text, or a directory, which container engines create in place of a missing
-     *     file
+     * @param encoding the encoding that the user specified, or null to detect UTF-8 or UTF-16
+     * @param mayBeLatin1 whether to read lines that are not valid UTF-8 as Latin-1, because a file that was edited on
+     *     several systems can mix both
+     * @throws StartException if the file cannot be decoded or is a directory, which container engines create when a
+     *     file to be mounted is missing
      */
-    static SavedFile read(Resource saved, @Nullable Charset encoding, boolean mayBeLatin1) throws IOException {
+    static SettingsFile read(Resource saved, @Nullable Charset encoding, boolean mayBeLatin1) throws IOException {
         if (saved.isFile() && saved.getFile().isDirectory()) {
             throw new StartException(EscapedText.of(saved.getDescription() + " is a directory and no file"));
         }
         byte[] bytes = saved.getContentAsByteArray();
         ByteArrayInputStream in = new ByteArrayInputStream(bytes);
         try (Reader text = encoding == null ? new UnicodeReader(in) : new InputStreamReader(in, encoding)) {
-            return new SavedFile(saved, FileCopyUtils.copyToString(text));
+            return new SettingsFile(saved, FileCopyUtils.copyToString(text));
         } catch (CharacterCodingException e) {
             if (mayBeLatin1) {
                 Stream<String> lines = new String(bytes, StandardCharsets.ISO_8859_1).lines();
-                return new SavedFile(saved, lines.map(SavedFile::utf8IfValid).collect(Collectors.joining("\n")));
+                return new SettingsFile(saved, lines.map(SettingsFile::utf8IfValid).collect(Collectors.joining("\n")));
             }
             throw new StartException(EscapedText.of(saved.getDescription() + " is not UTF-8: save it as such"), e);
         }

@@ -19,13 +19,15 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.util.PlaceholderResolutionException;
 
 /**
- * Prevents a start with a setting that would silently have no effect, because its key is unknown or misplaced, or it
- * refers to nothing.
+ * Fails the startup if a setting would silently have no effect. This is the case if its key is unknown or misplaced, or
+ * if its value has a placeholder that cannot be resolved.
  */
-final class LostSettings implements ApplicationContextInitializer<ConfigurableApplicationContext> {
-    private static final String NAME_OF_SERVICE = "flomd.";
+final class IneffectiveSettingsCheck implements ApplicationContextInitializer<ConfigurableApplicationContext> {
+    private static final String MISTAKEN_PREFIX = "flomd.";
 
-    /** Variables that Kubernetes sets in every pod for a service with a name such as flom-server. */
+    /**
+     * Matches the variables that Kubernetes sets in every pod if there is a Service with a name such as flom-server.
+     */
     private static final Pattern SERVICE_LINK =
             Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT(_.+)?|PORT_[0-9]+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)");
 
@@ -37,7 +39,7 @@ final class LostSettings implements ApplicationContextInitializer<ConfigurableAp
         refuseUnknown(environment);
         for (FlomKey key : FlomKey.ALL) {
             for (ConfigurationProperty property : key.valuesIn(environment)) {
-                refuseUnset(environment, property);
+                refuseUnresolvedPlaceholder(environment, property);
             }
         }
         for (PropertySource<?> source : environment.getPropertySources()) {
@@ -50,8 +52,8 @@ final class LostSettings implements ApplicationContextInitializer<ConfigurableAp
     }
 
     /**
-     * Rejects unknown keys. Spring's own check ignores environment variables. This one checks those that begin with the
-     * name of a section ({@code FLOM_DAEMON_…}); others with {@code FLOM_} belong to the client or other programs.
+     * Rejects unknown keys. Unlike Spring's own check, this includes environment variables that start with a section
+     * name, such as {@code FLOM_DAEMON_}. Other {@code FLOM_} variables belong to the client or to other programs.
      */
     private static void refuseUnknown(ConfigurableEnvironment environment) {
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
@@ -72,13 +74,13 @@ final class LostSettings implements ApplicationContextInitializer<ConfigurableAp
                 .ifPresent(name -> {
                     ConfigurationProperty property = source.getConfigurationProperty(name);
                     Object value = property == null ? "" : property.getValue();
-                    throw refusal(name.toString(), value, name, StartFailures.origin(property));
+                    throw refusal(name.toString(), value, name, StartFailureAnalyzer.origin(property));
                 });
     }
 
     /**
-     * Whether this is a section without keys, such as {@code flom.daemon:} in YAML, which has no effect. One with a
-     * text lacks the blank that YAML requires, as in {@code port:1}.
+     * Whether the name is an empty section, such as a bare {@code daemon:} in YAML, which is harmless. If a section has
+     * a string value instead, the user has probably left out the space after a colon, as in {@code port:1}.
      */
     private static boolean isEmptySection(ConfigurationPropertySource source, ConfigurationPropertyName name) {
         ConfigurationProperty property = source.getConfigurationProperty(name);
@@ -110,11 +112,11 @@ final class LostSettings implements ApplicationContextInitializer<ConfigurableAp
                 .orElse(null);
     }
 
-    /** Whether this environment variable sets the key, or an entry of its list. */
+    /** Whether the environment variable sets this key or one of its list elements. */
     private static boolean isVariable(String name, FlomKey key) {
         String upper = name.toUpperCase(Locale.ROOT);
         String withoutDashes = key.name().toString().replace("-", "").replace('.', '_');
-        // Spring ignores an index with a trailing underscore if the name has an underscore for each dash.
+        // Spring accepts an underscore after a list index only in the spelling that omits the key's dashes.
         return upper.matches(upperCase(key.name()) + (key.isList() ? "(_[0-9]+)?" : ""))
                 || upper.matches(withoutDashes.toUpperCase(Locale.ROOT) + (key.isList() ? "(_[0-9]+_?)?" : ""));
     }
@@ -146,23 +148,24 @@ final class LostSettings implements ApplicationContextInitializer<ConfigurableAp
     }
 
     /**
-     * Rejects a reference without a value. Spring keeps its text, so <code>${NAME}</code> would be a token that is easy
-     * to guess, or the name in an access rule.
+     * Rejects a placeholder that cannot be resolved. Spring would keep the literal text, so <code>${NAME}</code> could
+     * become an easily guessed token, or a name in an access rule.
      */
-    private static void refuseUnset(ConfigurableEnvironment environment, ConfigurationProperty property) {
+    private static void refuseUnresolvedPlaceholder(ConfigurableEnvironment environment, ConfigurationProperty property) {
         try {
             environment.resolveRequiredPlaceholders(String.valueOf(property.getValue()));
         } catch (PlaceholderResolutionException unset) {
             String reference = EscapedText.of("${" + unset.getPlaceholder() + "}");
             throw new StartException(property.getName() + " refers to " + reference + ", which has no value ("
-                    + StartFailures.origin(property) + "). Set it, or write \\" + reference
+                    + StartFailureAnalyzer.origin(property) + "). Set it, or write \\" + reference
                     + " where this text itself is meant");
         }
     }
 
     /**
-     * Rejects keys that are never read: below {@code flomd}, beside an empty {@code flom:}, or spelt like environment
-     * variables in a file. Accepts them if the correct key refers to them.
+     * Rejects a key that Spring would never bind: one under {@code flomd} instead of {@code flom}, one that is not
+     * indented under {@code flom:}, or one that is spelled like an environment variable in a file. Such a key is
+     * allowed if the real setting refers to it with a placeholder.
      */
     private static void refuseMisplaced(
             ConfigurableEnvironment environment, OriginTrackedMapPropertySource file, String name) {
@@ -177,8 +180,8 @@ final class LostSettings implements ApplicationContextInitializer<ConfigurableAp
     }
 
     private static @Nullable FlomKey intended(OriginTrackedMapPropertySource file, String name) {
-        if (name.startsWith(NAME_OF_SERVICE)) {
-            return key(name.substring(NAME_OF_SERVICE.length()));
+        if (name.startsWith(MISTAKEN_PREFIX)) {
+            return key(name.substring(MISTAKEN_PREFIX.length()));
         }
         if (name.toUpperCase(Locale.ROOT).startsWith("FLOM_")) {
             return FlomKey.ALL.stream()
