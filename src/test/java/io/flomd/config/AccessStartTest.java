@@ -24,7 +24,7 @@ class AccessStartTest {
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
     @Test
-    void whatARuleRefusesIsLoggedAndCountedUnderItsName(CapturedOutput output) throws Exception {
+    void logsAndCountsDeniedRequestsByRuleIndex(CapturedOutput output) throws Exception {
         AccessControl access = control("--flom.access.rules[0]=allow resource=a*", "--flom.access.rules[1]=deny");
         assertThat(counted("flom.access.refused", "1")).isZero();
         assertThat(access.allows(lock("ab"))).isTrue();
@@ -40,7 +40,7 @@ class AccessStartTest {
     }
 
     @Test
-    void aDryRunRefusesNothingAndCountsWhatWouldBe(CapturedOutput output) throws Exception {
+    void dryRunCountsDenialsButAllowsRequests(CapturedOutput output) throws Exception {
         AccessControl access = control("--flom.access.rules[0]=deny resource=b", "--flom.access.dry-run=true");
         assertThat(access.allows(lock("b"))).isTrue();
         assertThat(access.allows(lock("a"))).isTrue();
@@ -50,7 +50,7 @@ class AccessStartTest {
     }
 
     @Test
-    void aDryRunAllowsNoFurtherClientToEndTheServer(CapturedOutput output) throws Exception {
+    void dryRunStillEnforcesShutdownFrom(CapturedOutput output) throws Exception {
         AccessControl access =
                 control("--flom.access.rules[0]=allow what=shutdown principal=ops", "--flom.access.dry-run=true");
         assertThat(access.allows(shutdown("192.0.2.7"))).isFalse();
@@ -60,13 +60,13 @@ class AccessStartTest {
     }
 
     @Test
-    void aNameOfACertificateMayEndTheServer() throws Exception {
+    void ruleCanAllowShutdownByCertificateName() throws Exception {
         AccessControl access = control("--flom.access.rules[0]=allow what=shutdown principal=OPS");
         assertThat(access.allows(shutdown("192.0.2.7"))).isTrue();
     }
 
     @Test
-    void aBadRuleStopsTheStartAndIsNamedByItsIndex(CapturedOutput output) {
+    void invalidRuleFailsStartupAndReportsItsIndex(CapturedOutput output) {
         assertThatThrownBy(() -> StartTest.start(
                         "--flom.access.rules[0]=deny what=shutdown", "--flom.access.rules[1]=allow from=host\u001b[2J"))
                 .isNotNull();
@@ -78,7 +78,7 @@ class AccessStartTest {
     }
 
     @Test
-    void rulesThatMatchNoClientAreNamed(CapturedOutput output) {
+    void warnsAboutPrincipalRulesWhenClientsHaveNoCertificates(CapturedOutput output) {
         try (ConfigurableApplicationContext context = StartTest.start(
                 "--spring.main.web-application-type=none",
                 "--flom.discovery.enabled=false",

@@ -102,7 +102,7 @@ class BadConfigurationTest {
                     flom.discovery.max-replies-per-second | 0         | 1 to 1000000
                     flom.discovery.max-replies-per-source-per-second | 1000001 | 1 to 1000000
                     """)
-    void aBadValueIsNamedWithWhatIsAllowed(String key, String value, String allowed, CapturedOutput output) {
+    void reportsInvalidValueWithTheAllowedValues(String key, String value, String allowed, CapturedOutput output) {
         assertThatThrownBy(() -> Bound.run("--" + key + "=" + value)).isNotNull();
         assertThat(output.getOut().lines())
                 .anyMatch(line -> line.startsWith(key + " = " + value + ": not allowed (\"" + key + "\"")
@@ -114,7 +114,7 @@ class BadConfigurationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"flom.daemon.unicast-address", "flom.server.max-message-bytes", "flom.daemon.nothing"})
-    void aBadValueNeitherMovesTheCursorNorMakesALine(String key, CapturedOutput output) {
+    void escapesControlCharactersInInvalidValue(String key, CapturedOutput output) {
         assertThatThrownBy(() -> Bound.run("--" + key + "=a\u001b[2J\u202e\nsecond line"))
                 .isNotNull();
         assertThat(output.getOut())
@@ -122,16 +122,16 @@ class BadConfigurationTest {
                 .doesNotContain("\u001b", "\u202e", "\nsecond line");
     }
 
-    /** As in the locale C a path with letters beyond ASCII: the system can have no such file. */
+    /** A NUL character is invalid in any path. A non-ASCII path in the C locale fails in the same way. */
     @ParameterizedTest
     @ValueSource(strings = {"flom.daemon.socket-name", "flom.tls.certificate"})
-    void aPathThatNoFileCanHaveIsNamed(String key, CapturedOutput output) {
+    void rejectsPathThatTheFileSystemCannotRepresent(String key, CapturedOutput output) {
         assertThatThrownBy(() -> Bound.run("--" + key + "=/tmp/a\0b")).isNotNull();
         assertThat(output).contains(key + " = /tmp/a\\u0000b: not allowed (");
     }
 
     @Test
-    void aKeyOfFlomConfNeitherMovesTheCursorNorMakesALine(@TempDir Path folder, CapturedOutput output)
+    void escapesControlCharactersInUnknownFlomConfKey(@TempDir Path folder, CapturedOutput output)
             throws IOException {
         Path file = Files.writeString(folder.resolve("flom.conf"), "[Daemon]\nNo\u001b[2J\u202eKey=1\n");
         Bound.run("--flom.config-file=" + file).close();
@@ -139,7 +139,7 @@ class BadConfigurationTest {
     }
 
     @Test
-    void aBadLineOfFlomConfNeitherMovesTheCursorNorMakesALine(@TempDir Path folder, CapturedOutput output)
+    void escapesControlCharactersInInvalidFlomConfLine(@TempDir Path folder, CapturedOutput output)
             throws IOException {
         Path file = Files.writeString(folder.resolve("flom.conf"), "[Daemon]\nno\u001b[2J\u202ekey\n");
         assertThatThrownBy(() -> Bound.run("--flom.config-file=" + file)).isNotNull();
@@ -147,7 +147,7 @@ class BadConfigurationTest {
     }
 
     @Test
-    void aDurationThatIsANumberOfAFileIsRefused(@TempDir Path folder, CapturedOutput output) throws IOException {
+    void rejectsDurationWithoutUnitInYaml(@TempDir Path folder, CapturedOutput output) throws IOException {
         Path file = Files.writeString(folder.resolve("numbers.yml"), "flom: {server: {first-message-timeout: 5000}}\n");
         assertThatThrownBy(() -> Bound.run("--spring.config.additional-location=" + file))
                 .isNotNull();
@@ -158,7 +158,7 @@ class BadConfigurationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"5000ms", "5s", "PT5S", "5000000us"})
-    void aDurationWithAUnitIsTaken(String value) {
+    void acceptsDurationWithUnit(String value) {
         try (ConfigurableApplicationContext context = Bound.run("--flom.server.first-message-timeout=" + value)) {
             assertThat(context.getBean(ServerProperties.class).firstMessageTimeout())
                     .isEqualTo(Duration.ofSeconds(5));
@@ -166,7 +166,7 @@ class BadConfigurationTest {
     }
 
     @Test
-    void aBadVariableIsNamedWithItsOrigin(CapturedOutput output) {
+    void reportsWhichEnvironmentVariableIsInvalid(CapturedOutput output) {
         assertThatThrownBy(() -> Bound.run(Map.of("FLOM_DAEMON_UNICASTPORT", "70000")))
                 .isNotNull();
         assertThat(output)
@@ -175,7 +175,7 @@ class BadConfigurationTest {
     }
 
     @Test
-    void allBadValuesOfASectionAreNamed(CapturedOutput output) {
+    void reportsAllInvalidValuesInASection(CapturedOutput output) {
         assertThatThrownBy(() -> Bound.run("--flom.daemon.unicast-port=-1", "--flom.daemon.multicast-port=-2"))
                 .isNotNull();
         assertThat(output)
@@ -192,7 +192,7 @@ class BadConfigurationTest {
                 "flom.deamon.unicast-port",
                 "flom.lifespan"
             })
-    void anUnknownKeyStopsTheStart(String key, CapturedOutput output) {
+    void unknownKeyFailsStartup(String key, CapturedOutput output) {
         assertThatThrownBy(() -> Bound.run("--" + key + "=29000")).isNotNull();
         assertThat(output.getOut().lines())
                 .anyMatch(line -> line.startsWith(key + " = 29000: there is no such key (")
@@ -202,7 +202,7 @@ class BadConfigurationTest {
     }
 
     @Test
-    void theMessageOfAnUnknownKeyListsItsSection(CapturedOutput output) {
+    void listsTheSectionsKeysWhenAKeyIsUnknown(CapturedOutput output) {
         assertThatThrownBy(() -> Bound.run("--flom.daemon.unicast-prot=1")).isNotNull();
         assertThat(output)
                 .contains("Allowed are flom.daemon.unicast-address, flom.daemon.unicast-port, flom.daemon.multicast-");
@@ -218,7 +218,7 @@ class BadConfigurationTest {
                 "flom.cluster.secrte",
                 "flom.operator-tokens"
             })
-    void anUnknownKeyDoesNotTellASecret(String key, CapturedOutput output) {
+    void hidesValueOfMisspelledSecretKey(String key, CapturedOutput output) {
         assertThatThrownBy(() -> Bound.run("--" + key + "=hard-to-guess-0815")).isNotNull();
         assertThat(output)
                 .contains(key + " = (not shown): there is no such key (")
@@ -234,7 +234,7 @@ class BadConfigurationTest {
                 "flom_network_mtu",
                 "FLOM_HTTP_ALLOWED_HOSTS_0_"
             })
-    void anUnknownVariableOfASectionStopsTheStart(String variable, CapturedOutput output) {
+    void unknownVariableWithSectionPrefixFailsStartup(String variable, CapturedOutput output) {
         assertThatThrownBy(() -> Bound.run(Map.of(variable, "29000"))).isNotNull();
         assertThat(output).contains(variable + " = 29000: there is no such key (environment). Allowed are flom.");
     }
@@ -247,7 +247,7 @@ class BadConfigurationTest {
                 "FLOM_HTTP_ALLOWEDHOSTS_0",
                 "FLOM_HTTP_ALLOWEDHOSTS_0_"
             })
-    void aVariableOfAListSetsIt(String variable) {
+    void environmentVariableCanSetAList(String variable) {
         try (ConfigurableApplicationContext context = Bound.run(Map.of(variable, "locks"))) {
             assertThat(context.getBean(FlomProperties.Http.class).allowedHosts())
                     .containsExactly("locks");
@@ -255,7 +255,7 @@ class BadConfigurationTest {
     }
 
     @Test
-    void variablesOfTheClientAndOfKubernetesDoNotStopTheStart() {
+    void ignoresVariablesMeantForTheClientOrSetByKubernetes() {
         Map<String, Object> variables = Map.of(
                 "FLOM_TRACE_MASK", "0x8",
                 "FLOM_JAVA", "/usr/bin/java",

@@ -10,7 +10,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
-/** A start of the application that binds and checks the configuration, and does nothing else. */
+/** A minimal application that only binds and validates the settings, without starting a server. */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties({
     FlomProperties.Daemon.class,
@@ -28,12 +28,12 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 })
 @Import(SettingsValidator.class)
 class Bound {
-    /** A start with these arguments and no environment. */
+    /** Starts the application with these arguments and no environment variables. */
     static ConfigurableApplicationContext run(String... arguments) {
         return run(Map.of(), arguments);
     }
 
-    /** A start with these environment variables instead of those of the machine. */
+    /** Starts the application with these environment variables instead of the real ones. */
     static ConfigurableApplicationContext run(Map<String, Object> variables, String... arguments) {
         SpringApplication application = new SpringApplication(Bound.class);
         application.setWebApplicationType(WebApplicationType.NONE);

@@ -18,7 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Real servers with faults from {@link PlantedFaults}: they end with a reason, or continue if the fault is harmless.
+ * Injects {@link PlantedFaults} into real server processes. A fatal fault must stop the server, and a harmless one must
+ * not.
  */
 @Tag("slow")
 class BrokenServerIT {
@@ -35,11 +36,11 @@ class BrokenServerIT {
         "CONVERSATION, StackOverflowError",
         "DEADLINE, IllegalStateException: planted in a deadline"
     })
-    void aBrokenServerIsGoneWithinFiveSecondsAndSaysWhy(PlantedFaults.Fault fault, String reason) throws Exception {
+    void exitsWithinFiveSecondsAndLogsTheCauseOfAFatalError(PlantedFaults.Fault fault, String reason) throws Exception {
         Process server = start(fault);
         try (TestClient client = new TestClient(address(server))) {
             client.send(TestClient.lockMessage(PlantedFaults.TRIGGER, 5, true));
-            // Its resource is unused then, which is what deadlines are about.
+            // Disconnecting leaves the resource unused, which schedules its removal and so triggers the DEADLINE fault.
             client.tryHalfClose();
             assertThat(server.waitFor(EXIT_LIMIT_SECONDS, TimeUnit.SECONDS))
                     .as("the process has ended; its log:\n%s", log())
@@ -54,7 +55,7 @@ class BrokenServerIT {
     }
 
     @Test
-    void aFailingMeterCostsThatMeterOnly() throws Exception {
+    void keepsServingLocksWhenAMeterFails() throws Exception {
         Process server = start(PlantedFaults.Fault.METER);
         try (TestClient client = new TestClient(address(server));
                 TestClient other = new TestClient(address(server))) {

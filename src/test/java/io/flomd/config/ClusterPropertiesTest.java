@@ -14,14 +14,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** What a node of a cluster needs, and when it needs no secret. */
+/** Tests the validation of a node's settings, including when a shared secret is required. */
 @ExtendWith(OutputCaptureExtension.class)
 class ClusterPropertiesTest {
     private static ClusterProperties withoutSecret(String host, String listenAddress) {
         return node(host, listenAddress, "");
     }
 
-    /** The one node of a cluster without a secret. */
+    /** Returns the settings of a single-node cluster without a secret. */
     static ClusterProperties node(String host, String listenAddress, String bundle) {
         return node(List.of("n1=" + host), listenAddress, bundle);
     }
@@ -45,9 +45,9 @@ class ClusterPropertiesTest {
                 1 << 24);
     }
 
-    /** A cluster has an even number of nodes while it grows or shrinks. */
+    /** Even numbers must be accepted, because they occur while a cluster grows or shrinks. */
     @Test
-    void aListMayHaveAnyNumberOfMembersUpToSeven() {
+    void acceptsOneToSevenMembers() {
         for (int count = 1; count <= 7; count++) {
             assertThatCode(onLoopback(count)::check).doesNotThrowAnyException();
         }
@@ -64,7 +64,7 @@ class ClusterPropertiesTest {
     }
 
     @Test
-    void aHostHasTheLengthOfOneInDnsAtMost() {
+    void limitsHostNamesTo253Characters() {
         assertThat(TextRule.HOST.accepts("a".repeat(253))).isTrue();
         assertThat(TextRule.HOST.accepts("a".repeat(254))).isFalse();
         assertThat(TextRule.HOST.accepts("fe80::1%" + "a".repeat(245))).isTrue();
@@ -72,7 +72,7 @@ class ClusterPropertiesTest {
     }
 
     @Test
-    void aMemberHasAPortThatThereIs() {
+    void rejectsMemberPortAbove65535() {
         assertThat(TextRule.MEMBER.accepts("n1=locks:65535")).isTrue();
         assertThat(TextRule.MEMBER.accepts("n1=locks:65536")).isFalse();
         assertThat(TextRule.MEMBER.accepts("n1=[::1]:65536")).isFalse();
@@ -80,7 +80,7 @@ class ClusterPropertiesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "127.1.2.3:28017", "localhost", "[::1]", "[::1]:28017"})
-    void nodesOfOneHostNeedNone(String host) {
+    void requiresNoSecretWhenAllMembersUseLoopback(String host) {
         assertThatCode(() -> withoutSecret(host, "").check()).doesNotThrowAnyException();
         assertThatCode(() -> withoutSecret(host, "127.0.0.1").check()).doesNotThrowAnyException();
     }
@@ -88,23 +88,23 @@ class ClusterPropertiesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"127.something.example", "127.0.0.1.example:28017", "localhost.example", "10.0.0.1", "[::2]"})
-    void nodesOfOtherHostsNeedOneWhateverTheirNamesLookLike(String host) {
+    void requiresSecretForRemoteMembersEvenIfTheirNamesResembleLoopback(String host) {
         assertThatThrownBy(() -> withoutSecret(host, "").check())
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("flom.cluster.secret is empty");
     }
 
     @Test
-    void aPortThatOthersReachNeedsOneWhereverTheMembersAre() {
+    void requiresSecretWhenListeningBeyondLoopback() {
         assertThatThrownBy(() -> withoutSecret("127.0.0.1", "0.0.0.0").check())
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("flom.cluster.listen-address = 0.0.0.0");
     }
 
-    /** As when a template had no members to put in: a server of its own would grant what the cluster has granted. */
+    /** A templating error can leave the list empty. The node must not then grant locks independently of its cluster. */
     @ParameterizedTest
     @ValueSource(strings = {"node=n1", "data-directory=/data", "secret=hard-to-guess-0815", "bundle=nodes"})
-    void aNodeWithoutMembersDoesNotStart(String setting, CapturedOutput output) {
+    void nodeSettingWithoutMembersFailsStartup(String setting, CapturedOutput output) {
         assertThatThrownBy(() -> StartTest.start(
                         "--spring.main.web-application-type=none",
                         "--flom.discovery.enabled=false",
@@ -117,7 +117,7 @@ class ClusterPropertiesTest {
     }
 
     @Test
-    void whatANodeWithoutMembersHasIsNamed() {
+    void listsTheNodeSettingsThatAreSetWithoutMembers() {
         assertThatThrownBy(() ->
                         withoutMembers("n1", "/data", "hard-to-guess-0815").check())
                 .isInstanceOf(StartException.class)
@@ -125,7 +125,7 @@ class ClusterPropertiesTest {
     }
 
     @Test
-    void portsAndTimesAloneMakeNoNode() {
+    void allowsClusterPortsAndTimeoutsOnAStandaloneServer() {
         ClusterProperties alone = withoutMembers("", "", "");
         assertThatCode(alone::check).doesNotThrowAnyException();
         assertThat(alone.isOn()).isFalse();
@@ -151,7 +151,7 @@ class ClusterPropertiesTest {
     }
 
     @Test
-    void aSmallHeapHasSnapshotsSooner() {
+    void capsSnapshotThresholdWhenHeapIsSmall() {
         assertThat(ClusterNode.snapshotBytes(16 << 20, 1L << 30)).isEqualTo(16 << 20);
         assertThat(ClusterNode.snapshotBytes(16 << 20, 128L << 20)).isEqualTo(8 << 20);
     }

@@ -57,7 +57,7 @@ class ClusterTlsTest {
     }
 
     @Test
-    void itsBundleIsUsedAndFollowed(CapturedOutput output) {
+    void reloadsUpdatedBundleAndKeepsTheOldOneIfTheUpdateIsInvalid(CapturedOutput output) {
         bundles.registerBundle("nodes", ServerTlsTest.bundle(authority.files("n1")));
         start();
         assertThat(shown()).isEqualTo("CN=n1");
@@ -76,7 +76,7 @@ class ClusterTlsTest {
     }
 
     @Test
-    void tellsThatItExpires(CapturedOutput output) {
+    void warnsWhenCertificateExpiresSoon(CapturedOutput output) {
         bundles.registerBundle("nodes", ServerTlsTest.bundle(authority.files("n1")));
         start();
         await().atMost(Duration.ofMinutes(2))
@@ -84,7 +84,7 @@ class ClusterTlsTest {
     }
 
     @Test
-    void saysWhatBundleCannotBeUsed() {
+    void reportsMissingOrUnusableBundle() {
         assertThatThrownBy(this::start)
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("flom.cluster.bundle = nodes: there is no such bundle");

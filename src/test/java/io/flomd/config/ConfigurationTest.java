@@ -24,7 +24,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 class ConfigurationTest {
     @Test
-    void theBuiltInDefaultsFollowTheHeap() {
+    void memoryLimitsDefaultToAuto() {
         try (ConfigurableApplicationContext context = Bound.run("--spring.config.location=optional:file:./none/")) {
             LockingProperties locking = context.getBean(LockingProperties.class);
             assertThat(List.of(
@@ -41,7 +41,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void thereIsAnEventLoopForEachTwoProcessorsUnlessTheConfigurationSaysHowMany() {
+    void defaultsToOneEventLoopPerTwoProcessors() {
         try (ConfigurableApplicationContext context = Bound.run()) {
             ServerProperties server = context.getBean(ServerProperties.class);
             assertThat(IntStream.of(1, 2, 3, 4, 64).map(server::eventLoops)).containsExactly(1, 1, 1, 2, 32);
@@ -52,7 +52,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void eachSpellingOfAVariableIsUnderstood() {
+    void acceptsEverySpellingOfAnEnvironmentVariable() {
         Map<String, Object> variables = Map.of(
                 "FLOM_DAEMON_UNICASTPORT", "29000",
                 "FLOM_DAEMON_MULTICAST_PORT", "29001",
@@ -70,7 +70,7 @@ class ConfigurationTest {
         }
     }
 
-    /** The values of a line are those of one start. */
+    /** Each string holds the settings for one startup. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -88,7 +88,7 @@ class ConfigurationTest {
                         + " access.dry-run=true",
                 "daemon.unicastPort=1 locking.max-resources=AUTO"
             })
-    void whatIsAllowedStarts(String settings) {
+    void acceptsValuesAtTheBoundsOfTheirRanges(String settings) {
         String[] arguments = Stream.of(settings.split(" "))
                 .map(setting -> "--flom." + setting)
                 .toArray(String[]::new);
@@ -98,14 +98,14 @@ class ConfigurationTest {
     }
 
     @Test
-    void aRuleMayNameSeveralActions() {
+    void acceptsRuleWithSeveralActions() {
         try (ConfigurableApplicationContext context = Bound.run("--flom.access.rules[0]=deny what=shutdown|discover")) {
             assertThat(context.isActive()).isTrue();
         }
     }
 
     @Test
-    void theShutdownMessageIsHonouredFromTheListedNetworksOnly() {
+    void allowsShutdownOnlyFromTheListedNetworks() {
         try (ConfigurableApplicationContext context =
                 Bound.run("--flom.server.shutdown-from=127.0.0.0/8,::1,10.1.0.0/16,fd00::/8")) {
             AccessControl access = new ListenerConfiguration()

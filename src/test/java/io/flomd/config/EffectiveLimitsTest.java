@@ -34,14 +34,14 @@ class EffectiveLimitsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {64, 85, 128, 256, 341, 512, 1_024, 4_096, 31_000, 33_000, 64_000, 1_000_000})
-    void everythingTogetherFits(long lastingMegabytes) {
+    void automaticLimitsTogetherFitIntoTheHeap(long lastingMegabytes) {
         EffectiveLimits limits = of(lastingMegabytes);
         assertThat(limits.neededBytes()).isLessThanOrEqualTo(lastingMegabytes * MEGABYTE * 85 / 100);
         assertThat(limits.fit()).isTrue();
     }
 
     @Test
-    void moreHeapNeverMeansLess() {
+    void limitsNeverShrinkAsTheHeapGrows() {
         EffectiveLimits before = of(8);
         for (long megabytes = 9; megabytes < 100_000; megabytes += 1 + megabytes / 50) {
             EffectiveLimits now = of(megabytes);
@@ -56,7 +56,7 @@ class EffectiveLimitsTest {
     }
 
     @Test
-    void someThingsHaveABoundThatNoHeapLifts() {
+    void capsAutomaticLimitsOnAHugeHeap() {
         EffectiveLimits limits = of(500_000);
         assertThat(limits.lockLimits().get(TableLimit.WAITERS_PER_RESOURCE)).isEqualTo(200_000);
         assertThat(limits.lockLimits().get(TableLimit.LOCKS_PER_SESSION)).isEqualTo(10_000);
@@ -66,7 +66,7 @@ class EffectiveLimitsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 8, 32, 33})
-    void theSmallestHeapHasLimitsToWorkWith(long megabytes) {
+    void tinyHeapStillGetsUsableLimits(long megabytes) {
         EffectiveLimits limits = of(megabytes);
         assertThat(limits.lockLimits().get(TableLimit.TABLE_BYTES)).isGreaterThanOrEqualTo(MEGABYTE);
         assertThat(limits.lockLimits().get(TableLimit.LOCKS_PER_SESSION)).isGreaterThan(50);
@@ -74,7 +74,7 @@ class EffectiveLimitsTest {
     }
 
     @Test
-    void aNumberIsTakenAsItIs() {
+    void usesConfiguredLimitsUnchanged() {
         EffectiveLimits limits = of(
                 128,
                 "--flom.locking.max-resources=7",
@@ -95,18 +95,18 @@ class EffectiveLimitsTest {
     }
 
     @Test
-    void numbersThatTheHeapDoesNotHoldAreSeen() {
+    void detectsConfiguredLimitsThatExceedTheHeap() {
         assertThat(of(85, "--flom.locking.max-table-bytes=90000000").fit()).isFalse();
         assertThat(of(85, "--flom.server.max-connections=10000").fit()).isFalse();
         assertThat(of(85, "--flom.server.max-pending-answer-bytes-total=1099511627776")
                         .fit())
                 .isFalse();
-        // A number of resources alone takes nothing: the bytes are limited.
+        // A high max-resources needs no extra memory, because max-table-bytes still limits the table.
         assertThat(of(85, "--flom.locking.max-resources=2147483647").fit()).isTrue();
     }
 
     @Test
-    void thereAreNotMoreConnectionsThanDescriptors() {
+    void limitsConnectionsToAvailableFileDescriptors() {
         Heap heap = new Heap(1_000 * MEGABYTE, 1_000 * MEGABYTE, "old");
         EffectiveLimits few = EffectiveLimits.of(heap, 600, LOCKING, SERVER, 1);
         assertThat(few.maxConnections()).isEqualTo(600);
@@ -125,7 +125,7 @@ class EffectiveLimitsTest {
     }
 
     @Test
-    void thisProcessHasAHeap() {
+    void readsHeapSizeOfTheCurrentProcess() {
         Heap heap = Heap.ofThisProcess();
         assertThat(heap.lastingBytes()).isPositive().isLessThanOrEqualTo(heap.maxBytes());
         assertThat(heap.maxBytes()).isEqualTo(Runtime.getRuntime().maxMemory());
@@ -133,21 +133,21 @@ class EffectiveLimitsTest {
 
     @ParameterizedTest
     @CsvSource({
-        // As many as are allowed to HTTP, the rest for those who lock.
+        // With plenty of descriptors, HTTP gets its configured maximum and lock clients get the rest.
         "1048576, 1047260, 256, 1000",
         "11340, 10024, 256, 1000",
-        // Few: a fifth for HTTP and a tenth for those who wait there, and never less than probes take.
+        // With few descriptors, HTTP gets 20% and long polls get 10%, but each gets at least 8.
         "960, 630, 180, 90",
         "160, 70, 20, 10",
         "90, 14, 8, 8"
     })
-    void descriptorsAreForThoseWhoLockFirst(long left, long forLocks, int forHttp, int forPolls) {
+    void givesLockClientsMostFileDescriptors(long left, long forLocks, int forHttp, int forPolls) {
         assertThat(FileDescriptorBudget.share(left, HTTP, LEASES))
                 .isEqualTo(new FileDescriptorBudget(forLocks, forHttp, forPolls));
     }
 
     @Test
-    void thisProcessHasDescriptors() {
+    void readsFileDescriptorLimitOfTheCurrentProcess() {
         assertThat(FileDescriptorBudget.ofThisProcess(HTTP, LEASES).forLocks()).isPositive();
     }
 

@@ -17,7 +17,10 @@ import org.springframework.web.reactive.function.server.ServerResponse;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** HTTP requests that never end: {@code /endless} always has more to say, {@code /actuator/endless} never begins. */
+/**
+ * Adds HTTP routes that never complete: {@code /endless} streams data forever, and {@code /actuator/endless} never
+ * responds.
+ */
 @Configuration(proxyBeanMethods = false)
 class EndlessHttp {
     private static final byte[] LINE = "and another line\n".repeat(100).getBytes(StandardCharsets.US_ASCII);
@@ -39,12 +42,12 @@ class EndlessHttp {
         return new Silence(asked);
     }
 
-    /** How many have asked. */
+    /** Returns the number of requests that these routes have received. */
     int asked() {
         return asked.get();
     }
 
-    /** Takes a request and never answers. */
+    /** An actuator endpoint that accepts a request and never responds. */
     @Endpoint(id = "endless")
     static final class Silence {
         private final AtomicInteger asked;

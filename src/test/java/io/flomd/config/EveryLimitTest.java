@@ -14,16 +14,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** No limit is lost on its way from the configuration into the table, the log of a cluster and a snapshot. */
+/** Checks that every table limit is carried from its setting into the lock table, the Raft log and snapshots. */
 class EveryLimitTest {
     private static final long NUMBER = 1 << 10;
     private static final String TABLE = "--flom.locking.max-table-bytes=";
 
     @ParameterizedTest
     @EnumSource
-    void itsKeyChangesItAndNoOther(TableLimit limit) {
+    void settingChangesOnlyItsOwnLimit(TableLimit limit) {
         long number = limit == TableLimit.PATH_LEVELS ? limit.max() : NUMBER;
-        // Others follow the bytes of the table, so these are set in both.
+        // Other limits are derived from the table size, so both sides of the comparison use the same size.
         String bytes = TABLE + (limit == TableLimit.TABLE_BYTES ? number : 1 << 30);
         String argument = "--flom.locking." + limit.key() + "=" + number;
         assertThat(argument.equals(bytes) ? limits(argument) : limits(bytes, argument))
@@ -32,7 +32,7 @@ class EveryLimitTest {
 
     @ParameterizedTest
     @EnumSource
-    void itIsInCommandsAndSnapshots(TableLimit limit) {
+    void limitSurvivesCommandEncodingAndSnapshots(TableLimit limit) {
         LockLimits limits = LockLimits.INITIAL.with(limit, 17);
         LockCommand command = new LockCommand.Configure(1, 2, limits, TableZone.UTC);
         assertThat(CommandCodec.read(CommandCodec.write(command))).isEqualTo(command);

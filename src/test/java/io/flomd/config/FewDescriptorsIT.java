@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process that may open few files, and more clients than that. */
+/** Connects more clients to a server than it has file descriptors. */
 @Tag("slow")
 class FewDescriptorsIT {
     private static final int DESCRIPTORS = 512;
@@ -26,7 +26,7 @@ class FewDescriptorsIT {
     private Path folder;
 
     @Test
-    void thoseWhoAreLetInKeepTheirLocksTheOthersAreTurnedAwayAndHttpAnswers() throws Exception {
+    void rejectsExcessClientsButKeepsLocksAndHttpWorking() throws Exception {
         Path log = folder.resolve("log");
         Process process = start(log);
         List<TestClient> served = new ArrayList<>();
@@ -65,7 +65,7 @@ class FewDescriptorsIT {
         return service.command(words).redirectOutput(log.toFile()).start();
     }
 
-    /** Whether the client gets the lock; who is turned away sees the end of the connection. */
+    /** Whether the client gets the lock. The server closes the connection of a client that it rejects. */
     private static boolean isGranted(TestClient client, String name) {
         try {
             return client.lock(name).contains("rc=\"0\"");

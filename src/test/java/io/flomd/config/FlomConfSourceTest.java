@@ -21,7 +21,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 @ExtendWith(OutputCaptureExtension.class)
 class FlomConfSourceTest {
-    /** Every section and key that the original knows, none of them with its default. */
+    /** A file with every section of FLoM's format, and with non-default values. */
     private static final String ALL_SECTIONS = """
             # An existing file.
             [Trace]
@@ -86,7 +86,7 @@ class FlomConfSourceTest {
     Path directory;
 
     @Test
-    void aFileWithAllSectionsGivesTheSameAsTheEquivalentYml(CapturedOutput output) throws IOException {
+    void flomConfAndEquivalentYamlGiveTheSameSettings(CapturedOutput output) throws IOException {
         List<String> fromConf = effective("--flom.config-file=" + file("flom.conf", ALL_SECTIONS));
         List<String> fromYml = effective(location(SAME_AS_YML));
         assertThat(fromConf)
@@ -117,7 +117,7 @@ class FlomConfSourceTest {
     }
 
     @Test
-    void allThreeFilesOfTlsBeginItAndFewerAreRefused(CapturedOutput output) throws IOException {
+    void enablesTlsWithAllThreeFilesAndRejectsFewer(CapturedOutput output) throws IOException {
         String files = "[TLS]\nTlsCertificate=/c\nTlsPrivateKey=/k\nTlsCheckPeerId=yes\n";
         assertThat(effective("--flom.config-file=" + file("flom.conf", files + "TlsCaCertificate=/a\n")))
                 .endsWith(
@@ -135,7 +135,7 @@ class FlomConfSourceTest {
 
     @ParameterizedTest
     @CsvSource({"TLS, TlsCertificat", "Tls, TlsCertificate"})
-    void aMisspeltKeyDoesNotLeaveTlsOff(String section, String key, CapturedOutput output) throws IOException {
+    void misspelledTlsKeyFailsStartupInsteadOfDisablingTls(String section, String key, CapturedOutput output) throws IOException {
         String conf = file("flom.conf", "[" + section + "]\n" + key + "=/c\n");
         assertThatThrownBy(() -> effective("--flom.config-file=" + conf)).isNotNull();
         assertThat(output)
@@ -144,7 +144,7 @@ class FlomConfSourceTest {
     }
 
     @Test
-    void theLinesAreTheBoundValues() throws IOException {
+    void bindsFlomConfValuesToThePropertiesRecords() throws IOException {
         try (ConfigurableApplicationContext context =
                 Bound.run("--flom.config-file=" + file("flom.conf", ALL_SECTIONS))) {
             assertThat(context.getBean(FlomProperties.Daemon.class))
@@ -156,7 +156,7 @@ class FlomConfSourceTest {
     }
 
     @Test
-    void missingSectionsAndEmptyValuesLeaveTheDefaults() throws IOException {
+    void missingSectionsAndEmptyValuesKeepTheDefaults() throws IOException {
         String conf = file("flom.conf", "[Network]\nTcpKeepaliveTime=33\nNetworkInterface=\n");
         try (ConfigurableApplicationContext context = Bound.run("--flom.config-file=" + conf)) {
             assertThat(context.getBean(FlomProperties.Network.class))
@@ -175,13 +175,13 @@ class FlomConfSourceTest {
         "DiscoveryTimeout, 0, 0",
         "DiscoveryTimeout, -20, 20",
     })
-    void numbersAreReadAsByTheOriginal(String key, String written, String effective) throws IOException {
+    void parsesNegativeNumbersAndZeroAsFlomDoes(String key, String written, String effective) throws IOException {
         String conf = file("flom.conf", "[Network]\n" + key + "=" + written + "\n");
         assertThat(effective("--flom.config-file=" + conf)).contains("[Network]/" + key + "=" + effective);
     }
 
     @Test
-    void theOrderIsDefaultsFlomConfYmlEnvironmentArguments() throws IOException {
+    void precedenceRisesFromDefaultsToFlomConfYamlEnvironmentAndArguments() throws IOException {
         String conf = file("flom.conf", """
                 [Network]
                 TcpKeepaliveTime=101
@@ -207,7 +207,7 @@ class FlomConfSourceTest {
     }
 
     @Test
-    void aValueThatIsWrittenOutBeatsFlomConfEvenIfItIsTheDefault() throws IOException {
+    void explicitYamlValueOverridesFlomConfEvenIfItEqualsTheDefault() throws IOException {
         String conf = file("flom.conf", "[Daemon]\nUnicastPort=29000\n");
         String yml = location("flom:\n  daemon:\n    unicast-port: 28015\n");
         try (ConfigurableApplicationContext context = Bound.run(yml, "--flom.config-file=" + conf)) {
@@ -217,7 +217,7 @@ class FlomConfSourceTest {
     }
 
     @Test
-    void inACopyOfTheListOfDefaultsOnlyWhatWasChangedBeatsFlomConf() throws IOException {
+    void fullCopyOfDefaultsOverridesFlomConfOnlyWhereItWasChanged() throws IOException {
         String conf = file("flom.conf", "[Daemon]\nUnicastPort=29000\nMulticastPort=29001\n");
         String copy;
         try (InputStream in = FlomKey.class.getResourceAsStream("/application.yml")) {
@@ -234,7 +234,7 @@ class FlomConfSourceTest {
     }
 
     @Test
-    void withoutAnyYmlItStillBeatsTheBuiltInDefaults() throws IOException {
+    void flomConfOverridesDefaultsWhenThereIsNoYaml() throws IOException {
         String conf = file("flom.conf", "[Daemon]\nUnicastPort=29000\n");
         Files.createDirectory(directory.resolve("empty"));
         try (ConfigurableApplicationContext context = Bound.run(
@@ -246,7 +246,7 @@ class FlomConfSourceTest {
     }
 
     @Test
-    void anUnknownKeyIsNamedAndIgnored(CapturedOutput output) throws IOException {
+    void warnsAboutUnknownKeyAndIgnoresIt(CapturedOutput output) throws IOException {
         String conf = file("flom.conf", "[Network]\nTcpKeepaliveTimer=1\n[Netwrok]\nTcpKeepaliveTime=2\n");
         assertThat(effective("--flom.config-file=" + conf)).contains("[Network]/TcpKeepaliveTime=60");
         assertThat(output)
@@ -261,14 +261,14 @@ class FlomConfSourceTest {
                     [Network]:TcpKeepaliveTime=0    | flom.network.tcp-keepalive-time = 0: not allowed ([Network]/TcpKeepaliveTime in line 2
                     UnicastPort=1                   | line 1: 'UnicastPort=1' stands before the first section
                     """)
-    void aBadFileStopsTheStart(String lines, String message, CapturedOutput output) throws IOException {
+    void invalidFileFailsStartup(String lines, String message, CapturedOutput output) throws IOException {
         String conf = file("flom.conf", lines.replace(':', '\n') + "\n");
         assertThatThrownBy(() -> Bound.run("--flom.config-file=" + conf)).isNotNull();
         assertThat(output).contains(message).contains(conf).doesNotContain("\tat ");
     }
 
     @Test
-    void aMissingFileStopsTheStart(CapturedOutput output) {
+    void missingFileFailsStartup(CapturedOutput output) {
         Path missing = directory.resolve("missing.conf");
         assertThatThrownBy(() -> Bound.run("--flom.config-file=" + missing)).isNotNull();
         assertThat(output).contains("flom.config-file = " + missing + ": file '" + missing + "' does not exist");
@@ -280,7 +280,9 @@ class FlomConfSourceTest {
         }
     }
 
-    /** The argument that adds a file with this text to the packed application.yml, as one outside the jar is. */
+    /**
+     * Writes the text to a YAML file, and returns the argument that loads it on top of the built-in application.yml.
+     */
     private String location(String yml) throws IOException {
         return "--spring.config.location=classpath:/application.yml,file:" + file("application.yml", yml);
     }

@@ -20,7 +20,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** What the whole service makes of requests, beside what each route answers. */
+/** Tests HTTP behaviour that applies to all routes, such as HEAD requests and URL decoding. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(OutputCaptureExtension.class)
 class HttpAnswersTest {
@@ -47,7 +47,7 @@ class HttpAnswersTest {
                 "/api/v1/events",
                 "/actuator/health"
             })
-    void headIsAnsweredAsGetWithoutABody(String path) throws Exception {
+    void answersHeadLikeGetWithoutABody(String path) throws Exception {
         HttpResponse<String> answer = ask("HEAD", path);
         assertThat(answer.statusCode()).isEqualTo(200);
         assertThat(answer.body()).isEmpty();
@@ -55,7 +55,7 @@ class HttpAnswersTest {
     }
 
     @Test
-    void whatAnOperatorWritesIsEscapedOnceInTheLog(CapturedOutput output) throws Exception {
+    void escapesOperatorsReasonExactlyOnceInTheLog(CapturedOutput output) throws Exception {
         String lease = ask("POST", "/api/v1/lease").body().replaceFirst(".*\"session\":\"([^\"]*)\".*", "$1");
         assertThat(ask("DELETE", "/api/v1/sessions/" + lease + "?reason=turned%E2%80%AEround")
                         .statusCode())
@@ -75,7 +75,7 @@ class HttpAnswersTest {
                     _t_%25H:%25M[1],  _t_%H:%M[1]
                     %2Fa+b%2Bc,       /a+b+c
                     """)
-    void aNameInAPathIsTheOneThatWasTyped(String typed, String name) throws IOException {
+    void acceptsUnencodedCharactersInResourcePath(String typed, String name) throws IOException {
         assertThat(typed("local.server.port", "/api/v1/resources/" + typed))
                 .startsWith("HTTP/1.1 404 ")
                 .contains("\"value\":\"" + name + "\"");
@@ -83,18 +83,18 @@ class HttpAnswersTest {
 
     @ParameterizedTest
     @CsvSource({"größe, größe", "100%, 100%", "a|b, a|b", "a%26b, a&b", "a+b, a b", "pool[5], pool[5]"})
-    void soIsAValueInAQuery(String typed, String value) throws IOException {
+    void acceptsUnencodedCharactersInQueryValue(String typed, String value) throws IOException {
         assertThat(typed("local.server.port", "/api/v1/resources?limit=" + typed))
                 .startsWith("HTTP/1.1 400 ")
                 .contains("\"value\":\"" + value + "\",\"allowed\":\"1 to 500\"");
     }
 
     @Test
-    void thePortOfManagementTakesThemToo() throws IOException {
+    void acceptsUnencodedCharactersOnTheManagementPort() throws IOException {
         assertThat(typed("local.management.port", "/actuator/health?now=100%")).startsWith("HTTP/1.1 200 ");
     }
 
-    /** The answer to a request for this target as it was typed. */
+    /** Sends a GET request for the target without encoding it, and returns the response. */
     private String typed(String port, String target) throws IOException {
         return StartTest.ask(context, port, "GET " + target + " HTTP/1.1", "Host: localhost");
     }

@@ -30,10 +30,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/**
- * What strangers and their web pages may try over HTTP, against a whole service. A proxy's header stands for another
- * host.
- */
+/** Tries common web attacks against a complete server. An X-Forwarded-For header simulates a remote client. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class HttpAttacksTest {
@@ -74,7 +71,7 @@ class HttpAttacksTest {
         return socket;
     }
 
-    /** The whole answer to a request line and headers. */
+    /** Sends a request line and headers, and returns the complete response. */
     private String ask(String line, String headers) throws IOException {
         try (Socket socket = connect()) {
             String host = headers.contains("Host:") ? "" : "Host: localhost\r\n";
@@ -82,14 +79,14 @@ class HttpAttacksTest {
             try {
                 socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
             } catch (SocketException refused) {
-                // The server has answered and closed before it had everything.
+                // The server responded and closed the connection before the whole request was sent.
             }
             return readUntilClosed(socket.getInputStream());
         }
     }
 
     @Test
-    void rebinding() throws IOException {
+    void rejectsDnsRebinding() throws IOException {
         for (String path : List.of("/api/v1/resources", "/api/v1/info", "/locks", "/")) {
             assertThat(ask("GET " + path, "Host: evil.example\r\n"))
                     .startsWith("HTTP/1.1 421 ")
@@ -98,7 +95,7 @@ class HttpAttacksTest {
     }
 
     @Test
-    void requestsThatAnotherSiteHasABrowserSend() throws IOException {
+    void rejectsCrossSiteRequests() throws IOException {
         String site = "Origin: https://evil.example\r\nCookie: token=" + TOKEN + "\r\nSec-Fetch-Site: cross-site\r\n";
         assertThat(ask("DELETE /api/v1/sessions/" + session.id() + "?reason=x", site))
                 .startsWith("HTTP/1.1 403 ");
@@ -110,7 +107,7 @@ class HttpAttacksTest {
     }
 
     @Test
-    void framesAndCachesAndScriptsInNames() throws IOException {
+    void setsHeadersAgainstFramingCachingAndScriptInjection() throws IOException {
         for (String path : List.of("/api/v1/resources", "/api/v1/sessions/" + session.id(), "/locks")) {
             assertThat(ask("GET " + path, ""))
                     .contains("\r\nX-Frame-Options: DENY\r\n", "frame-ancestors 'none'", "default-src 'none'")
@@ -122,7 +119,7 @@ class HttpAttacksTest {
     }
 
     @Test
-    void headersInWhatIsAskedFor() throws IOException {
+    void preventsResponseHeaderInjection() throws IOException {
         for (String path : List.of(
                 "/api/v1/resources/%0d%0aX-Evil:%201",
                 "/api/v1/resources?prefix=%0d%0aX-Evil:%201",
@@ -134,7 +131,7 @@ class HttpAttacksTest {
     }
 
     @Test
-    void pathsThatMeanAnotherOne() throws IOException {
+    void pathTraversalDoesNotBypassAuthentication() throws IOException {
         for (String path : List.of(
                 "/locks/",
                 "/locks;x=1",
@@ -165,17 +162,17 @@ class HttpAttacksTest {
     }
 
     @Test
-    void bodiesThatAreLargeOrSlow() throws IOException {
+    void rejectsOversizedOrStalledRequests() throws IOException {
         try (Socket socket = connect()) {
             String head = "DELETE /api/v1/locks/1?reason=x HTTP/1.1\r\nHost: localhost\r\n" + OPERATOR
                     + "Content-Length: 1000000000000\r\n\r\n";
             socket.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
-            // It is answered without the body, which never comes; then the connection ends for being still.
+            // The server responds without waiting for the body, and later closes the idle connection.
             String answer = readUntilClosed(socket.getInputStream());
             assertThat(answer).startsWith("HTTP/1.1 4");
         }
         assertThat(ask("GET /api/v1/resources?prefix=" + "x".repeat(5_000), "")).startsWith("HTTP/1.1 4");
-        // What is not read any more may reset the connection before the answer is seen.
+        // Closing a socket with unread data can reset the connection, so the response may be lost.
         assertThat(ask("GET /api/v1/resources", "X-Long: " + "x".repeat(100_000) + "\r\n"))
                 .matches("(?s)(HTTP/1.1 4.*)?");
     }
@@ -187,13 +184,13 @@ class HttpAttacksTest {
                 text.append((char) next);
             }
         } catch (IOException reset) {
-            // That is an end, too.
+            // A reset also marks the end of the response.
         }
         return text.toString();
     }
 
     @Test
-    void streamsThatAClientHoards() throws IOException {
+    void limitsEventStreamsWithoutBlockingOtherRequests() throws IOException {
         List<Socket> sockets = new ArrayList<>();
         try {
             for (int i = 0; i < 2; i++) {
@@ -217,7 +214,7 @@ class HttpAttacksTest {
     }
 
     @Test
-    void streamsThatAreNotRead() throws IOException {
+    void freesEventStreamSlotsWhenClientsDisconnect() throws IOException {
         for (int i = 0; i < 500; i++) {
             try (Socket socket = connect()) {
                 socket.setSoLinger(true, 0);
@@ -238,7 +235,7 @@ class HttpAttacksTest {
     }
 
     @Test
-    void redirectsToElsewhere() throws IOException {
+    void neverRedirectsToAnotherSite() throws IOException {
         for (String path :
                 List.of("//evil.example/..", "/%2f%2fevil.example", "/\\evil.example", "/?next=//evil.example")) {
             assertThat(ask("GET " + path, "").toLowerCase(Locale.ROOT))
@@ -247,10 +244,10 @@ class HttpAttacksTest {
         }
     }
 
-    /** The last one: afterwards it takes a second to look at a token from this host. */
+    /** Runs last, because the server afterwards delays token checks for this address. */
     @Test
     @Order(Integer.MAX_VALUE)
-    void guessedTokens() throws IOException {
+    void throttlesTokenGuessingDespiteForgedForwardingHeaders() throws IOException {
         for (int i = 0; i < 3; i++) {
             String named = "X-Forwarded-For: 192.0.2." + i + "\r\n";
             assertThat(ask("GET /api/v1/info", named + "Authorization: Bearer guess-" + i + "\r\n"))

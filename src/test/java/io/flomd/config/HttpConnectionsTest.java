@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.client.ReactorResourceFactory;
 
-/** Connections to HTTP that are many, or still, on both ports. */
+/** Tests the idle timeout and the connection limit on both the main and the management port. */
 class HttpConnectionsTest {
     private static final Duration LONG = Duration.ofMinutes(2);
 
@@ -40,7 +40,7 @@ class HttpConnectionsTest {
     }
 
     @Test
-    void aConnectionThatIsStillIsClosed() throws IOException {
+    void closesIdleConnection() throws IOException {
         try (ConfigurableApplicationContext context = start("--flom.http.idle-timeout=300ms")) {
             for (String begun : List.of(
                     "",
@@ -58,7 +58,7 @@ class HttpConnectionsTest {
     }
 
     @Test
-    void anAnswerThatIsNotReadIsAbandonedAndCounted() throws Exception {
+    void abortsAndCountsResponseThatIsNotRead() throws Exception {
         try (ConfigurableApplicationContext context =
                 start("--flom.http.idle-timeout=1s", "--flom.http.max-listings=1")) {
             LockEngine engine = context.getBean(LockEngine.class);
@@ -83,7 +83,7 @@ class HttpConnectionsTest {
     }
 
     @Test
-    void forOneConnectionTooManyTheStillestGivesWay() throws IOException {
+    void closesLongestIdleConnectionAtTheLimit() throws IOException {
         try (ConfigurableApplicationContext context = start("--flom.http.max-http-connections=2")) {
             Socket first = connect(context, "local.server.port");
             assertThat(answers(first)).isTrue();
@@ -102,12 +102,13 @@ class HttpConnectionsTest {
     }
 
     @Test
-    void silentConnectionsKeepNoClientOut() throws IOException {
+    void idleConnectionsDoNotLockOutNewClients() throws IOException {
         try (ConfigurableApplicationContext context = start("--flom.http.max-http-connections=4")) {
             for (int i = 0; i < 12; i++) {
                 connect(context, "local.server.port");
                 if (i % 3 == 2) {
-                    // On a busy machine one that is still may come in after this one, and be younger.
+                    // Retry, because a busy server may accept an idle connection after this one and then evict this
+                    // one.
                     await().atMost(Duration.ofMinutes(1))
                             .until(() -> answers(connect(context, "local.management.port")));
                 }
@@ -115,7 +116,7 @@ class HttpConnectionsTest {
         }
     }
 
-    /** Waits until the server has taken note of the answers that its clients have read. */
+    /** Waits until the server's event loops have finished processing the responses that clients have read. */
     private static void finishAnswers(ConfigurableApplicationContext context) {
         ReactorResourceFactory factory = context.getBean(ReactorResourceFactory.class);
         for (EventExecutor loop : factory.getLoopResources().onServer(true)) {
@@ -142,7 +143,7 @@ class HttpConnectionsTest {
         }
     }
 
-    /** What comes until the connection is closed. */
+    /** Reads until the server closes the connection, and returns the text. */
     private static String endOf(Socket socket) {
         try {
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -11,13 +11,13 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Clients without a token whose requests come from this host: programs here, or the clients of a proxy. */
+/** Tests requests that arrive on loopback without a token, either from local programs or through a local proxy. */
 @ExtendWith(OutputCaptureExtension.class)
 class LoopbackTrustTest {
     private static final String WARNING = "may come from a proxy";
 
     @Test
-    void localProgramsAreNotTrustedIfTheSettingSaysSo() throws IOException {
+    void requiresTokenFromLocalClientsWhenLoopbackIsNotTrusted() throws IOException {
         try (ConfigurableApplicationContext context = StartTest.start("--flom.admin.trust-loopback=false")) {
             assertThat(status(context, "GET /api/v1/resources HTTP/1.1", "Host: localhost"))
                     .isEqualTo(401);
@@ -34,7 +34,7 @@ class LoopbackTrustTest {
     @ValueSource(
             strings = {"HTTP/1.0|Host: 127.0.0.1:8080", "HTTP/1.1|Host: 192.0.2.7:8190", "HTTP/1.1|Host: locks.example"
             })
-    void theLogWarnsOnceOfWhatLooksLikeAProxy(String request, CapturedOutput output) throws IOException {
+    void warnsOnceWhenLocalRequestsLookProxied(String request, CapturedOutput output) throws IOException {
         try (ConfigurableApplicationContext context = StartTest.start("--flom.http.allowed-hosts=locks.example")) {
             assertThat(status(context, "GET /api/v1/resources HTTP/1.1", "Host: localhost:8080"))
                     .isEqualTo(200);
@@ -50,7 +50,7 @@ class LoopbackTrustTest {
     }
 
     @Test
-    void aProxyThatSaysForWhomItAsksIsNotTrusted(CapturedOutput output) throws IOException {
+    void doesNotTrustLocalRequestWithForwardingHeader(CapturedOutput output) throws IOException {
         try (ConfigurableApplicationContext context = StartTest.start()) {
             assertThat(status(context, "GET /locks HTTP/1.1", "Host: localhost", "X-Forwarded-For: 192.0.2.7"))
                     .isEqualTo(401);

@@ -24,8 +24,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
 /**
- * Makes a server fail at a certain point when a client locks {@link #TRIGGER}. Added to a server by
- * {@code spring.main.sources}.
+ * Injects a fault into a server when a client locks {@link #TRIGGER}. Tests add it with {@code spring.main.sources}.
  */
 @Configuration(proxyBeanMethods = false)
 class PlantedFaults {
@@ -133,7 +132,7 @@ class PlantedFaults {
         }
     }
 
-    /** Calls back at once, and fails when it does. */
+    /** A timer that fires immediately, and throws when the engine acknowledges the firing. */
     private static final class FailingTimer implements EngineTimer {
         private Runnable callBack = () -> {};
 

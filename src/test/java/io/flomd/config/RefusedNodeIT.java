@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A node of a cluster that cannot use its disk any more: parts of the log have begun by then, and must not keep the
- * process.
+ * Starts a node with damaged data. Some Raft threads are already running when the damage is found, and they must not
+ * keep the process alive.
  */
 @Tag("slow")
 class RefusedNodeIT {
@@ -28,7 +28,7 @@ class RefusedNodeIT {
     private Path directory;
 
     @Test
-    void theProcessEndsWithTheReasonInOneLine() throws Exception {
+    void exitsWithOneLineExplanationWhenDataDirectoryIsUnreadable() throws Exception {
         String[] settings = {
             "--flom.cluster.members=n1=127.0.0.1:" + FreePorts.one(),
             "--flom.cluster.node=n1",

@@ -28,7 +28,8 @@ import org.springframework.core.io.InputStreamResource;
 import org.springframework.core.io.Resource;
 
 /**
- * Files of the configuration as people save and type them: each means what stands there, or is refused with the cause.
+ * Tests settings files with the encodings and typing mistakes that occur in practice. Each file must either be read as
+ * its author intended, or be rejected with an explanation.
  */
 @ExtendWith(OutputCaptureExtension.class)
 class SavedFilesTest {
@@ -48,7 +49,7 @@ class SavedFilesTest {
         "server.max-connections, 10.000, 'auto, or 1 to 1000000'",
         "daemon.unicast-port, 1:30, 0 to 65535"
     })
-    void aNumberWithSeparatorsIsRefusedAsItStandsThere(
+    void rejectsNumberWithSeparatorsAndQuotesItAsWritten(
             String key, String value, String allowed, CapturedOutput output) {
         String[] names = key.split("\\.", 2);
         String text = "flom:\n  " + names[0] + ":\n    " + names[1] + ": " + value + "\n";
@@ -60,7 +61,7 @@ class SavedFilesTest {
     }
 
     @Test
-    void aTextIsNoNumberThoughItLooksLikeOne() throws IOException {
+    void preservesStringsThatLookLikeNumbersOrBooleans() throws IOException {
         String text = """
                 flom:
                   admin:
@@ -81,9 +82,9 @@ class SavedFilesTest {
         }
     }
 
-    /** As YAML has them, and earlier releases took them. */
+    /** Earlier releases accepted these notations, so they must keep working. */
     @Test
-    void aNumberMayHaveTheFormsOfYaml() throws IOException {
+    void acceptsYamlNumberAndBooleanNotations() throws IOException {
         String text = "flom: {daemon: {lifespan: 60_000, unicast-port: 0x7000}, discovery: {enabled: off}}\n";
         try (ConfigurableApplicationContext context = start("a.yml", text, StandardCharsets.UTF_8)) {
             FlomProperties.Daemon daemon = context.getBean(FlomProperties.Daemon.class);
@@ -96,7 +97,7 @@ class SavedFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "ISO-8859-1"})
-    void aFileOfPropertiesIsReadAsItWasSaved(String charset) throws IOException {
+    void readsPropertiesFileInUtf8OrLatin1(String charset) throws IOException {
         String text = "flom.access.rules[0]=deny resource=/prod/größe\nflom.metrics.resources=/größe\n";
         try (ConfigurableApplicationContext context = start("a.properties", text, Charset.forName(charset))) {
             assertThat(context.getBean(FlomProperties.Access.class).rules())
@@ -108,7 +109,7 @@ class SavedFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-    void aFileOfPropertiesMayHaveAByteOrderMark(String charset) throws IOException {
+    void readsPropertiesFileWithByteOrderMark(String charset) throws IOException {
         String text = "\uFEFFflom.metrics.resources=/größe\r\nflom.daemon.unicast-port=20560\r\n";
         try (ConfigurableApplicationContext context = start("a.properties", text, Charset.forName(charset))) {
             assertThat(context.getBean(FlomProperties.Metrics.class).resources())
@@ -119,7 +120,7 @@ class SavedFilesTest {
     }
 
     @Test
-    void aCommentInLatin1LeavesAValueInUtf8AsItIs() throws IOException {
+    void readsUtf8ValueInFileWithLatin1Comment() throws IOException {
         String value = new String("/größe".getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
         String text = "# für Jörg\r\nflom.metrics.resources=" + value + "\r\n";
         try (ConfigurableApplicationContext context = start("a.properties", text, StandardCharsets.ISO_8859_1)) {
@@ -129,7 +130,7 @@ class SavedFilesTest {
     }
 
     @Test
-    void aFileIsOfTheKindThatItsImportNames() throws IOException {
+    void honoursExtensionHintForFileWithoutExtension() throws IOException {
         Path file = Files.writeString(folder.resolve("settings"), "flom:\n  daemon:\n    unicast-port: 20560\n");
         try (ConfigurableApplicationContext context =
                 Bound.run("--spring.config.additional-location=" + file + "[.yml]")) {
@@ -138,19 +139,19 @@ class SavedFilesTest {
         }
     }
 
-    /** Container engines make one where the file that they are to mount does not exist. */
+    /** Container engines create a directory if the file to be mounted does not exist. */
     @ParameterizedTest
     @ValueSource(strings = {"application.yml", "application.properties"})
-    void aDirectoryInPlaceOfTheFileIsRefused(String name, CapturedOutput output) throws IOException {
+    void rejectsDirectoryInPlaceOfSettingsFile(String name, CapturedOutput output) throws IOException {
         Files.createDirectory(folder.resolve(name));
         assertThatThrownBy(() -> Bound.run(Map.of(), "--spring.config.additional-location=" + folder + "/"))
                 .isNotNull();
         assertThat(output).contains(name + "] is a directory and no file").doesNotContain("\tat ");
     }
 
-    /** Blanks at the end of a line stay in properties files, and so do Windows line ends in files of variables. */
+    /** Properties files preserve trailing spaces, and environment files preserve Windows line endings. */
     @Test
-    void blanksAroundATextAreNoPartOfIt() throws IOException {
+    void stripsWhitespaceAroundValuesExceptTheClusterSecret() throws IOException {
         Map<String, Object> variables = Map.of(
                 "FLOM_DAEMON_SOCKET_NAME", "/run/flomd/socket\r", "FLOM_SERVER_SHUTDOWN_FROM", "::1 , 127.0.0.1\r");
         Path file = Files.writeString(
@@ -176,7 +177,7 @@ class SavedFilesTest {
                     cluster.data-directory   | '/var/lib/flomd'       | without quotes around it
                     cluster.data-directory   | /var/lib/flomd # disk  | without a comment behind it
                     """)
-    void whatAFileOfVariablesTakesForAPartOfTheValueIsNamed(
+    void reportsQuotesOrCommentInEnvironmentValue(
             String key, String value, String cause, CapturedOutput output) {
         String variable = "FLOM_" + key.replace('.', '_').replace('-', '_').toUpperCase(Locale.ROOT);
         assertThatThrownBy(() -> Bound.run(Map.of(variable, value))).isNotNull();
@@ -184,7 +185,7 @@ class SavedFilesTest {
     }
 
     @Test
-    void aPasswordOfDigitsIsWhatStandsThere() throws IOException {
+    void preservesLeadingZeroInPasswordAndDoesNotReadOctal() throws IOException {
         String text = "server: {ssl: {key-store-password: 0123}}\nflom: {daemon: {unicast-port: 020560}}\n";
         try (ConfigurableApplicationContext context = start("a.yml", text, StandardCharsets.UTF_8)) {
             assertThat(context.getEnvironment().getProperty("server.ssl.key-store-password"))
@@ -206,14 +207,14 @@ class SavedFilesTest {
                     'flom.daemon.unicast-port:1\n'              | a.yml] has text without keys
                     '- flom.daemon.unicast-port: 1\n'           | a.yml] has text without keys
                     """)
-    void aFileThatIsNoYamlIsNamedWithTheLine(String text, String cause, CapturedOutput output) {
+    void reportsInvalidYamlWithItsCause(String text, String cause, CapturedOutput output) {
         assertThatThrownBy(() -> start("a.yml", text.translateEscapes(), StandardCharsets.UTF_8))
                 .isNotNull();
         assertThat(output).contains(cause).doesNotContain("\tat ");
     }
 
     @Test
-    void aFileOfUtf16WithoutItsMarkIsNamed(CapturedOutput output) {
+    void reportsUtf16FileWithoutByteOrderMark(CapturedOutput output) {
         assertThatThrownBy(() -> start("a.yml", "flom: {}\n", StandardCharsets.UTF_16LE))
                 .isNotNull();
         assertThat(output)
@@ -222,7 +223,7 @@ class SavedFilesTest {
     }
 
     @Test
-    void aBadRuleIsNamedWithItsPlace() throws IOException {
+    void reportsFileAndLineOfInvalidAccessRule() throws IOException {
         String text = "flom:\n  access:\n    rules:\n      - allow what=lock\n      - deny resource=/a;/b\n";
         try (ConfigurableApplicationContext context = start("a.yml", text, StandardCharsets.UTF_8)) {
             assertThatThrownBy(context.getBean(FlomProperties.Access.class)::read)
@@ -234,24 +235,24 @@ class SavedFilesTest {
         }
     }
 
-    /** A rule that is copied and keeps its number would replace the first one. */
+    /** A rule that was copied without changing its index would silently replace the original. */
     @Test
-    void anEntryOfAListStandsThereOnce(CapturedOutput output) throws IOException {
+    void rejectsDuplicateListIndex(CapturedOutput output) throws IOException {
         String rules = "flom.access.rules[0]=deny resource=/a\n%sflom.access.rules[0]=deny resource=/b\n";
         assertThatThrownBy(() -> start("a.properties", rules.formatted(""), StandardCharsets.UTF_8))
                 .isNotNull();
         assertThat(output).contains("a.properties", "has flom.access.rules[0] twice");
-        // Another document may replace what stands in the first.
+        // A second document in the same file may override the first.
         try (ConfigurableApplicationContext context =
                 start("a.properties", rules.formatted("#---\n"), StandardCharsets.UTF_8)) {
             assertThat(context.getBean(FlomProperties.Access.class).rules()).containsExactly("deny resource=/b");
         }
     }
 
-    /** The file may be a pipe from a program that decrypts it. */
+    /** The file may be a pipe, for example from a program that decrypts it. */
     @ParameterizedTest
     @ValueSource(strings = {"a.yml", "a.properties"})
-    void aFileIsReadOnce(String name) throws IOException {
+    void readsEachFileOnlyOnce(String name) throws IOException {
         byte[] text = "flom.daemon.unicast-port: 020560\n".getBytes(StandardCharsets.US_ASCII);
         Resource pipe = new InputStreamResource(new ByteArrayInputStream(text)) {
             @Override
@@ -265,20 +266,20 @@ class SavedFilesTest {
     }
 
     @Test
-    void aFileThatIsNoUtf8IsNamed(CapturedOutput output) {
+    void reportsYamlFileThatIsNotUtf8(CapturedOutput output) {
         assertThatThrownBy(() -> start("a.yml", "# Schlüssel\nflom:\n", StandardCharsets.ISO_8859_1))
                 .isNotNull();
         assertThat(output).contains("a.yml").contains("is not UTF-8").doesNotContain("\tat ");
     }
 
-    /** The text itself would be a token that is easy to guess, or a name in a rule that never matches. */
+    /** Taken literally, the placeholder would be an easily guessed token, or a name that no rule ever matches. */
     @ParameterizedTest
     @CsvSource({
         "'admin: {operator-token: \"${OPERATOR_TOKEN}\"}', flom.admin.operator-token, OPERATOR_TOKEN",
         "'access: {rules: [deny, \"deny resource=/${stage}/*\"]}', flom.access.rules[1], stage",
         "'access: {rules: \"deny resource=/${stage}/*\"}', flom.access.rules, stage"
     })
-    void aReferenceToNothingIsRefused(String section, String key, String name, CapturedOutput output)
+    void rejectsUnresolvedPlaceholder(String section, String key, String name, CapturedOutput output)
             throws IOException {
         String text = "flom:\n  " + section + "\n";
         assertThatThrownBy(() -> start("a.yml", text, StandardCharsets.UTF_8)).isNotNull();
@@ -289,7 +290,7 @@ class SavedFilesTest {
     }
 
     @Test
-    void aReferenceIsReplacedUnlessItsTextIsMeant() throws IOException {
+    void resolvesPlaceholderUnlessItIsEscaped() throws IOException {
         String text = """
                 stage: prod
                 flom:
@@ -304,9 +305,9 @@ class SavedFilesTest {
         }
     }
 
-    /** A value that is not in force does no harm. */
+    /** The placeholder is harmless, because the argument overrides the value that contains it. */
     @Test
-    void aReferenceThatAnArgumentReplacesMayBeToNothing() throws IOException {
+    void ignoresUnresolvedPlaceholderInOverriddenValue() throws IOException {
         Path file = Files.writeString(folder.resolve("a.yml"), "flom.locking.time-zone: ${ZONE}\n");
         try (ConfigurableApplicationContext context =
                 Bound.run("--spring.config.additional-location=" + file, "--flom.locking.time-zone=Europe/Rome")) {
@@ -322,7 +323,7 @@ class SavedFilesTest {
                     a.properties | 'FLOM_SERVER_MAX_CONNECTIONS=7'          | FLOM_SERVER_MAX_CONNECTIONS | flom.server.max-connections
                     a.properties | 'FLOM_ACCESS_RULES_0=deny'               | FLOM_ACCESS_RULES_0   | flom.access.rules
                     """)
-    void aKeyInTheWrongPlaceIsRefused(String file, String text, String key, String meant, CapturedOutput output) {
+    void rejectsMisplacedKey(String file, String text, String key, String meant, CapturedOutput output) {
         assertThatThrownBy(() -> start(file, text.translateEscapes(), StandardCharsets.UTF_8))
                 .isNotNull();
         assertThat(output)
@@ -331,7 +332,7 @@ class SavedFilesTest {
     }
 
     @Test
-    void aKeyOfAnotherProgramMayHaveTheNameOfOurs() throws IOException {
+    void allowsKeysOutsideFlomThatResembleItsSettings() throws IOException {
         String text = """
                 server: {port: 1}
                 access: {rules: deny}

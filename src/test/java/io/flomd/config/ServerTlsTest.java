@@ -76,7 +76,7 @@ class ServerTlsTest {
     }
 
     @Test
-    void newFilesAreUsedAndBrokenOnesAreNot(CapturedOutput output) throws IOException {
+    void reloadsChangedFilesAndIgnoresInvalidOnes(CapturedOutput output) throws IOException {
         TestAuthority authority = new TestAuthority(folder);
         TlsFiles files = authority.files("one");
         TlsFiles next = authority.files("two");
@@ -86,7 +86,7 @@ class ServerTlsTest {
         assertThat(registry.get("flom.tls.certificate.expiry").gauge().value())
                 .isEqualTo(shown.status().expiry().getEpochSecond());
 
-        // In one step: what is half written would count as one more.
+        // Replace the file atomically, because a partly written file would count as an extra failed reload.
         Path broken = Files.writeString(folder.resolve("broken"), "broken");
         Files.move(broken, files.certificate(), StandardCopyOption.ATOMIC_MOVE);
         await().atMost(PATIENCE).until(() -> reloads("failed") == 1);
@@ -105,7 +105,7 @@ class ServerTlsTest {
     }
 
     @Test
-    void aBundleOfSpringIsUsedAndFollowed() {
+    void reloadsUpdatedSslBundle() {
         TestAuthority authority = new TestAuthority(folder);
         bundles.registerBundle("locks", bundle(authority.files("one")));
         ReloadingTls<SslContext> shown =
@@ -119,14 +119,14 @@ class ServerTlsTest {
     }
 
     @Test
-    void aBundleThatIsReplacedDuringTheStartIsUsed() {
+    void picksUpBundleThatIsReplacedDuringStartup() {
         TestAuthority authority = new TestAuthority(folder);
         SslBundle next = bundle(authority.files("two"));
         SslBundle first = bundle(authority.files("one"));
         bundles.registerBundle("locks", new SslBundle() {
             @Override
             public SslStoreBundle getStores() {
-                // It is being read.
+                // Replace the bundle while the server is reading the first one.
                 bundles.updateBundle("locks", next);
                 return first.getStores();
             }
@@ -164,7 +164,7 @@ class ServerTlsTest {
     }
 
     @Test
-    void tellsThatTheCertificateExpires(CapturedOutput output) {
+    void logsWhenCertificateExpiresSoonOrHasExpired(CapturedOutput output) {
         TlsFiles files = new TestAuthority(folder).files("one");
         start(of(files));
         await().atMost(PATIENCE)
@@ -175,7 +175,7 @@ class ServerTlsTest {
     }
 
     @Test
-    void tellsSoAgainWhenTheClockWasAhead(CapturedOutput output) {
+    void warnsAboutExpiryAgainAfterTheClockIsSetBack(CapturedOutput output) {
         AtomicReference<Instant> now = new AtomicReference<>(Instant.now().plus(Duration.ofDays(3_650)));
         InstantSource clock = now::get;
         start(of(new TestAuthority(folder).files("one")), clock.withZone(ZoneOffset.UTC));
@@ -186,7 +186,7 @@ class ServerTlsTest {
     }
 
     @Test
-    void saysWhatFilesOrBundleCannotBeUsed() {
+    void reportsMissingFileOrBundle() {
         TlsFiles files = new TestAuthority(folder).files("one");
         TlsFiles absent = new TlsFiles(folder.resolve("absent"), files.privateKey(), files.caCertificate());
         assertThatThrownBy(() -> start(of(absent)))
@@ -209,7 +209,7 @@ class ServerTlsTest {
             '' | '' | '' | true | b | need | -
             '' | '' | '' | false | '' | none | -
             """)
-    void keysThatDoNotFitTogetherAreRefused(
+    void rejectsContradictorySettings(
             String certificate, String key, String ca, boolean check, String bundle, String auth, String problem) {
         TlsProperties properties = new TlsProperties(certificate, key, ca, check, bundle, auth, Duration.ofSeconds(5));
         if (problem == null) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ServiceHelpTest {
     @ParameterizedTest
     @ValueSource(strings = {"--help", "-h"})
-    void namesSettingsThatExist(String word) throws IOException {
+    void helpMentionsOnlyExistingSettings(String word) throws IOException {
         assertThat(ServiceHelp.answerTo("--server.port=0", word))
                 .startsWith("Usage: ")
                 .satisfies(help -> assertThat(help.lines().filter(line -> line.startsWith("  --flom.")))
@@ -20,12 +20,12 @@ class ServiceHelpTest {
     }
 
     @Test
-    void namesVersionAndCommit() throws IOException {
+    void versionOptionPrintsVersionAndCommit() throws IOException {
         assertThat(ServiceHelp.answerTo("--version")).matches("flomd \\S+ \\(commit ([0-9a-f]{7}|unknown)\\)\n");
     }
 
     @Test
-    void doesNotKeepTheServiceFromItsStart() throws IOException {
+    void returnsNullWithoutHelpOrVersionOption() throws IOException {
         assertThat(ServiceHelp.answerTo("--flom.daemon.unicast-port=1", "help")).isNull();
     }
 }

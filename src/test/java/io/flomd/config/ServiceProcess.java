@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The service in its own process, on free ports, with all its output in one place. */
+/** Runs the server in a separate process on free ports, with stderr merged into stdout. */
 final class ServiceProcess {
     private static final Path TEST_CLASSES = Path.of("target", "test-classes");
     private static final Pattern LOCKS = Pattern.compile("listening for locks on tcp 127\\.0\\.0\\.1:(\\d+)");
@@ -28,10 +28,10 @@ final class ServiceProcess {
     private ServiceProcess() {}
 
     /**
-     * The packaged one, beside the classes of the tests.
+     * Prepares to run the packaged jar, with the test classes added to its class path.
      *
-     * @param jvm options of the JVM
-     * @param more settings
+     * @param jvm JVM options
+     * @param more additional settings
      */
     static ProcessBuilder ofJar(List<String> jvm, String... more) {
         String classPath = PackagedService.jar() + File.pathSeparator + TEST_CLASSES;
@@ -42,8 +42,8 @@ final class ServiceProcess {
     }
 
     /**
-     * Starts the jar as it was built. For the few starts of {@code mvn verify}, a class archive costs more than it
-     * saves.
+     * Prepares to run the jar without a class data archive, because creating one takes longer than it saves in the few
+     * starts of {@code mvn verify}.
      */
     static ProcessBuilder ofPlainJar(List<String> jvm, String... more) {
         List<String> java = new ArrayList<>(jvm);
@@ -62,17 +62,17 @@ final class ServiceProcess {
         return new ProcessBuilder(words).redirectErrorStream(true);
     }
 
-    /** Where the service listens for locks, by what it has logged. */
+    /** Returns the address of the lock port, as reported in the server's log. */
     static InetSocketAddress locks(CharSequence log) {
         return new InetSocketAddress("127.0.0.1", port(LOCKS, log));
     }
 
-    /** Where the service has this path, by the port that it has logged. */
+    /** Returns the URL of the path, using the HTTP port reported in the server's log. */
     static URI http(CharSequence log, String path) {
         return URI.create("http://127.0.0.1:" + port(HTTP, log) + path);
     }
 
-    /** What the service answers at this path. */
+    /** Sends a GET request for the path and returns the response body. */
     static String get(CharSequence log, String path) throws IOException, InterruptedException {
         return HttpClient.newHttpClient()
                 .send(

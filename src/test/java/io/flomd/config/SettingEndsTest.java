@@ -24,7 +24,8 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * The service serves locks with every setting at both ends of its range, or refuses to start and says in a line why.
+ * Starts the server with every setting at its minimum and at its maximum. The server must either become ready or
+ * explain in one line why it cannot.
  */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
@@ -32,27 +33,27 @@ class SettingEndsTest {
     private static final Pattern RANGE = Pattern.compile("(?:auto, or )?(-?\\d\\w*) to (\\d\\w*)");
     private static final String CLUSTER = "flom.cluster";
     /**
-     * Sections with starts of their own: without a cluster there is no node, and few lines of the log could hide what
-     * goes wrong with others.
+     * These sections are tested separately. Cluster settings need a node, and minimal log limits could hide other
+     * errors.
      */
-    private static final Set<String> APART = Set.of(CLUSTER, "flom.logging");
+    private static final Set<String> SEPARATE_SECTIONS = Set.of(CLUSTER, "flom.logging");
 
-    /** Only root may open the port, and the others need a longer lease than the default. */
+    /** Port 1 requires root, and the two intervals require a longer node lease than the default. */
     private static final Set<String> MAY_BE_REFUSED =
             Set.of("--flom.cluster.port=1", "--flom.cluster.renew-interval=1m", "--flom.cluster.election-timeout=1m");
 
     @TempDir
     private Path directory;
 
-    /** The least of all settings together, and the greatest; what may be refused is tried alone. */
-    static Stream<List<String>> ends() {
+    /** Groups all minimums into one startup and all maximums into another. A value that may be refused gets its own. */
+    static Stream<List<String>> extremeValues() {
         Map<String, List<String>> together = new LinkedHashMap<>();
         for (FlomKey key : FlomKey.ALL) {
             Matcher range = RANGE.matcher(key.allowed());
             for (int end = 1; range.matches() && end <= 2; end++) {
                 String argument = "--" + key.name() + "=" + range.group(end);
                 String start =
-                        APART.contains(key.section().toString()) ? key.section().toString() : "";
+                        SEPARATE_SECTIONS.contains(key.section().toString()) ? key.section().toString() : "";
                 together.computeIfAbsent(
                                 MAY_BE_REFUSED.contains(argument) ? argument : start + end, unused -> new ArrayList<>())
                         .add(argument);
@@ -62,12 +63,12 @@ class SettingEndsTest {
     }
 
     @ParameterizedTest
-    @MethodSource("ends")
-    void theServiceStartsOrSaysWhyNot(List<String> settings, CapturedOutput output) {
+    @MethodSource("extremeValues")
+    void startsWithExtremeValuesOrExplainsTheRefusal(List<String> settings, CapturedOutput output) {
         List<String> arguments = new ArrayList<>(settings);
         arguments.add("--flom.network.network-interface=lo");
         if (settings.get(0).startsWith("--" + CLUSTER)) {
-            // The port is that of members which name none.
+            // flom.cluster.port applies only to members that do not specify a port.
             String port = settings.get(0).startsWith("--flom.cluster.port=") ? "" : ":28916";
             arguments.add("--flom.cluster.members=n1=127.0.0.1" + port);
             arguments.add("--flom.cluster.node=n1");

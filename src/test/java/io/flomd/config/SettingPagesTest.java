@@ -26,8 +26,8 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.io.ClassPathResource;
 
 /**
- * The commented list of defaults and the guide describe each setting like its record: {@code -Dgolden=write} rewrites
- * them.
+ * Checks that application.yml and configuration.md describe each setting as its properties record does. Run with {@code
+ * -Dgolden=write} to regenerate them.
  */
 class SettingPagesTest {
     private static final int WIDTH = 120;
@@ -41,7 +41,7 @@ class SettingPagesTest {
 
     @ParameterizedTest
     @MethodSource("keys")
-    void eachKeyHasADescription(FlomKey key) {
+    void everySettingHasADescription(FlomKey key) {
         assertThat(descriptions.get(key.name().toString()))
                 .isNotNull()
                 .hasSizeGreaterThan(20)
@@ -49,7 +49,7 @@ class SettingPagesTest {
     }
 
     @Test
-    void applicationYmlListsThem() throws IOException {
+    void applicationYmlMatchesThePropertiesRecords() throws IOException {
         Path file = Path.of("application.yml");
         List<String> lines = new ArrayList<>(Files.readAllLines(file));
         bySection().forEach((section, keys) -> {
@@ -69,7 +69,7 @@ class SettingPagesTest {
     }
 
     @Test
-    void theGuideListsThem() throws IOException {
+    void configurationPageMatchesThePropertiesRecords() throws IOException {
         Path file = Path.of("src/docs/configuration.md");
         List<String> lines = new ArrayList<>(Files.readAllLines(file));
         bySection().forEach((section, keys) -> {
@@ -87,14 +87,14 @@ class SettingPagesTest {
     }
 
     @Test
-    void theGuideSaysWhatEachKeyOfFlomConfIsCalledHere() throws IOException {
+    void configurationPageMapsEveryFlomConfKey() throws IOException {
         String guide = Files.readString(Path.of("src/docs/configuration.md"));
         FlomConfSource.PROPERTIES.forEach(
                 (original, ours) -> assertThat(guide).contains("| `" + original.key() + "` | `" + ours.name() + "` |"));
     }
 
     @Test
-    void theJarHasEveryKeyWithItsDefaultAndNoOther() throws IOException {
+    void packagedApplicationYmlListsExactlyTheDeclaredDefaults() throws IOException {
         Map<String, String> listed = new TreeMap<>();
         MapPropertySource source = (MapPropertySource) new YamlPropertySourceLoader()
                 .load("yml", new ClassPathResource("application.yml"))
@@ -115,7 +115,7 @@ class SettingPagesTest {
                         key -> key.section().toString(), LinkedHashMap::new, Collectors.toList()));
     }
 
-    /** The comment above the key, and the key with its default. */
+    /** Returns the YAML lines for a setting: its comment, followed by its key and default. */
     private List<String> inYml(FlomKey key, String indent) {
         List<String> lines = wrapped(description(key), indent + "# ");
         String allowed = "Allowed: " + key.allowed();
@@ -154,7 +154,7 @@ class SettingPagesTest {
         return Objects.requireNonNull(descriptions.get(key.name().toString()), () -> key + " has no description");
     }
 
-    /** What the compiler has found in the records. */
+    /** Returns each setting's description, which Spring's annotation processor has extracted from the Javadoc. */
     private static Map<String, String> descriptions() {
         Map<String, String> descriptions = new LinkedHashMap<>();
         for (String file : List.of("spring", "additional-spring")) {

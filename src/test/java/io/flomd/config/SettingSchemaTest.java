@@ -20,9 +20,9 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
 
 /**
- * The schema of the chart's values knows every setting and what it allows, so that Helm rejects values that would keep
- * the next pod from starting. {@code -Dgolden=write} rewrites that part. A name may have any of Spring's spellings, and
- * dots instead of levels.
+ * Checks that the chart's values schema covers every setting and its allowed values, so that Helm rejects a setting
+ * that would keep a pod from starting. The schema accepts all of Spring's spellings, and both nested and dotted keys.
+ * Run with {@code -Dgolden=write} to regenerate it.
  */
 class SettingSchemaTest {
     private static final Path FILE = Path.of("helm", "flomd", "values.schema.json");
@@ -33,13 +33,13 @@ class SettingSchemaTest {
     private static final Pattern WHOLE = Pattern.compile("(auto, or )?(-?\\d+) to (-?\\d+)");
     private static final Pattern TIME = Pattern.compile("\\d+[a-z]+ to \\d+[a-z]+");
     /**
-     * Every name but those that begin with {@code flom.}, and {@code flom} itself: no lookahead in the regular
-     * expressions of Go.
+     * Matches every name except {@code flom} and those starting with {@code flom.}. Helm's regular expressions have no
+     * lookahead.
      */
     private static final String OTHERS = "(?i)^([^f]|f[^l]|fl[^o]|flo[^m]|flom[^.]|f$|fl$|flo$)";
 
     @Test
-    void theSchemaOfTheChartHasThem() throws IOException {
+    void chartSchemaMatchesThePropertiesRecords() throws IOException {
         List<String> lines = new ArrayList<>(Files.readAllLines(FILE));
         assertThat(lines).containsSubsequence(BEGIN, END);
         List<String> settings = lines.subList(lines.indexOf(BEGIN) + 1, lines.indexOf(END));
@@ -48,7 +48,7 @@ class SettingSchemaTest {
         GoldenFiles.check(FILE, String.join("\n", lines) + "\n");
     }
 
-    /** One for each section, one for what is below {@code flom}, and one for the top. */
+    /** Returns one schema definition for each section, one for {@code flom}, and one for the top level. */
     private static List<String> definitions() {
         Map<String, List<FlomKey>> sections = FlomKey.ALL.stream()
                 .filter(key -> !key.equals(FlomKey.CONFIG_FILE))
@@ -77,7 +77,7 @@ class SettingSchemaTest {
         return lines;
     }
 
-    /** The names of the keys for each kind of value. */
+    /** Groups the name patterns of the settings by the type of their values. */
     private static Map<String, String> byKind(List<FlomKey> keys) {
         return keys.stream()
                 .collect(Collectors.groupingBy(
@@ -101,7 +101,7 @@ class SettingSchemaTest {
         return lines;
     }
 
-    /** The name from this element on, as a regular expression for a-b, a_b and aB. */
+    /** Returns a regular expression for the name, starting at element {@code from}. It matches a-b, a_b and aB. */
     private static String spellings(ConfigurationPropertyName name, int from) {
         List<String> elements = new ArrayList<>();
         for (int i = from; i < name.getNumberOfElements(); i++) {
@@ -118,7 +118,7 @@ class SettingSchemaTest {
                 : reference(kind(key));
     }
 
-    /** The definition of the schema for such values. */
+    /** Returns the name of the schema definition for this setting's type. */
     private static String kind(FlomKey key) {
         Matcher range = WHOLE.matcher(key.allowed());
         if (key.isList()) {

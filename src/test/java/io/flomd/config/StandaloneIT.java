@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** One server from the jar as it was built, with all kinds of listeners and a log for programs. */
+/** Runs a standalone server from the packaged jar, with all listeners enabled and with JSON logging. */
 class StandaloneIT {
     private static final String OPERATOR = "the-token-of-operators-in-this-test";
 
@@ -48,12 +48,9 @@ class StandaloneIT {
         server.destroyForcibly().waitFor();
     }
 
-    /**
-     * Most servers stand alone and use epoll: what others need must cost them neither time nor memory. Some systems
-     * would even end a process that tries io_uring.
-     */
+    /** Unused features must not cost startup time or memory. Some systems even kill a process that probes io_uring. */
     @Test
-    void itLoadsNothingOfTheReplicatedLogNorOfIoUring() throws IOException {
+    void loadsNoRatisOrIoUringClasses() throws IOException {
         assertThat(Files.readAllLines(folder.resolve("classes")))
                 .anyMatch(line -> line.contains("io.flomd.engine.StandaloneEngine "))
                 .filteredOn(line -> line.contains("org.apache.ratis") || line.contains("netty.channel.uring"))
@@ -61,7 +58,7 @@ class StandaloneIT {
     }
 
     @Test
-    void linesAboutClientsHavePeerSessionAndResourceAsFields() throws Exception {
+    void structuredLogHasPeerSessionAndResourceFields() throws Exception {
         try (TestClient bad = new TestClient(ServiceProcess.locks(log()));
                 TestClient holder = new TestClient(ServiceProcess.locks(log()))) {
             bad.send("\"no\nmessage\"</msg>");
@@ -83,13 +80,13 @@ class StandaloneIT {
         }
     }
 
-    /** Returns the lines of the log that are complete. */
+    /** Returns the log without its last line if that is still being written. */
     private static String log() throws IOException {
         String text = Files.readString(folder.resolve("log"));
         return text.substring(0, text.lastIndexOf('\n') + 1);
     }
 
-    /** Returns the first line whose message contains this text. Fails if a line before it is no object. */
+    /** Waits for the first log line whose message contains the text. Fails if an earlier line is not valid JSON. */
     private static JsonNode awaitLine(String text) {
         return await(text)
                 .atMost(Duration.ofMinutes(2))

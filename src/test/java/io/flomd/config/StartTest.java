@@ -45,13 +45,13 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.mock.env.MockEnvironment;
 
-/** Whole starts in this process, on free ports of the loopback address. */
+/** Starts the complete server in this JVM, on free loopback ports. */
 @ExtendWith(OutputCaptureExtension.class)
 class StartTest {
     private static final String NO_HTTP = "--spring.main.web-application-type=none";
 
     @Test
-    void servesLocksHealthAndMeters(CapturedOutput output) throws Exception {
+    void servesLocksHealthAndMetrics(CapturedOutput output) throws Exception {
         try (ConfigurableApplicationContext context = start()) {
             FlomServer server = context.getBean(FlomServer.class);
             assertThat(get(context, "health/liveness").statusCode()).isEqualTo(200);
@@ -94,7 +94,7 @@ class StartTest {
     }
 
     @Test
-    void aStandaloneServerIsDiscoveredUntilItHasDrained() throws Exception {
+    void drainingStandaloneServerStillAnswersDiscovery() throws Exception {
         String port = Integer.toString(FreePorts.one());
         ConfigurableApplicationContext context =
                 start(NO_HTTP, "--flom.daemon.multicast-port=" + port, "--flom.server.drain-timeout=1h");
@@ -123,14 +123,14 @@ class StartTest {
         "server.ssl.bundle=web, https://localhost:8080/",
         "spring.webflux.base-path=/locks, http://localhost:8080/locks/"
     })
-    void namesTheConsoleAsABrowserReachesIt(String setting, String url) {
+    void consoleUrlReflectsAddressTlsAndBasePath(String setting, String url) {
         String[] pair = setting.split("=", 2);
         assertThat(StartReport.consoleUrl(new MockEnvironment().withProperty(pair[0], pair[1]), 8080))
                 .isEqualTo(url);
     }
 
     @Test
-    void endsADeadlock() throws Exception {
+    void breaksDeadlockAndCountsIt() throws Exception {
         try (ConfigurableApplicationContext context = start()) {
             int port = context.getBean(FlomServer.class).port();
             ClientSettings.Builder settings = ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", port));
@@ -145,7 +145,7 @@ class StartTest {
     }
 
     @Test
-    void tracesWithoutATracerAreSaidToBeInVain(CapturedOutput output) throws Exception {
+    void warnsWhenTracingIsEnabledWithoutATracer(CapturedOutput output) throws Exception {
         try (ConfigurableApplicationContext context = start("--flom.tracing.enabled=on")) {
             assertThat(context.getBeanProvider(EngineObserver.class).stream())
                     .hasAtLeastOneElementOfType(LockTraces.class);
@@ -157,7 +157,8 @@ class StartTest {
             try (TestClient client = new TestClient(address)) {
                 assertThat(client.lock("a")).contains("rc=\"0\"");
             }
-            // An observation becomes a meter when it ends, and these have meters already.
+            // Closing finishes all observations. They must not become meters, because waits and holds already have
+            // their own.
             context.getBean(LockTraces.class).close();
             assertThat(get(context, "prometheus").body())
                     .contains("flom_limits_allowed{limit=\"max-traced-locks\"} 2000.0")
@@ -166,7 +167,7 @@ class StartTest {
     }
 
     @Test
-    void isNotReadyButAliveWhileTheListenerIsStopped() throws Exception {
+    void isLiveButNotReadyWhileTheListenerIsStopped() throws Exception {
         try (ConfigurableApplicationContext context = start()) {
             context.getBean(FlomServer.class).stop();
             assertThat(get(context, "health/readiness").statusCode()).isEqualTo(503);
@@ -178,7 +179,7 @@ class StartTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--flom.discovery.enabled=false", "--flom.daemon.multicast-address= "})
-    void discoveryCanBeOff(String argument, CapturedOutput output) throws Exception {
+    void isReadyWhenDiscoveryIsDisabled(String argument, CapturedOutput output) throws Exception {
         try (ConfigurableApplicationContext context = start(argument)) {
             assertThat(get(context, "health/readiness").body())
                     .contains("\"discovery\":\"off\"")
@@ -189,7 +190,7 @@ class StartTest {
     }
 
     @Test
-    void runsWithoutHttpAndTraces(CapturedOutput output) {
+    void servesLocksWithoutHttpOrTracing(CapturedOutput output) {
         try (ConfigurableApplicationContext context = start(NO_HTTP)) {
             assertThat(context.getBeanProvider(EngineObserver.class).stream())
                     .isNotEmpty()
@@ -206,7 +207,7 @@ class StartTest {
     }
 
     @Test
-    void warnsWhenOthersCanReachIt(CapturedOutput output) {
+    void warnsWhenReachableFromOtherHostsWithoutTlsOrRules(CapturedOutput output) {
         try (ConfigurableApplicationContext context = start(NO_HTTP, "--flom.daemon.unicast-address=0.0.0.0")) {
             awaitLog(context);
             assertThat(output.getOut().lines().filter(line -> line.contains(" WARN ")))
@@ -219,14 +220,14 @@ class StartTest {
     }
 
     @Test
-    void endsByItselfAfterItsLifespanWithoutUse() {
+    void exitsAfterBeingIdleForItsLifespan() {
         try (ConfigurableApplicationContext context = start(NO_HTTP, "--flom.daemon.lifespan=300")) {
             await().atMost(Duration.ofSeconds(60)).until(() -> !context.isActive());
         }
     }
 
     @Test
-    void textOfAClientMakesNoLineOfItsOwn(CapturedOutput output) {
+    void clientTextCannotForgeLogLines(CapturedOutput output) {
         try (ConfigurableApplicationContext context = start(NO_HTTP, "--flom.server.shutdown-from=")) {
             FlomServer server = context.getBean(FlomServer.class);
             String forged = "a&#10;2026-01-01T00:00:00.000Z ERROR forged &#13;&#27;[2J\u009b31m\u202e";
@@ -251,7 +252,7 @@ class StartTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void endsOnTheRemoteShutdownMessage(int immediate) {
+    void exitsOnRemoteShutdownMessage(int immediate) {
         try (ConfigurableApplicationContext context = start(NO_HTTP)) {
             FlomServer server = context.getBean(FlomServer.class);
             try (TestClient client = new TestClient(Objects.requireNonNull(server.address()))) {
@@ -264,7 +265,7 @@ class StartTest {
     }
 
     @Test
-    void aTakenLockPortIsTheOneReason(CapturedOutput output) throws IOException {
+    void explainsThatTheLockPortIsInUse(CapturedOutput output) throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertThatThrownBy(() -> start("--flom.daemon.unicast-port=" + taken.getLocalPort()))
                     .isNotNull();
@@ -277,7 +278,7 @@ class StartTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"server", "management.server"})
-    void aTakenHttpPortIsTheOneReason(String http, CapturedOutput output) throws IOException {
+    void explainsThatTheHttpPortIsInUse(String http, CapturedOutput output) throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             int port = taken.getLocalPort();
             assertThatThrownBy(() -> start("--" + http + ".port=" + port)).isNotNull();
@@ -294,7 +295,7 @@ class StartTest {
         "management.server, port, 65536, there is no such port; set management.server.port to one from 0 to 65535",
         "server, address, 192.0.2.1, this host has no such address; set server.address to one that it has",
     })
-    void anHttpServerThatCannotBeIsTheOneReason(
+    void explainsInvalidHttpPortOrAddress(
             String http, String key, String value, String why, CapturedOutput output) {
         assertThatThrownBy(() -> start("--" + http + "." + key + "=" + value)).isNotNull();
         assertThat(output)
@@ -309,7 +310,7 @@ class StartTest {
         "key-store, missing.p12, Could not load store from 'missing.p12'",
         "bundle, missing, SSL bundle name 'missing' cannot be found",
     })
-    void filesThatHttpLacksForTlsAreTheOneReason(String key, String value, String why, CapturedOutput output) {
+    void explainsMissingHttpsFiles(String key, String value, String why, CapturedOutput output) {
         assertThatThrownBy(() -> start("--server.ssl." + key + "=" + value)).isNotNull();
         assertThat(output)
                 .contains("HTTP cannot speak TLS: ")
@@ -319,7 +320,7 @@ class StartTest {
     }
 
     @Test
-    void aFileWithoutATokenIsNamedBeforeAnybodySendsOne(CapturedOutput output) {
+    void warnsAboutMissingTokenFileAtStartup(CapturedOutput output) {
         try (ConfigurableApplicationContext context = start("--flom.admin.operator-token-file=missing-token")) {
             assertThat(context.isRunning()).isTrue();
             await().atMost(Duration.ofSeconds(60))
@@ -329,7 +330,7 @@ class StartTest {
 
     @ParameterizedTest
     @CsvSource({"500ms, true", "999ms, true", "1s, false"})
-    void leaseLimitsThatAllowNoLeaseAreNamed(String longest, boolean isNamed, CapturedOutput output) throws Exception {
+    void warnsWhenMaxTtlIsBelowMinTtl(String longest, boolean isNamed, CapturedOutput output) throws Exception {
         try (ConfigurableApplicationContext context = start(NO_HTTP, "--flom.lease.max-ttl=" + longest)) {
             awaitLog(context);
             assertThat(output.getOut()
@@ -339,7 +340,7 @@ class StartTest {
     }
 
     @Test
-    void wordsThatAreNoSettingsAreSaidToHaveNoEffect(CapturedOutput output) throws Exception {
+    void warnsAboutArgumentsThatAreNotSettings(CapturedOutput output) throws Exception {
         try (ConfigurableApplicationContext context = start(NO_HTTP, "server.port=9000", "-Dserver.port=9000")) {
             awaitLog(context);
             assertThat(output)
@@ -350,7 +351,7 @@ class StartTest {
     }
 
     @Test
-    void anInterfaceThatDoesNotExistIsTheOneReason(CapturedOutput output) {
+    void explainsThatTheNetworkInterfaceDoesNotExist(CapturedOutput output) {
         assertThatThrownBy(() -> start("--flom.network.network-interface=nope0"))
                 .isNotNull();
         assertThat(output)
@@ -358,14 +359,14 @@ class StartTest {
                 .doesNotContain("\tat ");
     }
 
-    /** The framework would take milliseconds here and seconds there. */
+    /** Without a unit, Spring would assume milliseconds for some settings and seconds for others. */
     @ParameterizedTest
     @CsvSource({
         "spring.lifecycle.timeout-per-shutdown-phase, 20000",
         "spring.lifecycle.timeoutPerShutdownPhase, ${five:5000}",
         "management.prometheus.metrics.export.step, 60"
     })
-    void aDurationWithoutAUnitIsRefusedWhereverItIs(String key, String value, CapturedOutput output) {
+    void rejectsDurationWithoutUnitInSpringSettings(String key, String value, CapturedOutput output) {
         assertThatThrownBy(() -> start("--" + key + "=" + value)).isNotNull();
         assertThat(output)
                 .contains(value)
@@ -375,7 +376,7 @@ class StartTest {
     }
 
     @Test
-    void aRefusedStartExitsWithOne() throws Exception {
+    void failedStartupExitsWithStatusOne() throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 System.getProperty("java.home") + "/bin/java",
                 "-cp",
@@ -396,7 +397,7 @@ class StartTest {
     }
 
     static ConfigurableApplicationContext start(String... arguments) {
-        // Spring joins the values of an argument that is given twice.
+        // Add a default only if the argument is absent, because Spring joins the values of a repeated argument.
         List<String> all = new ArrayList<>(List.of(arguments));
         for (String port : List.of("--flom.daemon.unicast-port=", "--flom.daemon.multicast-port=", "--server.port=")) {
             if (all.stream().noneMatch(argument -> argument.startsWith(port))) {
@@ -407,7 +408,7 @@ class StartTest {
     }
 
     @Test
-    void httpAnswersToKnownHostsOnly() throws Exception {
+    void httpAcceptsOnlyKnownHostNames() throws Exception {
         try (ConfigurableApplicationContext context =
                 start("--flom.http.allowed-hosts=flomd.locking.svc,locks.example.", "--management.server.port=0")) {
             for (String port : List.of("local.server.port", "local.management.port")) {
@@ -442,7 +443,7 @@ class StartTest {
     }
 
     @Test
-    void noRequestIsCalledAFaultOfTheService(CapturedOutput output) throws Exception {
+    void malformedRequestsNeverCauseServerErrors(CapturedOutput output) throws Exception {
         try (ConfigurableApplicationContext context = start()) {
             String port = "local.server.port";
             for (String path :
@@ -478,7 +479,11 @@ class StartTest {
         return ask(context, port, target + " HTTP/1.1", "Host: " + host);
     }
 
-    /** The whole answer to a request line and headers, which no client of Java would send, at the port of this name. */
+    /**
+     * Sends a raw request, which Java's HTTP client might refuse to send, and returns the complete response.
+     *
+     * @param port the name of the property that holds the port number
+     */
     static String ask(ConfigurableApplicationContext context, String port, String... lines) throws IOException {
         int number = Integer.parseInt(context.getEnvironment().getRequiredProperty(port));
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), number)) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The packaged service ends in order, with status 0, when a signal asks it to. */
+/** Checks that the packaged server shuts down cleanly, with status 0, when it receives SIGTERM or SIGINT. */
 @Tag("slow")
 class StopSignalsIT {
     private static final Duration LIMIT = Duration.ofSeconds(120);
@@ -23,20 +23,20 @@ class StopSignalsIT {
 
     @ParameterizedTest
     @CsvSource({"TERM, is up after", "INT, is up after", "TERM, listening for locks on tcp"})
-    void itEndsWithStatusZero(String signal, String line) throws Exception {
+    void exitsWithStatusZeroOnSignal(String signal, String line) throws Exception {
         Path log = folder.resolve("log");
         Process process =
                 ServiceProcess.ofJar(List.of()).redirectOutput(log.toFile()).start();
         try {
             await(line).atMost(LIMIT).until(() -> Files.readString(log).contains(line));
             send(signal, process);
-            // Twice, as of people who are in a hurry: the second one must neither break the end nor hang it.
+            // Impatient users send the signal twice. The second one must neither break nor block the shutdown.
             send(signal, process);
             assertThat(process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(process.exitValue()).as(Files.readString(log)).isZero();
             assertThat(Files.readString(log))
                     .contains("stopping on SIG" + signal)
-                    // Before it is up there is nothing to wait for.
+                    // If the signal arrives during startup, there is no graceful HTTP shutdown to log.
                     .contains(line.equals("is up after") ? "Graceful shutdown complete" : line)
                     .doesNotContain("\tat ");
         } finally {

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** How a server ends whose HTTP is in use. */
+/** Tests the shutdown of a server that has HTTP requests in progress. */
 class StopTest {
     private static final long MAX_MILLIS = 20_000;
     private static final int MORE_THAN_BUFFERED = 16 << 20;
@@ -32,7 +32,7 @@ class StopTest {
 
     @ParameterizedTest
     @CsvSource({MAIN + ", /endless", MAIN + ", /actuator/endless", MANAGEMENT + ", /actuator/endless"})
-    void locksEndBeforeHttpDoes(String port, String path) throws Exception {
+    void closesLockConnectionsBeforeHttpStops(String port, String path) throws Exception {
         ConfigurableApplicationContext context = start(port, "--flom.http.stop-timeout=1h");
         InetSocketAddress locks =
                 Objects.requireNonNull(context.getBean(FlomServer.class).address());
@@ -53,10 +53,10 @@ class StopTest {
         assertThat(stop.isAlive()).isFalse();
     }
 
-    /** Far less than the web server waits by itself, and far more than it takes. */
+    /** MAX_MILLIS is well below Spring's default graceful shutdown timeout, and well above a normal shutdown time. */
     @ParameterizedTest
     @CsvSource({MAIN + ", /endless", MAIN + ", /actuator/endless", MANAGEMENT + ", /actuator/endless"})
-    void noRequestHoldsUpTheEnd(String port, String path) throws Exception {
+    void openHttpRequestsDoNotDelayShutdown(String port, String path) throws Exception {
         ConfigurableApplicationContext context = start(port);
         Thread stop = new Thread(context::close, "stop");
         try (Socket reader = request(context, port, path);
@@ -90,7 +90,7 @@ class StopTest {
         return new SpringApplication(FlomApplication.class, EndlessHttp.class).run(arguments.toArray(String[]::new));
     }
 
-    /** A request that never ends, of a client that reads nothing. */
+    /** Sends a request and returns its socket, without reading the response. */
     private static Socket request(ConfigurableApplicationContext context, String port, String path) throws IOException {
         int number = Integer.parseInt(context.getEnvironment().getRequiredProperty(port));
         Socket socket = new Socket();
@@ -106,7 +106,10 @@ class StopTest {
         return socket;
     }
 
-    /** Whether more comes than the system may still have on its way, or nothing. */
+    /**
+     * Whether the connection is open: a read either times out, or returns more data than the kernel could have
+     * buffered.
+     */
     private static boolean isOpen(Socket socket) {
         try {
             socket.setSoTimeout(1000);

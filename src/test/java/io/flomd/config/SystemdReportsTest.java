@@ -30,14 +30,14 @@ class SystemdReportsTest {
             new SystemdReports(messages::add, () -> status, Duration.ofHours(2).plusSeconds(1));
 
     @Test
-    void aServiceHasStartedWhenItServesLocks() {
+    void reportsReadyOnceItServesLocks() {
         reports.report(Duration.ZERO);
         reports.report(SHORTLY);
         assertThat(messages).containsExactly("READY=1\nSTATUS=serves locks on 127.0.0.1 port 28015");
     }
 
     @Test
-    void aNodeThatWaitsForOthersSaysSoAndHasStartedAfterAMinute() {
+    void nodeWaitingForPeersReportsItsStatusAndIsReadyAfterAMinute() {
         status = of("waits for n2");
         reports.report(Duration.ZERO);
         reports.report(SystemdReports.MAX_START.minusNanos(1));
@@ -50,7 +50,7 @@ class SystemdReportsTest {
     }
 
     @Test
-    void itsEndMayTakeAsLongAsTheSettingsSayAndHalfAMinute() {
+    void extendsStopTimeoutByConfiguredTimePlusThirtySeconds() {
         reports.end();
         reports.end();
         reports.report(SHORTLY);
@@ -61,7 +61,7 @@ class SystemdReportsTest {
     }
 
     @Test
-    void whatAnAdministratorWroteIsNoMessageOfItsOwnAndNotTooLong() {
+    void escapesAndTruncatesStatusText() {
         status = of("removed: x\nMAINPID=1 " + "ä".repeat(5000));
         reports.report(Duration.ZERO);
         assertThat(messages)
@@ -74,7 +74,7 @@ class SystemdReportsTest {
     }
 
     @Test
-    void aSocketMayBeAbstract() {
+    void supportsAbstractNotifySocket() {
         String name = "flomd-" + UUID.randomUUID();
         try (HeardBySystemd systemd = new HeardBySystemd("\0" + name);
                 NotifySocket socket = new NotifySocket("@" + name)) {
@@ -84,7 +84,7 @@ class SystemdReportsTest {
     }
 
     @Test
-    void aServiceWithoutSystemdContinues(@TempDir Path folder, CapturedOutput output) {
+    void logsFailureWhenNotifySocketIsMissing(@TempDir Path folder, CapturedOutput output) {
         try (NotifySocket socket = new NotifySocket(folder + "/none")) {
             socket.send("READY=1");
             await().untilAsserted(() -> assertThat(output)
@@ -93,7 +93,7 @@ class SystemdReportsTest {
     }
 
     @Test
-    void aReportThatFailsIsNotTheLast(@TempDir Path folder) {
+    void keepsReportingAfterAReportFails(@TempDir Path folder) {
         AtomicInteger tried = new AtomicInteger();
         try (NotifySocket socket = new NotifySocket(folder + "/none")) {
             socket.repeat(

@@ -17,10 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A real server whose standard output is a pipe without a reader. */
+/** Runs a real server whose standard output is a pipe that nobody reads. */
 @Tag("slow")
 class UnreadOutputIT {
-    /** More than a pipe takes, however it is read ahead. */
+    /** Enough messages to produce more log output than the pipe and the reader's buffers can hold. */
     private static final int BAD_MESSAGES = 1000;
 
     private static final Pattern LEFT_OUT =
@@ -28,7 +28,7 @@ class UnreadOutputIT {
 
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
-    void clientsAreServedAndTheServerStopsWhenItsLogIsNotRead() throws Exception {
+    void servesClientsAndStopsWhileItsLogIsBlocked() throws Exception {
         Process process = ServiceProcess.ofJar(
                         List.of(), "--flom.logging.max-lines-per-second=1000000", "--flom.logging.max-queued-lines=100")
                 .start();
@@ -48,7 +48,7 @@ class UnreadOutputIT {
                     assertThat(bad.isClosedByPeer()).isTrue();
                 }
             }
-            // One for each event loop, and some more.
+            // Open enough connections to use every event loop.
             List<TestClient> clients = new ArrayList<>();
             for (int i = 0; i < 3 * Runtime.getRuntime().availableProcessors(); i++) {
                 TestClient client = new TestClient(address);
@@ -61,14 +61,14 @@ class UnreadOutputIT {
             String leftOut = ServiceProcess.get(start, "/actuator/prometheus");
             assertThat(leftOut).containsPattern(LEFT_OUT);
 
-            // As soon as the test reads, the log says what is missing.
+            // Once the pipe is read again, the server logs that it has dropped lines.
             String line = log.readLine();
             while (!line.contains("lines were left out, the output takes no more (flom.logging.max-queued-lines)")) {
                 line = log.readLine();
                 assertThat(line).isNotNull();
             }
 
-            // Full once more, and the server ends all the same.
+            // Fill the pipe again to check that a blocked log does not prevent the shutdown.
             for (int i = 0; i < BAD_MESSAGES; i++) {
                 try (TestClient bad = new TestClient(address)) {
                     bad.send("x".repeat(50) + "</msg>");
