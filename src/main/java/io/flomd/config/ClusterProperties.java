@@ -165,7 +165,9 @@ public record ClusterProperties(
         if (!isSecured() && (listensBeyondLoopback || all.stream().anyMatch(member -> !isLoopback(member.host())))) {
             throw new StartException(
                     "flom.cluster.secret is empty; allowed for "
-                            + (listensBeyondLoopback ? "flom.cluster.listen-address = " + listenAddress : "nodes on other hosts")
+                            + (listensBeyondLoopback
+                                    ? "flom.cluster.listen-address = " + listenAddress
+                                    : "nodes on other hosts")
                             + " is a secret, the same for each, or flom.cluster.bundle: whoever reaches the port could change every lock");
         }
     }

@@ -77,7 +77,8 @@ record EffectiveLimits(
         LockLimits lockLimits = LockLimits.INITIAL;
         for (TableLimit limit : TableLimit.values()) {
             lockLimits = lockLimits.with(
-                    limit, choose(all, "flom.locking." + limit.key(), locking.of(limit), automaticValue(limit, tableBytes)));
+                    limit,
+                    choose(all, "flom.locking." + limit.key(), locking.of(limit), automaticValue(limit, tableBytes)));
         }
         long connectionBytes = CONNECTION_BYTES + server.maxMessageBytes();
         int wanted = (int) choose(

@@ -1,6 +1,6 @@
 package io.flomd.config;
 
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -151,7 +151,8 @@ final class IneffectiveSettingsCheck implements ApplicationContextInitializer<Co
      * Rejects a placeholder that cannot be resolved. Spring would keep the literal text, so <code>${NAME}</code> could
      * become an easily guessed token, or a name in an access rule.
      */
-    private static void refuseUnresolvedPlaceholder(ConfigurableEnvironment environment, ConfigurationProperty property) {
+    private static void refuseUnresolvedPlaceholder(
+            ConfigurableEnvironment environment, ConfigurationProperty property) {
         try {
             environment.resolveRequiredPlaceholders(String.valueOf(property.getValue()));
         } catch (PlaceholderResolutionException unset) {

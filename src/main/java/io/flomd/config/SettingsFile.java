@@ -1,6 +1,6 @@
 package io.flomd.config;
 
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -45,7 +45,8 @@ final class SettingsFile extends ByteArrayResource {
         } catch (CharacterCodingException e) {
             if (mayBeLatin1) {
                 Stream<String> lines = new String(bytes, StandardCharsets.ISO_8859_1).lines();
-                return new SettingsFile(saved, lines.map(SettingsFile::utf8IfValid).collect(Collectors.joining("\n")));
+                return new SettingsFile(
+                        saved, lines.map(SettingsFile::utf8IfValid).collect(Collectors.joining("\n")));
             }
             throw new StartException(EscapedText.of(saved.getDescription() + " is not UTF-8: save it as such"), e);
         }

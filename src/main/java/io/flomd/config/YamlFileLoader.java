@@ -1,6 +1,6 @@
 package io.flomd.config;
 
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.Charset;
@@ -96,8 +96,8 @@ final class YamlFileLoader extends YamlPropertySourceLoader {
     }
 
     /**
-     * Restores the original text of a document's values. It rejects a document that has no keys, such as {@code
-     * key=value} or {@code key:value}, which Spring would silently ignore.
+     * Restores the original text of a document's values. It rejects a document that has no keys, such as
+     * {@code key=value} or {@code key:value}, which Spring would silently ignore.
      */
     private static OriginTrackedMapPropertySource asWritten(
             SettingsFile file, OriginTrackedMapPropertySource document, Map<Location, String> texts) {
@@ -126,6 +126,8 @@ final class YamlFileLoader extends YamlPropertySourceLoader {
         boolean isParsedCorrectly = value instanceof Boolean
                 || (isWhole && !NON_DECIMAL_NUMBER.matcher(text).matches());
         FlomKey known = FlomKey.find(name);
-        return isParsedCorrectly && known != null && !known.isText() ? read : OriginTrackedValue.of(text, read.getOrigin());
+        return isParsedCorrectly && known != null && !known.isText()
+                ? read
+                : OriginTrackedValue.of(text, read.getOrigin());
     }
 }

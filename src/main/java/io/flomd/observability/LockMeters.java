@@ -19,38 +19,15 @@ public enum LockMeters implements MeterDocumentation {
             Tag.MODE,
             Tag.OUTCOME),
     HOLDERS("flom.holders", GAUGE, "Locks currently held", Tag.TYPE, Tag.MODE),
-    WAITERS(
-            "flom.waiters",
-            GAUGE,
-            "Requests waiting for a lock or for a resource to be created",
-            Tag.TYPE,
-            Tag.MODE),
+    WAITERS("flom.waiters", GAUGE, "Requests waiting for a lock or for a resource to be created", Tag.TYPE, Tag.MODE),
     OLDEST_WAITER("flom.waiters.oldest", GAUGE, "seconds", "Age of the oldest waiting request, or 0"),
-    OLDEST_HOLDER(
-            "flom.holders.oldest",
-            GAUGE,
-            "seconds",
-            "Age of the oldest held lock, or 0 (sampled)"),
-    MAX_LINE(
-            "flom.waiters.longest.line",
-            GAUGE,
-            "Length of the longest queue (sampled)"),
+    OLDEST_HOLDER("flom.holders.oldest", GAUGE, "seconds", "Age of the oldest held lock, or 0 (sampled)"),
+    MAX_LINE("flom.waiters.longest.line", GAUGE, "Length of the longest queue (sampled)"),
     RESOURCE_HOLDERS(
-            "flom.resource.holders",
-            GAUGE,
-            "Holders of each resource listed in flom.metrics.resources",
-            Tag.RESOURCE),
+            "flom.resource.holders", GAUGE, "Holders of each resource listed in flom.metrics.resources", Tag.RESOURCE),
     RESOURCE_WAITERS(
-            "flom.resource.waiters",
-            GAUGE,
-            "Waiters for each resource listed in flom.metrics.resources",
-            Tag.RESOURCE),
-    WAITS_ENDED(
-            "flom.waits.ended",
-            COUNTER,
-            "Waiting requests that were abandoned or refused",
-            Tag.TYPE,
-            Tag.OUTCOME),
+            "flom.resource.waiters", GAUGE, "Waiters for each resource listed in flom.metrics.resources", Tag.RESOURCE),
+    WAITS_ENDED("flom.waits.ended", COUNTER, "Waiting requests that were abandoned or refused", Tag.TYPE, Tag.OUTCOME),
     WAIT("flom.wait", TIMER, "Time from request to grant, for requests that had to wait", Tag.TYPE),
     HOLD("flom.hold", TIMER, "Time from grant to release", Tag.TYPE),
     HOLDS_LOST(
@@ -74,7 +51,8 @@ public enum LockMeters implements MeterDocumentation {
     RESOURCES("flom.resources", GAUGE, "Resources in the lock table", Tag.TYPE),
     CONNECTIONS("flom.connections", GAUGE, "Open connections", Tag.TRANSPORT),
     CONNECTIONS_ACCEPTED("flom.connections.accepted", COUNTER, "Accepted connections", Tag.TRANSPORT),
-    CONNECTIONS_REJECTED("flom.connections.rejected", COUNTER, "New connections that were closed immediately", Tag.REASON),
+    CONNECTIONS_REJECTED(
+            "flom.connections.rejected", COUNTER, "New connections that were closed immediately", Tag.REASON),
     CONNECTIONS_LOST(
             "flom.connections.lost",
             COUNTER,
@@ -87,10 +65,7 @@ public enum LockMeters implements MeterDocumentation {
             COUNTER,
             "Older name for flom_connections_lost_total with the reason vanished"),
     PROTOCOL_ERRORS(
-            "flom.protocol.errors",
-            COUNTER,
-            "Connections closed because a message was invalid or late",
-            Tag.REASON),
+            "flom.protocol.errors", COUNTER, "Connections closed because a message was invalid or late", Tag.REASON),
     SHUTDOWN_MESSAGES("flom.shutdown.messages", COUNTER, "Remote shutdown messages, honoured or ignored", Tag.OUTCOME),
     ACCESS_REFUSED(
             "flom.access.refused",
@@ -98,42 +73,22 @@ public enum LockMeters implements MeterDocumentation {
             "Requests denied by an access rule (labelled with its index) or by shutdown-from",
             Tag.RULE),
     ACCESS_DRY_RUN(
-            "flom.access.dryrun",
-            COUNTER,
-            "Requests that an access rule would have denied in a dry run",
-            Tag.RULE),
-    DISCOVERY_REQUESTS(
-            "flom.discovery.requests", COUNTER, "Discovery datagrams received", Tag.OUTCOME),
+            "flom.access.dryrun", COUNTER, "Requests that an access rule would have denied in a dry run", Tag.RULE),
+    DISCOVERY_REQUESTS("flom.discovery.requests", COUNTER, "Discovery datagrams received", Tag.OUTCOME),
     HTTP_REFUSED(
             "flom.http.refused",
             COUNTER,
             "HTTP requests refused for an unknown Host, a cross-site origin, or a wrong or insufficient token",
             Tag.REASON),
     OPERATOR_CHANGES(
-            "flom.operator.changes",
-            COUNTER,
-            "Operator actions on locks, sessions, servers and the cluster",
-            Tag.WHAT),
+            "flom.operator.changes", COUNTER, "Operator actions on locks, sessions, servers and the cluster", Tag.WHAT),
     EVENT_STREAMS("flom.event.streams", GAUGE, "Open event streams"),
-    EVENT_STREAMS_LOST(
-            "flom.event.streams.lost", COUNTER, "Event streams closed because the reader was too slow"),
-    DRAINING(
-            "flom.draining",
-            GAUGE,
-            "seconds",
-            "Duration of the current drain, or 0"),
+    EVENT_STREAMS_LOST("flom.event.streams.lost", COUNTER, "Event streams closed because the reader was too slow"),
+    DRAINING("flom.draining", GAUGE, "seconds", "Duration of the current drain, or 0"),
     LIMITS("flom.limits", COUNTER, "Number of times that each limit was enforced", Tag.LIMIT),
-    LIMITS_ALLOWED(
-            "flom.limits.allowed", GAUGE, "Effective value of each limit", Tag.LIMIT),
-    TABLE_BYTES(
-            "flom.table.bytes",
-            GAUGE,
-            "Estimated size of the lock table, limited by flom.locking.max-table-bytes"),
-    ANSWERS_PENDING(
-            "flom.answers.pending",
-            GAUGE,
-            "bytes",
-            "Size of the responses that clients have not yet read"),
+    LIMITS_ALLOWED("flom.limits.allowed", GAUGE, "Effective value of each limit", Tag.LIMIT),
+    TABLE_BYTES("flom.table.bytes", GAUGE, "Estimated size of the lock table, limited by flom.locking.max-table-bytes"),
+    ANSWERS_PENDING("flom.answers.pending", GAUGE, "bytes", "Size of the responses that clients have not yet read"),
     TLS_EXPIRY(
             "flom.tls.certificate.expiry",
             GAUGE,
@@ -144,10 +99,7 @@ public enum LockMeters implements MeterDocumentation {
             COUNTER,
             "Reloads of the certificate presented to lock clients: replaced or failed",
             Tag.OUTCOME),
-    CLUSTER_READY(
-            "flom.cluster.ready",
-            GAUGE,
-            "1 if this node accepts clients"),
+    CLUSTER_READY("flom.cluster.ready", GAUGE, "1 if this node accepts clients"),
     CLUSTER_ROLE(
             "flom.cluster.role",
             GAUGE,
@@ -156,25 +108,17 @@ public enum LockMeters implements MeterDocumentation {
     CLUSTER_LEADER_KNOWN("flom.cluster.leader.known", GAUGE, "1 if this node knows the leader"),
     CLUSTER_TERM("flom.cluster.term", GAUGE, "Current Raft term on this node"),
     CLUSTER_LEADER_CHANGES(
-            "flom.cluster.leader.changes",
-            COUNTER,
-            "Leader changes, including the first leader after startup"),
+            "flom.cluster.leader.changes", COUNTER, "Leader changes, including the first leader after startup"),
     CLUSTER_COMMITTED(
-            "flom.cluster.committed",
-            GAUGE,
-            "Index of the last log entry that this node knows to be committed"),
-    CLUSTER_APPLIED(
-            "flom.cluster.applied", GAUGE, "Index of the last log entry applied on this node"),
-    CLUSTER_PROPOSALS(
-            "flom.cluster.proposals", TIMER, "Latency of the log entries that this node proposed as leader"),
+            "flom.cluster.committed", GAUGE, "Index of the last log entry that this node knows to be committed"),
+    CLUSTER_APPLIED("flom.cluster.applied", GAUGE, "Index of the last log entry applied on this node"),
+    CLUSTER_PROPOSALS("flom.cluster.proposals", TIMER, "Latency of the log entries that this node proposed as leader"),
     CLUSTER_PROPOSALS_FAILED(
             "flom.cluster.proposals.failed",
             COUNTER,
             "Proposals that were rejected or had an unknown outcome, and are retried"),
     CLUSTER_PROPOSED_BYTES(
-            "flom.cluster.proposed.bytes",
-            COUNTER,
-            "Total size of the log entries that this node proposed"),
+            "flom.cluster.proposed.bytes", COUNTER, "Total size of the log entries that this node proposed"),
     CLUSTER_QUEUE("flom.cluster.queue", GAUGE, "Commands from this node's clients that are not yet committed"),
     CLUSTER_LEASE(
             "flom.cluster.lease.left",
@@ -182,8 +126,7 @@ public enum LockMeters implements MeterDocumentation {
             "seconds",
             "Time until this node disconnects its clients, unless its node lease is renewed"),
     CLUSTER_OPEN_NODES("flom.cluster.nodes.open", GAUGE, "Nodes that are currently allowed to serve clients"),
-    CLUSTER_LEVEL(
-            "flom.cluster.level", GAUGE, "Feature level at which the cluster runs"),
+    CLUSTER_LEVEL("flom.cluster.level", GAUGE, "Feature level at which the cluster runs"),
     CLUSTER_TABLES(
             "flom.cluster.tables",
             GAUGE,
@@ -202,10 +145,7 @@ public enum LockMeters implements MeterDocumentation {
     CLUSTER_FREE_BYTES("flom.cluster.disk.free", GAUGE, "bytes", "Free space on the disk that holds the log"),
     CLUSTER_SNAPSHOT_BYTES("flom.cluster.snapshot", GAUGE, "bytes", "Size of this node's latest snapshot, or 0"),
     CLUSTER_SNAPSHOT_TIME(
-            "flom.cluster.snapshot.time",
-            GAUGE,
-            "seconds",
-            "Unix time of this node's latest snapshot, or 0"),
+            "flom.cluster.snapshot.time", GAUGE, "seconds", "Unix time of this node's latest snapshot, or 0"),
     CLUSTER_TLS_EXPIRY(
             "flom.cluster.tls.certificate.expiry",
             GAUGE,
@@ -218,10 +158,7 @@ public enum LockMeters implements MeterDocumentation {
             Tag.OUTCOME),
     METERS_FAILED("flom.meters.failed", COUNTER, "Meters that failed and are no longer updated; the log names them"),
     CLOCK_DIFFERENCE(
-            "flom.clock.difference",
-            GAUGE,
-            "seconds",
-            "How far the host's clock is ahead of the server's time"),
+            "flom.clock.difference", GAUGE, "seconds", "How far the host's clock is ahead of the server's time"),
     BUILD_INFO("flom.build.info", GAUGE, "Always 1; the labels identify the running versions", Tag.VERSION, Tag.JAVA);
 
     public enum Tag implements KeyName {

@@ -12,8 +12,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * No upgrade runs two servers that grant the same locks. Kubernetes starts a pod of a StatefulSet when the old one of
- * its name has ended.
+ * Checks that an upgrade never runs two servers that could grant the same lock. The chart relies on Kubernetes starting
+ * a StatefulSet's pod only after the old pod with that name has terminated.
  */
 class ChartUpgradesTest {
     static final String RELEASE_LABELS =
@@ -21,11 +21,11 @@ class ChartUpgradesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {Chart.DEFAULT, "host-network", "everything"})
-    void theSingleServerIsTheOnlyPodOfAStatefulSet(String mode) {
+    void standaloneServerRunsAsASinglePodStatefulSet(String mode) {
         StatefulSetSpec spec = Chart.render(mode).one(StatefulSet.class).getSpec();
         assertThat(spec.getReplicas()).isEqualTo(1);
         assertThat(spec.getUpdateStrategy().getType()).isEqualTo("RollingUpdate");
-        // With OrderedReady a pod that cannot start would keep Kubernetes from starting a corrected one.
+        // With OrderedReady, a pod that cannot start would block the rollout of a corrected one.
         assertThat(spec.getPodManagementPolicy()).isEqualTo("Parallel");
     }
 
@@ -39,7 +39,7 @@ class ChartUpgradesTest {
             StatefulSet | flomd |                               | fullnameOverride: locks
             StatefulSet | locks |                               | {}
             """)
-    void aServerThatWouldRunBesideTheNewOneMustEndFirst(String kind, String name, String spec, String values) {
+    void rejectsUpgradeThatWouldRunOldAndNewServersTogether(String kind, String name, String spec, String values) {
         assertThatThrownBy(() -> Chart.renderValues(withOld(kind, name, RELEASE_LABELS, spec, values)))
                 .hasMessageContaining("the %s %s of this release is there", kind, name)
                 .hasMessageContaining(
@@ -52,24 +52,24 @@ class ChartUpgradesTest {
             StatefulSet |                                | config: {flom: {locking: {max-overtakes: 3}}}
             StatefulSet | volumeClaimTemplates: [{spec: {resources: {requests: {storage: 4Gi}}}}] | cluster: {enabled: true}
             """)
-    void theServerOfTheSameNameIsUpdated(String kind, String spec, String values) {
+    void allowsInPlaceUpdateOfTheSameStatefulSet(String kind, String spec, String values) {
         assertThat(Chart.renderValues(withOld(kind, "flomd", RELEASE_LABELS, spec, values))
                         .plain())
                 .containsKey("StatefulSet/flomd");
     }
 
     @Test
-    void largerVolumesNeedMoreThanAnotherValue() {
+    void rejectsChangeOfVolumeSize() {
         String spec = "volumeClaimTemplates: [{spec: {resources: {requests: {storage: 4Gi}}}}]";
         assertThatThrownBy(() -> Chart.renderValues(withOld(
                         "StatefulSet", "flomd", RELEASE_LABELS, spec, "cluster: {enabled: true, storage: 8Gi}")))
                 .hasMessageContaining("from 4Gi to 8Gi. The runbook FlomdDiskNearFull has the commands");
     }
 
-    /** Kubernetes stores a size with its largest exact unit. */
+    /** Kubernetes normalizes sizes, so 2048Mi is stored as 2Gi. */
     @ParameterizedTest
     @CsvSource({"2Gi, 2048Mi", "1Ti, 1024Gi", "1Pi, 1024Ti", "8Gi, 08Gi"})
-    void sizesAreComparedAsNumbers(String stored, String wanted) {
+    void treatsEqualVolumeSizesInDifferentUnitsAsUnchanged(String stored, String wanted) {
         String spec = "volumeClaimTemplates: [{spec: {resources: {requests: {storage: " + stored + "}}}}]";
         String values = "cluster: {enabled: true, storage: " + wanted + "}";
         assertThat(Chart.renderValues(withOld("StatefulSet", "flomd", RELEASE_LABELS, spec, values))
@@ -78,7 +78,7 @@ class ChartUpgradesTest {
     }
 
     @Test
-    void anotherStorageClassIsRefused() {
+    void rejectsChangeOfStorageClass() {
         String spec = "volumeClaimTemplates: [{spec: {storageClassName: slow, resources: {requests: {storage: 4Gi}}}}]";
         assertThatThrownBy(() -> Chart.renderValues(withOld(
                         "StatefulSet", "flomd", RELEASE_LABELS, spec, "cluster: {enabled: true, storageClass: fast}")))
@@ -93,21 +93,21 @@ class ChartUpgradesTest {
                 "{helm.sh/chart: flomd-console-1.0, app.kubernetes.io/instance: flomd, app.kubernetes.io/component: server}",
                 "{helm.sh/chart: web-1.0, app.kubernetes.io/instance: flomd, app.kubernetes.io/component: server}"
             })
-    void otherProgramsOfTheNamespaceAreNoMatter(String labels) {
+    void ignoresUnrelatedWorkloadsInTheNamespace(String labels) {
         assertThat(Chart.renderValues(withOld("Deployment", "web", labels, "", "{}"))
                         .plain())
                 .containsKey("StatefulSet/flomd");
     }
 
     @Test
-    void theNameOfASecondServerOfAnUmbrellaChartIsNoMatter() {
+    void ignoresASecondServerInTheSameUmbrellaChart() {
         String other = RELEASE_LABELS.replace("flomd-0.1.0", "reports-0.1.0");
         assertThat(Chart.renderValues(withOld("StatefulSet", "flomd-reports", other, "", "{}"))
                         .plain())
                 .containsKey("StatefulSet/flomd");
     }
 
-    /** These values, for a cluster that has this object. */
+    /** Extends the values so that the chart's {@code lookup} finds this object from a previous release. */
     private static String withOld(String kind, String name, String labels, String spec, String values) {
         String old = "global: {%s: {'': {items: [{metadata: {name: %s, labels: %s}, spec: {%s}}]}}}"
                 .formatted(kind, name, labels, spec == null ? "" : spec);

@@ -10,11 +10,11 @@ import java.util.regex.Pattern;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * One value of the chart that is commented: {@code # -- text}, with lines {@code # more text}, above its key.
+ * One entry of values.yaml, with the description from the {@code # --} comment above its key.
  *
- * @param path keys from the top, joined by dots
- * @param comment what it is
- * @param value its default
+ * @param path the full key, with its levels joined by dots
+ * @param comment the description
+ * @param value the default value
  */
 record ChartValue(String path, String comment, Object value) {
     private static final Pattern KEY = Pattern.compile("( *)([A-Za-z]\\w*):.*");
@@ -26,10 +26,7 @@ record ChartValue(String path, String comment, Object value) {
         return path;
     }
 
-    /**
-     * All of them, in the order of values.yaml; keys without a comment that are not below a commented one count as
-     * well.
-     */
+    /** Returns all entries in the order of values.yaml. An undocumented key is included with an empty description. */
     static List<ChartValue> all() {
         String text = Chart.read(Chart.DIRECTORY.resolve("values.yaml"));
         List<ChartValue> values = new ArrayList<>();
@@ -37,7 +34,7 @@ record ChartValue(String path, String comment, Object value) {
         return values;
     }
 
-    /** All of them as a table of Markdown. */
+    /** Returns all entries as a Markdown table. */
     static String table() {
         StringBuilder table = new StringBuilder("| Value | Default | Description |\n|---|---|---|\n");
         for (ChartValue value : all()) {

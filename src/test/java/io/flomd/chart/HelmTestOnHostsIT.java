@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code helm test} passes from a host of its own, to which the service shows less than to programs beside it. */
+/** Runs {@code helm test} from a separate host, because the server trusts remote clients less than local ones. */
 @Tag("system")
 @Tag("together")
 class HelmTestOnHostsIT {
@@ -34,15 +34,15 @@ class HelmTestOnHostsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"{}", "config: {flom: {admin: {operator-token: }}}", "service: {managementPort: 8081}"})
-    void passes(String values) throws IOException {
+    void helmTestPassesFromAnotherHost(String values) throws IOException {
         try (PodsOnHosts pods = new PodsOnHosts(Chart.renderValues(values), folder, Map.of())) {
             assertThat(pods.helmTest("10.77.0.9")).contains("flomd works", "status 0");
         }
     }
 
-    /** The token is in a file that the user has mounted, so the pod of the test has none. */
+    /** The user mounts the token file into the server's pod only, so the test pod has no token. */
     @Test
-    void passesWithoutAToken() throws IOException {
+    void helmTestPassesWithoutAToken() throws IOException {
         Path token = Files.writeString(folder.resolve("token"), "a-token-that-this-test-keeps");
         RenderedChart chart = Chart.renderValues("config: {flom: {admin: {operator-token-file: " + token + "}}}");
         try (PodsOnHosts pods = new PodsOnHosts(chart, folder, Map.of())) {
@@ -50,9 +50,9 @@ class HelmTestOnHostsIT {
         }
     }
 
-    /** The example for TLS, with the certificate that cert-manager would make. */
+    /** Uses the TLS example, with a certificate like the one that cert-manager would issue. */
     @Test
-    void passesWithTls() throws IOException {
+    void helmTestPassesWithTls() throws IOException {
         RenderedChart chart = Chart.render("tls");
         Certificate.Spec wanted = chart.one(Certificate.class).getSpec();
         try (PodsOnHosts pods = new PodsOnHosts(chart, folder, Map.of(wanted.secretName(), certificate(wanted)))) {

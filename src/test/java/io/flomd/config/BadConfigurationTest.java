@@ -131,16 +131,14 @@ class BadConfigurationTest {
     }
 
     @Test
-    void escapesControlCharactersInUnknownFlomConfKey(@TempDir Path folder, CapturedOutput output)
-            throws IOException {
+    void escapesControlCharactersInUnknownFlomConfKey(@TempDir Path folder, CapturedOutput output) throws IOException {
         Path file = Files.writeString(folder.resolve("flom.conf"), "[Daemon]\nNo\u001b[2J\u202eKey=1\n");
         Bound.run("--flom.config-file=" + file).close();
         assertThat(output.getOut()).contains("No\\u001b[2J\\u202eKey").doesNotContain("\u001b", "\u202e");
     }
 
     @Test
-    void escapesControlCharactersInInvalidFlomConfLine(@TempDir Path folder, CapturedOutput output)
-            throws IOException {
+    void escapesControlCharactersInInvalidFlomConfLine(@TempDir Path folder, CapturedOutput output) throws IOException {
         Path file = Files.writeString(folder.resolve("flom.conf"), "[Daemon]\nno\u001b[2J\u202ekey\n");
         assertThatThrownBy(() -> Bound.run("--flom.config-file=" + file)).isNotNull();
         assertThat(output.getOut()).contains("no\\u001b[2J\\u202ekey").doesNotContain("\u001b", "\u202e");

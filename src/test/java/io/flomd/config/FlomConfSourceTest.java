@@ -135,7 +135,8 @@ class FlomConfSourceTest {
 
     @ParameterizedTest
     @CsvSource({"TLS, TlsCertificat", "Tls, TlsCertificate"})
-    void misspelledTlsKeyFailsStartupInsteadOfDisablingTls(String section, String key, CapturedOutput output) throws IOException {
+    void misspelledTlsKeyFailsStartupInsteadOfDisablingTls(String section, String key, CapturedOutput output)
+            throws IOException {
         String conf = file("flom.conf", "[" + section + "]\n" + key + "=/c\n");
         assertThatThrownBy(() -> effective("--flom.config-file=" + conf)).isNotNull();
         assertThat(output)

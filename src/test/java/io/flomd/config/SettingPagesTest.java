@@ -26,8 +26,8 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.io.ClassPathResource;
 
 /**
- * Checks that application.yml and configuration.md describe each setting as its properties record does. Run with {@code
- * -Dgolden=write} to regenerate them.
+ * Checks that application.yml and configuration.md describe each setting as its properties record does. Run with
+ * {@code -Dgolden=write} to regenerate them.
  */
 class SettingPagesTest {
     private static final int WIDTH = 120;

@@ -295,8 +295,7 @@ class StartTest {
         "management.server, port, 65536, there is no such port; set management.server.port to one from 0 to 65535",
         "server, address, 192.0.2.1, this host has no such address; set server.address to one that it has",
     })
-    void explainsInvalidHttpPortOrAddress(
-            String http, String key, String value, String why, CapturedOutput output) {
+    void explainsInvalidHttpPortOrAddress(String http, String key, String value, String why, CapturedOutput output) {
         assertThatThrownBy(() -> start("--" + http + "." + key + "=" + value)).isNotNull();
         assertThat(output)
                 .containsPattern("cannot listen for HTTP on .*" + value + ".*: " + why)

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * keep the process alive.
  */
 @Tag("slow")
-class RefusedNodeIT {
+class DamagedNodeStartupIT {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
     @TempDir

@@ -32,7 +32,7 @@ import org.springframework.core.io.Resource;
  * its author intended, or be rejected with an explanation.
  */
 @ExtendWith(OutputCaptureExtension.class)
-class SavedFilesTest {
+class SettingsFileTest {
     @TempDir
     private Path folder;
 
@@ -177,8 +177,7 @@ class SavedFilesTest {
                     cluster.data-directory   | '/var/lib/flomd'       | without quotes around it
                     cluster.data-directory   | /var/lib/flomd # disk  | without a comment behind it
                     """)
-    void reportsQuotesOrCommentInEnvironmentValue(
-            String key, String value, String cause, CapturedOutput output) {
+    void reportsQuotesOrCommentInEnvironmentValue(String key, String value, String cause, CapturedOutput output) {
         String variable = "FLOM_" + key.replace('.', '_').replace('-', '_').toUpperCase(Locale.ROOT);
         assertThatThrownBy(() -> Bound.run(Map.of(variable, value))).isNotNull();
         assertThat(output).contains("flom." + key + " = ", variable, cause);
@@ -228,10 +227,11 @@ class SavedFilesTest {
         try (ConfigurableApplicationContext context = start("a.yml", text, StandardCharsets.UTF_8)) {
             assertThatThrownBy(context.getBean(FlomProperties.Access.class)::read)
                     .hasMessageContaining("flom.access.rules[1] = deny resource=/a;/b: ")
-                    .satisfies(refusal -> assertThat(new StartFailureAnalyzer(context.getEnvironment()).analyze(refusal))
-                            .extracting(FailureAnalysis::getDescription, InstanceOfAssertFactories.STRING)
-                            .contains("a.yml")
-                            .contains("5:9"));
+                    .satisfies(
+                            refusal -> assertThat(new StartFailureAnalyzer(context.getEnvironment()).analyze(refusal))
+                                    .extracting(FailureAnalysis::getDescription, InstanceOfAssertFactories.STRING)
+                                    .contains("a.yml")
+                                    .contains("5:9"));
         }
     }
 

@@ -29,7 +29,7 @@ import org.springframework.context.ConfigurableApplicationContext;
  */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
-class SettingEndsTest {
+class SettingBoundsTest {
     private static final Pattern RANGE = Pattern.compile("(?:auto, or )?(-?\\d\\w*) to (\\d\\w*)");
     private static final String CLUSTER = "flom.cluster";
     /**
@@ -52,8 +52,9 @@ class SettingEndsTest {
             Matcher range = RANGE.matcher(key.allowed());
             for (int end = 1; range.matches() && end <= 2; end++) {
                 String argument = "--" + key.name() + "=" + range.group(end);
-                String start =
-                        SEPARATE_SECTIONS.contains(key.section().toString()) ? key.section().toString() : "";
+                String start = SEPARATE_SECTIONS.contains(key.section().toString())
+                        ? key.section().toString()
+                        : "";
                 together.computeIfAbsent(
                                 MAY_BE_REFUSED.contains(argument) ? argument : start + end, unused -> new ArrayList<>())
                         .add(argument);

@@ -8,14 +8,14 @@ import io.flomd.table.LockCommand;
 import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
 import io.flomd.table.TableLimit;
-import io.flomd.table.TableZone;
 import io.flomd.table.WholeTable;
+import io.flomd.table.timestamp.TableZone;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Checks that every table limit is carried from its setting into the lock table, the Raft log and snapshots. */
-class EveryLimitTest {
+class TableLimitPropagationTest {
     private static final long NUMBER = 1 << 10;
     private static final String TABLE = "--flom.locking.max-table-bytes=";
 

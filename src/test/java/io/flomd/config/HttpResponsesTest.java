@@ -23,7 +23,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 /** Tests HTTP behaviour that applies to all routes, such as HEAD requests and URL decoding. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(OutputCaptureExtension.class)
-class HttpAnswersTest {
+class HttpResponsesTest {
     private static final String TOKEN = "operator-token-of-tests";
 
     private final HttpClient client =

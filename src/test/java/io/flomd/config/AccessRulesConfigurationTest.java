@@ -20,7 +20,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
 @ExtendWith(OutputCaptureExtension.class)
-class AccessStartTest {
+class AccessRulesConfigurationTest {
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
     @Test
