@@ -38,18 +38,24 @@ record LeaseResponses(EngineClock clock) {
         return ApiProblem.of(ProblemType.NOT_READY, "the server is shutting down and grants no locks");
     }
 
+    /** @throws ApiProblem unless the reply says that the lease was opened or renewed */
+    static void requireOpen(LeaseReply reply) {
+        if (reply.status() != LeaseStatus.OPENED && reply.status() != LeaseStatus.RENEWED) {
+            throw problem(reply);
+        }
+    }
+
     /**
-     * @param secret null if the client has chosen it
-     * @param lost requests whose locks the lease has lost
+     * Returns the response for a lease that was opened or renewed.
+     *
+     * @param secret the secret that the server has generated; null if the client chose it
+     * @param lost the locks that the lease has lost
      * @throws ApiProblem if the lease is not open
      */
     static ApiRoute.Reply lease(LeaseReply reply, @Nullable String secret, List<LeaseModel.LostLock> lost) {
-        boolean isNew = reply.status() == LeaseStatus.OPENED;
-        if (!isNew && reply.status() != LeaseStatus.RENEWED) {
-            throw problem(reply);
-        }
+        requireOpen(reply);
         return new ApiRoute.Reply(
-                isNew ? HttpStatus.CREATED : HttpStatus.OK,
+                reply.status() == LeaseStatus.OPENED ? HttpStatus.CREATED : HttpStatus.OK,
                 new LeaseModel.Lease(
                         reply.session().toString(), reply.leftMicros() / 1_000, secret, lost.isEmpty() ? null : lost));
     }
@@ -297,8 +303,8 @@ record LeaseResponses(EngineClock clock) {
         return lock.name().text() + " in mode " + lock.mode();
     }
 
-    private static String describeEnd(LeaseStatus standing) {
-        return switch (standing) {
+    private static String describeEnd(LeaseStatus status) {
+        return switch (status) {
             case EXPIRED -> "held for its maximum time";
             case REVOKED -> "revoked by an operator";
             case PARENT_ENDED -> "under a lock that has ended";

@@ -22,7 +22,7 @@ public enum LockMeters implements MeterDocumentation {
     WAITERS("flom.waiters", GAUGE, "Requests waiting for a lock or for a resource to be created", Tag.TYPE, Tag.MODE),
     OLDEST_WAITER("flom.waiters.oldest", GAUGE, "seconds", "Age of the oldest waiting request, or 0"),
     OLDEST_HOLDER("flom.holders.oldest", GAUGE, "seconds", "Age of the oldest held lock, or 0 (sampled)"),
-    MAX_LINE("flom.waiters.longest.line", GAUGE, "Length of the longest queue (sampled)"),
+    LONGEST_QUEUE("flom.waiters.longest.line", GAUGE, "Length of the longest queue (sampled)"),
     RESOURCE_HOLDERS(
             "flom.resource.holders", GAUGE, "Holders of each resource listed in flom.metrics.resources", Tag.RESOURCE),
     RESOURCE_WAITERS(
@@ -86,9 +86,14 @@ public enum LockMeters implements MeterDocumentation {
     EVENT_STREAMS_LOST("flom.event.streams.lost", COUNTER, "Event streams closed because the reader was too slow"),
     DRAINING("flom.draining", GAUGE, "seconds", "Duration of the current drain, or 0"),
     LIMITS("flom.limits", COUNTER, "Number of times that each limit was enforced", Tag.LIMIT),
+    CONSOLE_LIMITS(
+            "flom.console.limits",
+            COUNTER,
+            "Number of times that a limit made the console drop timeline data or a release preview",
+            Tag.LIMIT),
     LIMITS_ALLOWED("flom.limits.allowed", GAUGE, "Effective value of each limit", Tag.LIMIT),
     TABLE_BYTES("flom.table.bytes", GAUGE, "Estimated size of the lock table, limited by flom.locking.max-table-bytes"),
-    ANSWERS_PENDING("flom.answers.pending", GAUGE, "bytes", "Size of the responses that clients have not yet read"),
+    ANSWERS_PENDING("flom.answers.pending", GAUGE, "bytes", "Size of responses that clients have not read"),
     TLS_EXPIRY(
             "flom.tls.certificate.expiry",
             GAUGE,
@@ -110,15 +115,15 @@ public enum LockMeters implements MeterDocumentation {
     CLUSTER_LEADER_CHANGES(
             "flom.cluster.leader.changes", COUNTER, "Leader changes, including the first leader after startup"),
     CLUSTER_COMMITTED(
-            "flom.cluster.committed", GAUGE, "Index of the last log entry that this node knows to be committed"),
+            "flom.cluster.committed", GAUGE, "Index of the last log entry known to be committed"),
     CLUSTER_APPLIED("flom.cluster.applied", GAUGE, "Index of the last log entry applied on this node"),
-    CLUSTER_PROPOSALS("flom.cluster.proposals", TIMER, "Latency of the log entries that this node proposed as leader"),
+    CLUSTER_PROPOSALS("flom.cluster.proposals", TIMER, "Latency of log entries proposed by this node"),
     CLUSTER_PROPOSALS_FAILED(
             "flom.cluster.proposals.failed",
             COUNTER,
             "Proposals that were rejected or had an unknown outcome, and are retried"),
     CLUSTER_PROPOSED_BYTES(
-            "flom.cluster.proposed.bytes", COUNTER, "Total size of the log entries that this node proposed"),
+            "flom.cluster.proposed.bytes", COUNTER, "Total size of log entries proposed by this node"),
     CLUSTER_QUEUE("flom.cluster.queue", GAUGE, "Commands from this node's clients that are not yet committed"),
     CLUSTER_LEASE(
             "flom.cluster.lease.left",
@@ -142,7 +147,7 @@ public enum LockMeters implements MeterDocumentation {
             "seconds",
             "How far this node's clock is ahead of the cluster's median"),
     CLUSTER_LOG_BYTES("flom.cluster.log", GAUGE, "bytes", "Disk space used by this node's log and snapshots"),
-    CLUSTER_FREE_BYTES("flom.cluster.disk.free", GAUGE, "bytes", "Free space on the disk that holds the log"),
+    CLUSTER_FREE_BYTES("flom.cluster.disk.free", GAUGE, "bytes", "Free space on the log's disk"),
     CLUSTER_SNAPSHOT_BYTES("flom.cluster.snapshot", GAUGE, "bytes", "Size of this node's latest snapshot, or 0"),
     CLUSTER_SNAPSHOT_TIME(
             "flom.cluster.snapshot.time", GAUGE, "seconds", "Unix time of this node's latest snapshot, or 0"),
@@ -156,10 +161,10 @@ public enum LockMeters implements MeterDocumentation {
             COUNTER,
             "Reloads of the certificate presented to other nodes: replaced or failed",
             Tag.OUTCOME),
-    METERS_FAILED("flom.meters.failed", COUNTER, "Meters that failed and are no longer updated; the log names them"),
+    METERS_FAILED("flom.meters.failed", COUNTER, "Meters that failed and are no longer updated"),
     CLOCK_DIFFERENCE(
             "flom.clock.difference", GAUGE, "seconds", "How far the host's clock is ahead of the server's time"),
-    BUILD_INFO("flom.build.info", GAUGE, "Always 1; the labels identify the running versions", Tag.VERSION, Tag.JAVA);
+    BUILD_INFO("flom.build.info", GAUGE, "Always 1; the labels show the versions", Tag.VERSION, Tag.JAVA);
 
     public enum Tag implements KeyName {
         /** {@link io.flomd.resource.ResourceType#word()}. */

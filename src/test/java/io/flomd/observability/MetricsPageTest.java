@@ -26,7 +26,7 @@ public class MetricsPageTest {
             * The `flom_cluster_` metrics exist only in a cluster.
             * Each histogram has `_bucket`, `_count` and `_sum` series, and a `_max` gauge with the largest recent value.
             * *Sampled* values require a scan of the lock table. Each scrape triggers a scan and returns the result of the previous one.
-            * Resource names appear as labels only if you list them in `flom.metrics.resources`, because clients can create any number of names.
+            * Resource names appear as labels only if you list them in `flom.metrics.resources`.
 
             | Metric | Type | Labels | Description |
             |---|---|---|---|
@@ -46,9 +46,9 @@ public class MetricsPageTest {
     void thePageAboutTracesNamesEachObservationAndKeyAndTheVersionOfTheLibraries() throws IOException {
         String page = Files.readString(Path.of("src", "docs", "operating.md"));
         assertThat(page)
-                .contains("`" + LockTraces.LockTrace.WAIT + "`", "`" + LockTraces.LockTrace.HOLD + "`")
+                .contains("`" + LockTrace.WAIT + "`", "`" + LockTrace.HOLD + "`")
                 .contains("<version>" + SpringBootVersion.getVersion() + "</version>");
-        for (LockTraces.LockTrace.Key key : LockTraces.LockTrace.Key.values()) {
+        for (LockTrace.Key key : LockTrace.Key.values()) {
             assertThat(page).contains("`" + key.asString() + "`");
         }
     }
