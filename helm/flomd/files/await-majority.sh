@@ -4,9 +4,9 @@
 # first label, the minimum duration in seconds, and the maximum wait in seconds.
 set -u
 scheme=$1 port=$2 ready_pods=$3 own_pod=$FLOM_CLUSTER_NODE.$4 min_seconds=$5 max_seconds=$6
-# Once the node was needed, an election or a failure of DNS must last this long to end the wait.
+# Once the quorum has needed this node, an election or a DNS failure stops the wait only if it lasts this long.
 tolerance_seconds=30
-# A node that has failed counts as open until its lease is over: 5 s by default, and as long again after an election.
+# A node that has failed counts as serving until its lease expires: 5 s by default, or twice that after an election.
 detection_seconds=12
 
 log() {
@@ -30,9 +30,9 @@ addresses() {
     timeout 5 getent ahosts "$1" | cut -d ' ' -f 1 | sort -u
 }
 
-# Prints what the cluster makes of this node:
+# Prints whether the quorum needs this node:
 #   spare     the others have a majority without it
-#   doubtful  the same by the meters, but too few pods are ready: they are being deleted as well, or have just failed
+#   doubtful  the metrics say so too, but too few pods are ready, because they are terminating or have just failed
 #   needed    the others have a majority only with it
 # Prints nothing if there is no majority to keep: this node has none, or the other pods are being deleted as well.
 role() {
@@ -51,7 +51,7 @@ role() {
     fi
 }
 
-# Kubernetes needs the minimum duration to stop sending new clients here. The last check decides.
+# Always wait for the minimum duration, which Kubernetes needs to stop routing new clients to this pod.
 waiting='' tolerated_until=$min_seconds
 while :; do
     case $(role) in

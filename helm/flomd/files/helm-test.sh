@@ -1,6 +1,7 @@
-# What helm test runs: takes a lock, sees that nobody else gets it meanwhile, frees it, takes it again, and asks over HTTP.
-# LOCK_HOST, LOCK_PORT, HTTP_PORT and HEALTH_PORT name the service; LOCK_NAME the resource; LOCK_TIMEOUT the wait in ms. LOCK_TLS has the options of flom
-# for TLS. HTTP_TOKEN is that of the operator, if the chart knows it. An empty port is not asked: the service has TLS there for which this pod has nothing.
+# The script of helm test. It takes a lock, checks that no other client gets it, releases it, takes it again, and checks HTTP.
+# LOCK_HOST, LOCK_PORT, HTTP_PORT and HEALTH_PORT locate the server. LOCK_NAME is the resource, and LOCK_TIMEOUT the wait in ms.
+# LOCK_TLS holds the TLS options for flom, and HTTP_TOKEN the operator token, if the chart knows it.
+# A port is empty, and is skipped, if it uses TLS for which this pod has no certificate or client.
 set -eu
 
 lock() {
@@ -13,7 +14,7 @@ fail() {
     exit 1
 }
 
-# Status of GET http://HOST:PORT/PATH. The shell does it: the image has no other client.
+# Prints the status of GET http://HOST:PORT/PATH. It uses only the shell, because the image has no HTTP client.
 status() {
     local version code rest
     exec 3<>"/dev/tcp/$LOCK_HOST/$1"

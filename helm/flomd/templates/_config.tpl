@@ -1,4 +1,4 @@
-{{/* Names of the service, and of the node that asks for its settings, by which clients reach it. */}}
+{{/* The DNS names under which clients reach the server. */}}
 {{- define "flomd.hostNames" -}}
 {{- $hosts := list -}}
 {{- $names := list (include "flomd.fullname" .) -}}
@@ -15,7 +15,7 @@
 {{- concat $hosts .Values.allowedHosts | uniq | toYaml -}}
 {{- end -}}
 
-{{/* The application.yml of the service: what this chart decides, with .Values.config above it. */}}
+{{/* The server's application.yml: the settings that the chart manages, merged with .Values.config. */}}
 {{- define "flomd.config" -}}
 {{- $discovery := dict "enabled" false -}}
 {{- $daemon := dict "unicast-address" "0.0.0.0" "unicast-port" (int .Values.service.lockPort) -}}
@@ -78,14 +78,14 @@
 {{- toYaml $config -}}
 {{- end -}}
 
-{{/* A name as Spring compares it: a-b, a_b, aB and AB are one. */}}
+{{/* Normalizes a setting's name as Spring does, so that a-b, a_b, aB and AB are equal. */}}
 {{- define "flomd.plain" -}}
 {{- . | lower | replace "-" "" | replace "_" "" -}}
 {{- end -}}
 
 {{/*
-Lays settings over others, given as (dict "into" map "from" map), whatever the spelling of their names: a key a.b counts as the
-key b of the map a, if there is such a map.
+Merges one map of settings into another, regardless of how their names are spelled. A key a.b is merged into the map a
+if that exists. Argument: (dict "into" map "from" map).
 */}}
 {{- define "flomd.overlay" -}}
 {{- $into := .into -}}
@@ -109,7 +109,7 @@ key b of the map a, if there is such a map.
 {{- end -}}
 {{- end -}}
 
-{{/* Removes a setting in any spelling, given as (dict "in" map "name" "a-b"). */}}
+{{/* Removes a setting in any spelling. Argument: (dict "in" map "name" "a-b"). */}}
 {{- define "flomd.unset" -}}
 {{- $in := .in -}}
 {{- $name := .name -}}
@@ -118,7 +118,10 @@ key b of the map a, if there is such a map.
 {{- end -}}
 {{- end -}}
 
-{{/* Puts the settings of a map into another one, by their whole names as Spring compares them (flom.daemon.unicastport), given as (dict "into" map "from" map "at" ""). */}}
+{{/*
+Flattens nested settings into a map keyed by their normalized full names, such as flom.daemon.unicastport. Argument:
+(dict "into" map "from" map "at" "").
+*/}}
 {{- define "flomd.flat" -}}
 {{- $at := .at -}}
 {{- $into := .into -}}
@@ -132,7 +135,10 @@ key b of the map a, if there is such a map.
 {{- end -}}
 {{- end -}}
 
-{{/* HTTP or HTTPS, given as (list $ "http") or (list $ "management"), after the port. Spring has TLS for the second as for the first, unless it is told otherwise. */}}
+{{/*
+The scheme of a port: HTTP or HTTPS. The management port inherits the main port's TLS settings unless it has its own.
+Argument: (list $ "http") or (list $ "management").
+*/}}
 {{- define "flomd.scheme" -}}
 {{- $settings := dict -}}
 {{- include "flomd.flat" (dict "into" $settings "from" (first .).Values.config "at" "") -}}
@@ -146,7 +152,7 @@ key b of the map a, if there is such a map.
 {{- ternary "HTTPS" "HTTP" $tls -}}
 {{- end -}}
 
-{{/* Seconds of a time such as 90s, 1h or PT1H30M; 0 for a text that is none, as ${VARIABLE}. */}}
+{{/* Converts a duration such as 90s, 1h or PT1H30M to seconds. Any other text, such as ${VARIABLE}, gives 0. */}}
 {{- define "flomd.seconds" -}}
 {{- $units := dict "ms" 0.001 "s" 1.0 "m" 60.0 "h" 3600.0 "d" 86400.0 -}}
 {{- $seconds := 0.0 -}}

@@ -26,18 +26,24 @@ There are two exceptions, in which it is an ordinary object:
   {{- $data = mergeOverwrite (deepCopy $present) $data -}}
   {{- range .unused -}}{{- $_ := unset $data . -}}{{- end -}}
   {{- if not (deepEqual $data $present) -}}
-    {{- /* The annotations of ownership let an earlier chart adopt the Secret. */ -}}
+    {{- /* The ownership annotations let an earlier chart adopt the Secret after a rollback. */ -}}
     {{- $write := dict "helm.sh/hook" "pre-install,pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation" "helm.sh/resource-policy" "keep"
         "meta.helm.sh/release-name" $.Release.Name "meta.helm.sh/release-namespace" $.Release.Namespace -}}
     {{- include "flomd.secretObject" (dict "secret" $secret "data" $data "annotations" $write) -}}
   {{- end -}}
-  {{- /* Helm does not uninstall what a hook has created. This hook replaces the Secret with an empty one, and deletes that. */ -}}
+  {{- /*
+Helm does not uninstall objects that a hook created. This hook replaces the Secret with an empty one, which Helm then
+deletes.
+*/ -}}
   {{- $delete := dict "helm.sh/hook" "post-delete" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" -}}
   {{- include "flomd.secretObject" (dict "secret" $secret "annotations" $delete) -}}
 {{- end -}}
 {{- end -}}
 
-{{/* "true" if this Secret of the cluster is part of a release's manifest, and Helm would delete it if it left. */}}
+{{/*
+"true" if this existing Secret is part of a release's manifest, so that Helm would delete it if the chart stopped
+rendering it.
+*/}}
 {{- define "flomd.isInManifest" -}}
 {{- $annotations := dig "metadata" "annotations" dict . -}}
 {{- if and (hasKey $annotations "meta.helm.sh/release-name") (ne (get $annotations "helm.sh/resource-policy") "keep") -}}true{{- end -}}

@@ -3,7 +3,7 @@
 {{- default .Chart.Name .Values.nameOverride | trunc 63 | trimSuffix "-" -}}
 {{- end -}}
 
-{{/* Name of every object. 50 characters, so that the endings of others fit into 63. */}}
+{{/* The base name of all objects. It is limited to 50 characters, so that it fits into 63 with any suffix. */}}
 {{- define "flomd.fullname" -}}
 {{- if .Values.fullnameOverride -}}
 {{- .Values.fullnameOverride | trunc 50 | trimSuffix "-" -}}
@@ -13,16 +13,14 @@
 {{- end -}}
 {{- end -}}
 
-{{/* What selects the pod of this release. It can not be changed by an upgrade. */}}
+{{/* The labels that select this release's pods. An upgrade must not change them. */}}
 {{- define "flomd.selectorLabels" -}}
 app.kubernetes.io/name: {{ include "flomd.name" . | quote }}
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/component: server
 {{- end -}}
 
-{{/*
-Metadata of an object, given as a dict with root and, where there are others than those of the server: name or suffix of the name, component, labels, annotations.
-*/}}
+{{/* The metadata of an object. Argument: a dict with root, and optionally name or suffix, component, labels and annotations. */}}
 {{- define "flomd.metadata" -}}
 {{- $root := .root -}}
 {{- $labels := dict
@@ -45,7 +43,10 @@ annotations:
 {{- default (ternary (include "flomd.fullname" .) "default" .Values.serviceAccount.create) .Values.serviceAccount.name -}}
 {{- end -}}
 
-{{/* The image. A registry of its own replaces the one in front of the repository, which has a dot or a port. */}}
+{{/*
+The image reference. A configured registry replaces the repository's own registry, which is recognized by a dot or a
+port.
+*/}}
 {{- define "flomd.image" -}}
 {{- $image := .Values.image -}}
 {{- $name := $image.repository -}}
@@ -55,7 +56,7 @@ annotations:
 {{- $name }}{{ ternary (printf "@%s" $image.digest) (printf ":%s" (default .Chart.AppVersion $image.tag)) (ne $image.digest "") -}}
 {{- end -}}
 
-{{/* Secrets for pulling the image, each once. */}}
+{{/* The image pull Secrets, without duplicates. */}}
 {{- define "flomd.imagePullSecrets" -}}
 {{- $secrets := .Values.imagePullSecrets -}}
 {{- range .Values.global.imagePullSecrets -}}
@@ -67,14 +68,14 @@ imagePullSecrets:
 {{- end -}}
 {{- end -}}
 
-{{/* "true" if the pod runs in the network of its node. */}}
+{{/* "true" if the pods use host networking. */}}
 {{- define "flomd.hostNetwork" -}}
 {{- if eq .Values.discovery.mode "hostNetwork" -}}true{{- end -}}
 {{- end -}}
 
 {{/*
-Affinity of the pods. Those of a cluster keep apart, unless .Values.affinity says something else about pods. In the host's
-network they have to: the ports of a host are free once.
+The pods' affinity. A cluster's pods prefer separate hosts, unless .Values.affinity has its own podAntiAffinity. With
+host networking, separate hosts are required, because the pods bind the same ports.
 */}}
 {{- define "flomd.affinity" -}}
 {{- $affinity := deepCopy .Values.affinity -}}
@@ -88,17 +89,17 @@ network they have to: the ports of a host are free once.
 {{- with $affinity -}}{{- toYaml . -}}{{- end -}}
 {{- end -}}
 
-{{/* Name and number of the port that has health and meters. */}}
+{{/* The name and number of the port that serves health checks and metrics. */}}
 {{- define "flomd.metersPort" -}}
 {{- ternary "management" "http" (gt (int .Values.service.managementPort) 0) -}}
 {{- end -}}
 
-{{/* The time that holders of locks have when the service stops: what is left when the rest of it has its time. */}}
+{{/* The drain timeout: the part of the grace period that the other steps of the shutdown do not need. */}}
 {{- define "flomd.drainTime" -}}
 {{- printf "%ds" (sub (int .Values.terminationGracePeriodSeconds) (add 10 (int .Values.preStopSeconds))) -}}
 {{- end -}}
 
-{{/* The time that the service has for stopping, as it reads it. */}}
+{{/* The server's shutdown timeout, as a Spring duration. */}}
 {{- define "flomd.stopTime" -}}
 {{- printf "%ds" (sub (int .Values.terminationGracePeriodSeconds) (add 5 (int .Values.preStopSeconds))) -}}
 {{- end -}}

@@ -5,7 +5,7 @@
 {{- $cluster := .Values.cluster.enabled -}}
 {{- $majorityWait := include "flomd.majorityWait" . | int -}}
 metadata:
-  # Without the versions in the labels of other objects: each change here costs every lock.
+  # The version labels are omitted here, because any change to the pod template restarts the pods.
   labels:
     {{- mergeOverwrite (include "flomd.selectorLabels" . | fromYaml) .Values.commonLabels .Values.podLabels | toYaml | nindent 4 }}
   annotations:

@@ -1,10 +1,10 @@
-{{/* Variables of the container, as a list. */}}
+{{/* The container's environment variables, as a list. */}}
 {{- define "flomd.env" -}}
 {{- $secrets := dict -}}
 {{- include "flomd.secrets" (dict "root" . "into" $secrets) -}}
 {{- $url := printf "%s://127.0.0.1:%d" (include "flomd.scheme" (list . "http") | lower) (int .Values.service.httpPort) -}}
 {{- if ne $url "http://127.0.0.1:8080" }}
-# For the command in this container.
+# Used by the flom command in this container.
 - name: FLOM_SHOW_URL
   value: {{ $url }}
 {{- end }}
@@ -22,7 +22,7 @@
       key: secret
 {{- end }}
 {{- if include "flomd.hostNetwork" . }}
-# Clients are told the address of the node.
+# Discovery replies announce the host's address.
 - name: FLOM_DISCOVERY_ADVERTISED_ADDRESS
   valueFrom:
     fieldRef:
@@ -34,7 +34,7 @@
 {{- end }}
 {{- end -}}
 
-{{/* Where the container has the volumes of the chart, as a list. */}}
+{{/* The container's volume mounts, as a list. */}}
 {{- define "flomd.volumeMounts" -}}
 {{- $secrets := dict -}}
 {{- include "flomd.secrets" (dict "root" . "into" $secrets) -}}
@@ -59,7 +59,7 @@
 {{- end }}
 {{- end -}}
 
-{{/* Volumes that are the same for each pod, as a list. */}}
+{{/* The volumes that are identical in every pod, as a list. */}}
 {{- define "flomd.volumes" -}}
 {{- $secrets := dict -}}
 {{- include "flomd.secrets" (dict "root" . "into" $secrets) -}}
@@ -70,7 +70,7 @@
 - name: tokens
   secret:
     secretName: {{ include "flomd.tokensSecret" . | quote }}
-    # Locks do not wait for it.
+    # The pod starts and serves locks even if this Secret is missing.
     optional: true
 {{- end }}
 {{- with include "flomd.tlsSecret" . }}
@@ -83,7 +83,10 @@
     sizeLimit: 64Mi
 {{- end -}}
 
-{{/* How pods spread over zones and other domains, as a list: nodes of a cluster over zones where they can. A constraint without a selector would count no pod. */}}
+{{/*
+The topology spread constraints, as a list. A cluster spreads across zones by default. A constraint without a selector
+gets the chart's selector, because it would otherwise match no pods.
+*/}}
 {{- define "flomd.spread" -}}
 {{- $constraints := .Values.topologySpreadConstraints -}}
 {{- if and .Values.cluster.enabled (not $constraints) -}}
@@ -95,12 +98,12 @@
 {{- end -}}
 {{- end -}}
 
-{{/* Pods that may be evicted at a time. */}}
+{{/* The number of pods that may be evicted at once. */}}
 {{- define "flomd.maxUnavailable" -}}
 {{- default (ternary 1 0 .Values.cluster.enabled) .Values.podDisruptionBudget.maxUnavailable -}}
 {{- end -}}
 
-{{/* Seconds for which a pod may wait for the majority before it stops; 0 if it does not wait. */}}
+{{/* The maximum seconds that a terminating pod waits to preserve the quorum, or 0 if it does not wait. */}}
 {{- define "flomd.majorityWait" -}}
 {{- ternary (int .Values.cluster.majorityWaitSeconds) 0 (and .Values.cluster.enabled (gt (int .Values.cluster.nodes) 1)) -}}
 {{- end -}}

@@ -1,4 +1,4 @@
-{{/* Settings of the service that other values of the chart decide, and what to do instead. */}}
+{{/* The server settings that the chart manages, each with the value to use instead. */}}
 {{- define "flomd.decided" -}}
 flom.daemon.unicast-port: set service.lockPort instead
 flom.daemon.multicast-address: set discovery.multicastAddress instead
@@ -26,7 +26,7 @@ flom.tls.{{ . }}: it is in the Secret of tls.existingSecret or tls.issuer
 {{- end }}
 {{- end -}}
 
-{{/* Refuses values that contradict each other. The StatefulSet includes it, so that nothing is rendered without it. */}}
+{{/* Rejects contradictory values. The StatefulSet includes this template, so the check always runs. */}}
 {{- define "flomd.refusals" -}}
 {{- if not .Values.enabled -}}
 {{- fail "enabled: it is false, which has no effect here. Allowed: as the condition of a dependency, condition: flomd.enabled" -}}
@@ -124,7 +124,7 @@ flom.tls.{{ . }}: it is in the Secret of tls.existingSecret or tls.issuer
 {{- end -}}
 {{- end -}}
 
-{{/* Refuses an entry that the chart has already, or that is there twice: Kubernetes would, or would take one of them. */}}
+{{/* Rejects a duplicate list entry, which Kubernetes would either reject or silently drop. */}}
 {{- define "flomd.refuseTwice" -}}
 {{- $there := list -}}
 {{- range .own | fromYamlArray -}}

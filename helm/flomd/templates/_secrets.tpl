@@ -1,10 +1,11 @@
 {{/*
-What the service has to know and a ConfigMap must not show, put into a map given as (dict "root" $ "into" map):
-tokens, the tokens for HTTP by their names, with an empty text for one that the chart makes or that an existing Secret has;
-unused, the names of the tokens that the service does not read from any file;
-ofNodes, the name of the Secret by which nodes know each other, if there is one;
-nodes, its text, if .Values.config has it.
-What refers to a variable by ${NAME} is no secret and stays where it is, and so does a token beside a file with another one.
+Collects the secret settings, which must not appear in the ConfigMap. Argument: (dict "root" $ "into" map). It sets
+these keys:
+- tokens: the HTTP tokens by name; a value is empty if the token is generated or comes from an existing Secret
+- unused: the names of the tokens that the server does not read from a file
+- ofNodes: the name of the Secret with the nodes' shared secret, if there is one
+- nodes: that secret's value, if .Values.config has it
+A ${NAME} placeholder stays in the ConfigMap, as does a token for which a token file is also configured.
 */}}
 {{- define "flomd.secrets" -}}
 {{- $values := .root.Values -}}
@@ -40,12 +41,15 @@ What refers to a variable by ${NAME} is no secret and stays where it is, and so 
 {{- $_ := set .into "nodes" $secret -}}
 {{- end -}}
 
-{{/* Name of the Secret with the tokens for HTTP. */}}
+{{/* The name of the Secret that holds the HTTP tokens. */}}
 {{- define "flomd.tokensSecret" -}}
 {{- default (printf "%s-tokens" (include "flomd.fullname" .)) .Values.tokens.existingSecret -}}
 {{- end -}}
 
-{{/* Name of the Secret with the certificate for clients; empty for none, or for files of the user. */}}
+{{/*
+The name of the Secret that holds the certificate for lock clients. It is empty without TLS, or if the user mounts the
+files.
+*/}}
 {{- define "flomd.tlsSecret" -}}
 {{- if .Values.tls.existingSecret -}}
 {{- .Values.tls.existingSecret -}}
@@ -54,7 +58,10 @@ What refers to a variable by ${NAME} is no secret and stays where it is, and so 
 {{- end -}}
 {{- end -}}
 
-{{/* Options for flom in a pod that has the files of the service; "bundle" where they are in a bundle of Spring, which flom cannot read; empty without TLS. */}}
+{{/*
+The TLS options for the flom command in a pod that mounts the server's files. The result is "bundle" for a Spring SSL
+bundle, which flom cannot read, and empty without TLS.
+*/}}
 {{- define "flomd.clientTls" -}}
 {{- $settings := dict -}}
 {{- include "flomd.flat" (dict "into" $settings "from" (include "flomd.config" . | fromYaml) "at" "") -}}

@@ -1,7 +1,9 @@
 {{/*
-Refuses an upgrade that Kubernetes cannot do, one that would cost a cluster its majority, and one that would start a server beside the one of this release: Helm and
-Kubernetes make new objects before they delete old ones, and both servers would grant the same locks. Finds nothing where the chart is rendered without the cluster, as by Argo CD.
-Takes (dict "root" $ "checksum" "of all that starts a rollout").
+Rejects an upgrade that Kubernetes cannot perform, that would cost a cluster its quorum, or that would start a second
+server.
+Helm creates new objects before it deletes old ones, so both servers would grant the same locks.
+Tools that only render templates, such as Argo CD, skip these checks.
+Argument: (dict "root" $ "checksum" CHECKSUM), where the checksum covers everything that triggers a rollout.
 */}}
 {{- define "flomd.refuseUpgrade" -}}
 {{- $checksum := .checksum -}}
@@ -53,9 +55,11 @@ Takes (dict "root" $ "checksum" "of all that starts a rollout").
 {{- end -}}
 
 {{/*
-Refuses a rollout that would stop a node that the majority needs. Kubernetes replaces pods from the highest ordinal down, and waits for each to become ready. So
-it first repairs the unready pods above the highest ready one, and ignores those below. A cluster without a majority has none to lose, and may need the upgrade to recover.
-Takes (dict "root" $ "replicas" present).
+Rejects a rollout that would stop a node that the quorum needs.
+Kubernetes replaces pods from the highest ordinal down, and waits for each to become ready. It therefore repairs the
+unready pods above the highest ready one first, but ignores those below it.
+A cluster that has already lost its quorum is not checked, because it may need the upgrade to recover.
+Argument: (dict "root" $ "replicas" CURRENT).
 */}}
 {{- define "flomd.refuseRollout" -}}
 {{- $nodes := min .replicas (mul .root.Values.replicaCount .root.Values.cluster.nodes) | int -}}

@@ -1,6 +1,6 @@
 {{/*
-Gives values their defaults where there are none: Helm deletes what is empty in a file (`service:`), and --reuse-values keeps the values of an earlier chart, which
-had fewer. Every template begins with it.
+Restores the defaults of missing values. Helm drops a value that is empty in a file (`service:`), and --reuse-values
+omits values that an earlier chart did not have. Every template includes this first.
 */}}
 {{- define "flomd.defaults" -}}
 {{- range $path, $default := .Files.Get "files/defaults.yaml" | fromYaml -}}

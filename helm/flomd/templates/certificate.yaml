@@ -1,6 +1,6 @@
 {{- include "flomd.defaults" . -}}
 {{- if and .Values.tls.issuer (not .Values.tls.existingSecret) }}
-# cert-manager makes the Secret of it, and renews it.
+# cert-manager creates the Secret and renews the certificate.
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
@@ -14,7 +14,7 @@ spec:
   commonName: {{ include "flomd.fullname" . | quote }}
   dnsNames:
     {{- include "flomd.hostNames" . | replace "${FLOM_CLUSTER_NODE}" "*" | fromYamlArray | toYaml | nindent 4 }}
-  # The pod of helm test shows it as a client.
+  # The helm test pod uses this certificate as its client certificate.
   usages:
     - digital signature
     - key encipherment

@@ -8,7 +8,7 @@ spec:
   {{- with .Values.ingress.className }}
   ingressClassName: {{ . | quote }}
   {{- end }}
-  # Clients send tokens.
+  # TLS is required, because clients send bearer tokens.
   tls:
     - hosts:
         - {{ .Values.ingress.host | quote }}

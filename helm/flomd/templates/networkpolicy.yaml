@@ -13,7 +13,7 @@ spec:
     - Ingress
     - Egress
   ingress:
-    # The pod of helm test.
+    # The helm test pod.
     - from:
         - podSelector:
             matchLabels:
@@ -40,7 +40,7 @@ spec:
           protocol: TCP
     {{- end }}
     {{- with .Values.networkPolicy.lockFrom }}
-    # Who may lock.
+    # Lock clients.
     - from:
         {{- toYaml . | nindent 8 }}
       ports:
@@ -53,7 +53,7 @@ spec:
     {{- $scrapeFrom = list (dict "namespaceSelector" dict "podSelector" $prometheus) }}
     {{- end }}
     {{- with $scrapeFrom }}
-    # Who may scrape.
+    # Scrapers.
     - from:
         {{- toYaml . | nindent 8 }}
       ports:
@@ -61,7 +61,7 @@ spec:
           protocol: TCP
     {{- end }}
     {{- with .Values.networkPolicy.adminFrom }}
-    # Who may administer.
+    # Administrators.
     - from:
         {{- toYaml . | nindent 8 }}
       ports:
@@ -74,7 +74,7 @@ spec:
     {{- end }}
   {{- if .Values.cluster.enabled }}
   egress:
-    # The other nodes, and who knows where they are.
+    # The other nodes, and DNS to resolve their names.
     - to:
         - podSelector:
             matchLabels:
@@ -82,7 +82,7 @@ spec:
       ports:
         - port: nodes
           protocol: TCP
-    # OpenShift's DNS has the second port.
+    # OpenShift's DNS uses the second port.
     - ports:
         {{- range list 53 5353 }}
         - port: {{ . }}

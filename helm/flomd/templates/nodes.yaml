@@ -1,6 +1,6 @@
 {{- include "flomd.defaults" . -}}
 {{- if .Values.cluster.enabled }}
-# Gives each node a name of its own, for the others. They need it before they are ready.
+# Gives each node a stable DNS name. The nodes need these names before they are ready.
 apiVersion: v1
 kind: Service
 metadata:

@@ -7,10 +7,10 @@ metadata:
 spec:
   maxUnavailable: {{ include "flomd.maxUnavailable" . }}
   {{- if .Values.cluster.enabled }}
-  # One that is not ready may be the one that the others lack for a majority.
+  # An unready pod may be the one that the others need to regain their quorum.
   unhealthyPodEvictionPolicy: IfHealthyBudget
   {{- else }}
-  # A pod that is not ready serves nobody and holds up nobody.
+  # An unready pod serves no clients, so it need not block an eviction.
   unhealthyPodEvictionPolicy: AlwaysAllow
   {{- end }}
   selector:

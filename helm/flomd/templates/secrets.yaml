@@ -2,11 +2,14 @@
 {{- $secrets := dict -}}
 {{- include "flomd.secrets" (dict "root" . "into" $secrets) -}}
 {{- if and $secrets.tokens (not .Values.tokens.existingSecret) -}}
-{{- /* Tokens for HTTP. The service reads a changed one within minutes. */ -}}
+{{- /* The HTTP tokens. The server picks up a changed token within minutes. */ -}}
 {{- include "flomd.generatedSecret" (dict "root" . "suffix" "-tokens" "value" "tokens.existingSecret" "texts" $secrets.tokens "unused" $secrets.unused) -}}
 {{- end -}}
 {{- if and $secrets.ofNodes (not (and .Values.cluster.enabled .Values.cluster.secretName)) -}}
-{{- /* Nodes with different secrets refuse each other. A random one is immutable, so that a tool that cannot look it up fails to replace it. */ -}}
+{{- /*
+Nodes with different secrets reject each other. A generated secret is immutable, so that a tool that cannot look it up
+fails instead of replacing it.
+*/ -}}
 {{- include "flomd.generatedSecret" (dict "root" . "suffix" "-nodes" "component" "nodes" "value" "cluster.secretName"
     "texts" (dict "secret" $secrets.nodes) "immutable" (not $secrets.nodes)) -}}
 {{- end }}

@@ -34,7 +34,7 @@ spec:
     - port: {{ $port }}
       {{- if eq (include "flomd.scheme" (list . $port)) "HTTPS" }}
       scheme: https
-      # The certificate is for the names of the Service, and Prometheus asks the address of the pod.
+      # The certificate covers the Service's names, but Prometheus connects to the pod's address.
       tlsConfig:
         insecureSkipVerify: true
       {{- end }}
@@ -42,7 +42,7 @@ spec:
       interval: {{ .Values.serviceMonitor.interval | quote }}
       scrapeTimeout: {{ .Values.serviceMonitor.scrapeTimeout | quote }}
       relabelings:
-        # Alerts and dashboards select the series by the name of the Service for clients.
+        # Alerts and dashboards expect the job label to be the name of the main Service.
         {{- range list "job" "service" }}
         - action: replace
           targetLabel: {{ . }}

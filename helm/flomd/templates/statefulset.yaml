@@ -12,9 +12,10 @@ metadata:
 spec:
   replicas: {{ mul .Values.replicaCount (ternary .Values.cluster.nodes 1 $cluster) }}
   serviceName: {{ printf "%s%s" (include "flomd.fullname" .) (ternary "-nodes" "" $cluster) | quote }}
-  # Nodes found the cluster together. And a pod that cannot start is replaced as soon as its settings are corrected.
+  # The nodes must start together to form a cluster. Parallel also lets Kubernetes replace a failing pod as soon as its
+  # settings are corrected.
   podManagementPolicy: Parallel
-  # Kubernetes starts a pod when the old one of its name has ended: two servers would grant the same lock twice.
+  # A StatefulSet starts a pod only after its predecessor has terminated, so two servers never grant the same lock.
   updateStrategy:
     {{- toYaml .Values.updateStrategy | nindent 4 }}
   selector:
@@ -25,7 +26,7 @@ spec:
   {{- if $cluster }}
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: {{ ternary "Retain" "Delete" .Values.cluster.keepVolumes }}
-    # Also when the cluster is switched off.
+    # Keep the volumes even if the cluster is scaled to zero.
     whenScaled: Retain
   volumeClaimTemplates:
     - metadata:
