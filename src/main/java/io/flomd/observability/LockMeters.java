@@ -114,16 +114,14 @@ public enum LockMeters implements MeterDocumentation {
     CLUSTER_TERM("flom.cluster.term", GAUGE, "Current Raft term on this node"),
     CLUSTER_LEADER_CHANGES(
             "flom.cluster.leader.changes", COUNTER, "Leader changes, including the first leader after startup"),
-    CLUSTER_COMMITTED(
-            "flom.cluster.committed", GAUGE, "Index of the last log entry known to be committed"),
+    CLUSTER_COMMITTED("flom.cluster.committed", GAUGE, "Index of the last log entry known to be committed"),
     CLUSTER_APPLIED("flom.cluster.applied", GAUGE, "Index of the last log entry applied on this node"),
     CLUSTER_PROPOSALS("flom.cluster.proposals", TIMER, "Latency of log entries proposed by this node"),
     CLUSTER_PROPOSALS_FAILED(
             "flom.cluster.proposals.failed",
             COUNTER,
             "Proposals that were rejected or had an unknown outcome, and are retried"),
-    CLUSTER_PROPOSED_BYTES(
-            "flom.cluster.proposed.bytes", COUNTER, "Total size of log entries proposed by this node"),
+    CLUSTER_PROPOSED_BYTES("flom.cluster.proposed.bytes", COUNTER, "Total size of log entries proposed by this node"),
     CLUSTER_QUEUE("flom.cluster.queue", GAUGE, "Commands from this node's clients that are not yet committed"),
     CLUSTER_LEASE(
             "flom.cluster.lease.left",

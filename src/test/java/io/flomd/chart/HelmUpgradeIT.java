@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests upgrades with the real {@code helm} and {@code kubectl}, including the commands in the documentation. */
 @Tag("system")
-@Tag("together")
+@Tag("release")
 class HelmUpgradeIT {
     /** The last commit whose chart runs a standalone server as a Deployment. */
     private static final String EARLIER = "3db6ca8";
