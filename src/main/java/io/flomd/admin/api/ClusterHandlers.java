@@ -5,7 +5,7 @@ import io.flomd.cluster.ClusterAdmin;
 import io.flomd.cluster.ClusterStatus;
 import io.flomd.cluster.LogStatus;
 import io.flomd.cluster.RefusedChangeException;
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import io.flomd.web.ApiParameter;
 import io.flomd.web.ApiProblem;
 import io.flomd.web.ApiRequest;

@@ -1,6 +1,6 @@
 package io.flomd.web.credential;
 
-import io.flomd.resource.EscapedText;
+import io.flomd.text.EscapedText;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
