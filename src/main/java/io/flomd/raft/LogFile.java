@@ -13,11 +13,11 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * File of the replicated log: a header, records, and preallocated zeros.
+ * One segment file of the Raft log, as Ratis writes it: a header, one record for each entry, and preallocated zeros.
  *
- * @param first index of its first entry
- * @param isOpen whether entries are still appended
- * @param end index of its last entry; -1 for an open file
+ * @param first the index of the file's first entry
+ * @param isOpen whether Ratis still appends entries to this file
+ * @param end the index of the file's last entry, or -1 if the file is open
  */
 record LogFile(Path path, long first, boolean isOpen, long end) {
     static final String HEADER = "RaftLog1";
@@ -58,33 +58,39 @@ record LogFile(Path path, long first, boolean isOpen, long end) {
         return last;
     }
 
-    /** Record in a {@link LogFile}: length as a protobuf varint, content, and the CRC-32C of both. */
+    /**
+     * Parses the records of a {@link LogFile}. A record consists of its length as a protobuf varint, its content, and
+     * the CRC-32C of both.
+     */
     static final class LogRecord {
-        static final int SUM_BYTES = Integer.BYTES;
+        static final int CHECKSUM_BYTES = Integer.BYTES;
         static final int MAX_LENGTH_BYTES = 5;
-        /** End of a record whose length is unreadable. */
+        /** The result of {@link #declaredEnd} if the record's length cannot be read. */
         static final long UNKNOWN = Long.MAX_VALUE;
 
         private static final int NUMBER_BITS = 7;
 
         private LogRecord() {}
 
-        /** Returns the end of the record at this offset, or -1 if it is damaged or incomplete. */
+        /**
+         * Returns the offset after the record that starts at {@code at}, or -1 if the record is damaged or incomplete.
+         */
         static int end(ByteBuffer content, int at) {
-            long end = announcedEnd(content, at);
-            return end <= content.limit() && content.getInt((int) end - SUM_BYTES) == sum(content, at, (int) end)
+            long end = declaredEnd(content, at);
+            return end <= content.limit()
+                            && content.getInt((int) end - CHECKSUM_BYTES) == checksum(content, at, (int) end)
                     ? (int) end
                     : -1;
         }
 
-        static int sum(ByteBuffer content, int at, int end) {
+        static int checksum(ByteBuffer content, int at, int end) {
             CRC32C sum = new CRC32C();
-            sum.update(content.slice(at, end - SUM_BYTES - at));
+            sum.update(content.slice(at, end - CHECKSUM_BYTES - at));
             return (int) sum.getValue();
         }
 
-        /** Returns the end according to the record's length, or {@link #UNKNOWN}. */
-        static long announcedEnd(ByteBuffer content, int at) {
+        /** Returns the offset at which the record ends according to its length field, or {@link #UNKNOWN}. */
+        static long declaredEnd(ByteBuffer content, int at) {
             long length = 0;
             for (int i = 0; i < MAX_LENGTH_BYTES && at + i < content.limit(); i++) {
                 byte part = content.get(at + i);
@@ -94,7 +100,7 @@ record LogFile(Path path, long first, boolean isOpen, long end) {
                     return UNKNOWN;
                 }
                 if (part > 0) {
-                    return at + i + 1 + length + SUM_BYTES;
+                    return at + i + 1 + length + CHECKSUM_BYTES;
                 }
             }
             return UNKNOWN;

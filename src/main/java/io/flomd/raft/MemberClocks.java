@@ -22,13 +22,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the clock of this node with those of the other members. A node with a wrong clock must not lead, because the
- * lock table uses the leader's time. For the same reason, a node's time jumps only when a majority agrees. Thread-safe.
+ * Compares this node's clock with the clocks of the other members, periodically and after each election that it wins.
+ *
+ * <p>The lock table uses the leader's time, so a node with a wrong clock must not act as the leader. An elected node
+ * therefore starts to lead only after {@link ClockComparison} has approved its clock; otherwise it transfers
+ * leadership. For the same reason, a node's time jumps forward only after a majority has confirmed the new time.
+ * Thread-safe.
  */
 final class MemberClocks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberClocks.class);
     private static final Duration INTERVAL = Duration.ofSeconds(5);
-    /** Time after which a comparison is concluded without the members that have not answered. */
+    /** How long a comparison waits for members to respond before it decides without them. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Duration RETRY = Duration.ofMillis(500);
@@ -40,18 +44,18 @@ final class MemberClocks implements AutoCloseable {
     private final ReplicatedStateMachine machine;
     private final Duration tolerance;
     private final Runnable lead;
-    private Consumer<List<String>> handOver = members -> {};
+    private Consumer<List<String>> transferLeadership = members -> {};
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task ->
             Daemon.newBuilder().setName("flom-member-clocks").setRunnable(task).build());
 
     private volatile ClockComparison last = ClockComparison.NONE;
-    private boolean isWrong;
+    private boolean isClockWrong;
     private boolean isRetryScheduled;
 
     /**
-     * @param machine has the time that this node would use as leader
-     * @param tolerance largest difference from the median with which a node may lead
-     * @param lead makes this node lead if it is elected and does not lead yet
+     * @param machine provides the time that this node would use as the leader
+     * @param tolerance how far a leader's clock may differ from the median of all members
+     * @param lead makes this node start acting as the leader, if it has been elected and has not started yet
      */
     MemberClocks(RatisNode node, NodeLinks links, ReplicatedStateMachine machine, Duration tolerance, Runnable lead) {
         this.node = node;
@@ -61,10 +65,14 @@ final class MemberClocks implements AutoCloseable {
         this.lead = lead;
     }
 
-    /** @param leadInstead makes the first of these members that accepts it lead instead */
+    /**
+     * Starts the periodic comparisons.
+     *
+     * @param transferTo transfers leadership to the first of the given members that accepts it
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // failures are logged
-    void start(Consumer<List<String>> leadInstead) {
-        handOver = leadInstead;
+    void start(Consumer<List<String>> transferTo) {
+        transferLeadership = transferTo;
         thread.scheduleWithFixedDelay(this::compare, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -81,7 +89,7 @@ final class MemberClocks implements AutoCloseable {
         return new ClusterAdmin.Clock(latest.aheadMicros(), latest.problem("this node", 0, tolerance));
     }
 
-    /** Returns why the member with this id must not lead, or null if it may. */
+    /** Returns why the clock of the member with this id disqualifies it as the leader, or null if it does not. */
     @Nullable
     String problem(String member) {
         ClockComparison latest = last;
@@ -101,7 +109,7 @@ final class MemberClocks implements AutoCloseable {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // failures are logged
-    private void again() {
+    private void scheduleRetry() {
         if (!thread.isShutdown() && !isRetryScheduled) {
             isRetryScheduled = true;
             thread.schedule(
@@ -122,39 +130,49 @@ final class MemberClocks implements AutoCloseable {
         }
     }
 
-    /** @param hasMajority whether more than half of the members have answered, including this node */
+    /**
+     * Acts on the responses so far: reports a wrong clock and, if this node has been elected, either starts to lead or
+     * transfers leadership.
+     *
+     * @param isComplete whether all members have responded or timed out
+     * @param hasMajority whether more than half of the members have responded, counting this node
+     */
     private void conclude(ClockComparison comparison, boolean isComplete, boolean hasMajority) {
         if (isComplete) {
             last = comparison;
-            String problem = comparison.problem("this node", 0, tolerance);
-            if (problem != null && !isWrong) {
-                LOG.warn("{}", problem);
-            } else if (problem == null && isWrong) {
-                LOG.info("this node may lead again: its time is that of the other members");
-            }
-            isWrong = problem != null;
+            logIfClockStateChanged(comparison.problem("this node", 0, tolerance));
         }
-        if (node.leading() == null) {
+        if (node.divisionIfLeader() == null) {
             return;
         }
         if (!hasMajority) {
-            // The majority that elected this node can be reached, so its answers are worth waiting for.
+            // A majority has just elected this node and so is reachable. Wait for its responses instead of deciding
+            // alone.
             if (isComplete) {
-                again();
+                scheduleRetry();
             }
             return;
         }
         switch (comparison.decide(tolerance, isComplete)) {
             case LEAD -> lead.run();
             case WAIT -> {
-                // The next answer or timeout decides.
+                // The next response or timeout triggers another decision.
             }
-            case HAND_OVER -> {
-                handOver.accept(comparison.successors(tolerance));
-                // The transfer may fail because the other members lack part of the log.
-                again();
+            case TRANSFER_LEADERSHIP -> {
+                transferLeadership.accept(comparison.successors(tolerance));
+                // Check again soon, because the transfer fails if the other members have not caught up with the log.
+                scheduleRetry();
             }
         }
+    }
+
+    private void logIfClockStateChanged(@Nullable String problem) {
+        if (problem != null && !isClockWrong) {
+            LOG.warn("{}", problem);
+        } else if (problem == null && isClockWrong) {
+            LOG.info("this node may lead again: its time is that of the other members");
+        }
+        isClockWrong = problem != null;
     }
 
     @Override
@@ -162,11 +180,11 @@ final class MemberClocks implements AutoCloseable {
         thread.shutdownNow();
     }
 
-    /** One comparison with all other members. Used only on {@link #thread}. */
+    /** One round of requests for the time of all other members. Used only on {@link #thread}. */
     private final class Round {
         private final List<RaftPeer> others = new ArrayList<>();
         private final Map<String, Long> differences = new HashMap<>();
-        private final long begunMicros = machine.nowMicros();
+        private final long startMicros = machine.nowMicros();
         private int finished;
         private int answered;
 
@@ -180,23 +198,24 @@ final class MemberClocks implements AutoCloseable {
                 evaluate();
             }
             for (RaftPeer other : others) {
-                long askedMicros = machine.nowMicros();
+                long sentMicros = machine.nowMicros();
                 links.to(node.addresses().of(other))
-                        .askLater(NodeMessages.CLOCK, NOTHING, ANSWER_TIMEOUT)
+                        .callAsync(NodeMessages.CLOCK, NOTHING, ANSWER_TIMEOUT)
                         .whenComplete((answer, failure) -> {
-                            long meanMicros = (askedMicros + machine.nowMicros()) / 2;
-                            execute(() -> take(other, answer, failure, meanMicros));
+                            long midpointMicros = (sentMicros + machine.nowMicros()) / 2;
+                            execute(() -> onResponse(other, answer, failure, midpointMicros));
                         });
             }
         }
 
-        private void take(RaftPeer other, byte @Nullable [] answer, @Nullable Throwable failure, long meanMicros) {
+        private void onResponse(
+                RaftPeer other, byte @Nullable [] answer, @Nullable Throwable failure, long midpointMicros) {
             finished++;
             if (answer != null) {
                 answered++;
-                differences.put(other.getId().toString(), Long.parseLong(Texts.of(answer)) - meanMicros);
+                differences.put(other.getId().toString(), Long.parseLong(Utf8.decode(answer)) - midpointMicros);
             } else if (failure != null && Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED) {
-                // Members of release 3db6ca8 do not send their time.
+                // Members that run release 0.3 do not report their time. They count as having responded.
                 answered++;
             }
             evaluate();
@@ -205,8 +224,8 @@ final class MemberClocks implements AutoCloseable {
         private void evaluate() {
             int members = others.size() + 1;
             ClockComparison comparison = new ClockComparison(members, differences);
-            if (comparison.isRight(tolerance)) {
-                machine.confirmTime(begunMicros);
+            if (comparison.agreesWithMajority(tolerance)) {
+                machine.confirmTime(startMicros);
             }
             conclude(comparison, finished == others.size(), 1 + answered > members / 2);
         }

@@ -14,30 +14,33 @@ class NodeRecordTest {
             EMPTY.prepared(new UUID(1, 2), List.of(OWN)).member();
 
     @Test
-    void aRecordIsReadAsItWasWritten() {
+    void recordAndHandshakeSurviveRoundTrip() {
         List<NodeRecord> records = List.of(
                 EMPTY,
-                EMPTY.withClusterMet(),
+                EMPTY.withClusterSeen(),
                 MEMBER,
                 MEMBER.recovered(OWN, new UUID(3, 4), 7).recovered(OWN, new UUID(5, 6), 9),
                 MEMBER.removed("ada: \\ C:\\new \nstate=MEMBER\r = #"));
         for (NodeRecord record : records) {
             assertThat(NodeRecord.of(record.bytes())).isEqualTo(record);
-            NodeHandshake handshake = AnsweringNode.handshake(record);
+            NodeHandshake handshake = StubNode.handshake(record);
             assertThat(NodeHandshake.of(handshake.bytes())).isEqualTo(handshake);
         }
     }
 
-    /** An earlier release would start the member under its bare name, but it can talk to it. */
+    /**
+     * An earlier release must not open the file, because it would use the node name as the member id. It can still talk
+     * to the node.
+     */
     @Test
     void earlierReleasesCanReadTheHandshakeButNotTheFileOfAMemberWithAnId() {
-        assertThat(Texts.of(MEMBER.bytes())).startsWith("format=3\n");
+        assertThat(Utf8.decode(MEMBER.bytes())).startsWith("format=3\n");
         assertThat(MEMBER.forHandshake()).startsWith("format=2\nnode=n1\n");
     }
 
     @Test
-    void aRecordThatNamesAMemberWithoutItsAddressIsRefused() {
-        byte[] bytes = Texts.bytes("format=1\nnode=n1\nstate=NEW\nmembers=n1,n2\n");
+    void rejectsRecordWithMemberThatHasNoAddress() {
+        byte[] bytes = Utf8.encode("format=1\nnode=n1\nstate=NEW\nmembers=n1,n2\n");
         assertThatThrownBy(() -> NodeRecord.of(bytes))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("n1");

@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A client that does its errands one after another, each on a connection of its own, until there is none. */
+/** A client that runs its {@link Errand}s one after another, each on a new connection. */
 final class SimulatedClient {
     private static final int PAUSE_MICROS = 400_000;
 
@@ -16,6 +16,7 @@ final class SimulatedClient {
     private final Consumer<ClientConversation.Outcome> outcomes;
     private @Nullable ClientConversation conversation;
     private boolean done;
+    private int maxPauseMicros = PAUSE_MICROS;
 
     SimulatedClient(
             Scheduler scheduler,
@@ -36,8 +37,13 @@ final class SimulatedClient {
         Errand next = errands.get();
         done = next == null;
         if (next != null) {
-            scheduler.after(random.nextInt(PAUSE_MICROS), () -> begin(next));
+            scheduler.after(random.nextInt(maxPauseMicros), () -> begin(next));
         }
+    }
+
+    /** Sets the longest pause before each later connection. */
+    void pauseUpTo(int micros) {
+        maxPauseMicros = micros;
     }
 
     private void begin(Errand errand) {
