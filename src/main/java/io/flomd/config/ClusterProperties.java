@@ -16,29 +16,33 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Cluster of several nodes with one lock table. Without members there is a single server, which keeps its locks only in
- * memory.
+ * Settings of a node in a Raft cluster. If {@code members} is empty, the server runs standalone and keeps its locks
+ * only in memory.
  *
- * @param members Nodes of the cluster, at most 7, the same list on each. A new cluster needs an odd number.
- * @param node Name of this node in members.
- * @param dataDirectory Directory of this node for the log of the cluster, on a persistent disk.
- * @param bootstrap Whether this node may form a new cluster while its directory is empty. Set it to false once the
- *     cluster runs.
- * @param port Port for other nodes, unless a member has its own.
- * @param listenAddress Address that the port for other nodes is bound to; empty for this node's address in members.
- * @param secret Secret that authenticates nodes, the same on each. Needed beyond loopback, unless there is a bundle.
- * @param bundle Name of an SSL bundle of Spring that authenticates nodes, instead of a secret.
- * @param nodeLease Time without a heartbeat after which the other nodes free the locks of a node's clients; at least
- *     ten times renew-interval and four times election-timeout.
- * @param renewInterval Interval between the heartbeats of a node.
- * @param electionTimeout Time without a message from the leader after which the other nodes elect a new one.
- * @param maxClockDifference A node does not lead if its time differs by more than this from the median of the members.
- * @param maxLevel Highest level of the lock table that this node allows; auto is the newest that it supports. A lower
- *     one keeps a downgrade to the previous release possible.
- * @param checkInterval Interval at which the nodes compare their lock tables; 0s for never. A node whose table differs
- *     from the majority's stops.
- * @param snapshotBytes Bytes of log in memory after which the node writes a snapshot and deletes older log; never more
- *     than a 16th of the heap.
+ * @param members Up to 7 nodes, each written as name=host or name=host:port. Use the same list on every node. A new
+ *     cluster needs an odd number.
+ * @param node Name of this node in the member list.
+ * @param dataDirectory Directory for this node's Raft log and snapshots. It must be on a persistent disk.
+ * @param bootstrap Whether this node may form a new cluster if its data directory is empty. Set it to false once the
+ *     cluster is running.
+ * @param port Port for traffic between nodes, unless the member list specifies one.
+ * @param listenAddress Address on which this node accepts other nodes. If empty, it uses its address in the member
+ *     list.
+ * @param secret Shared secret of at least 16 characters that authenticates the nodes. Unless all nodes use loopback, a
+ *     secret or a bundle is required.
+ * @param bundle Spring SSL bundle that authenticates the nodes instead of a secret.
+ * @param nodeLease Time without a heartbeat after which the cluster releases the locks of a node's clients. It must be
+ *     at least 10 times renew-interval and 4 times election-timeout.
+ * @param renewInterval Interval between a node's heartbeats.
+ * @param electionTimeout Time without a message from the leader after which the followers start an election.
+ * @param maxClockDifference A node cannot be the leader if its clock differs from the cluster's median by more than
+ *     this.
+ * @param maxLevel Highest feature level that this node allows; auto means the newest that it supports. A lower level
+ *     keeps a downgrade possible.
+ * @param checkInterval Interval at which the nodes compare their lock tables; 0s disables the check. A node stops if
+ *     its table differs from the majority's.
+ * @param snapshotBytes Size of the in-memory log at which the node writes a snapshot and discards older entries. It is
+ *     capped at 1/16 of the heap.
  */
 @ConfigurationProperties("flom.cluster")
 public record ClusterProperties(
@@ -76,7 +80,7 @@ public record ClusterProperties(
         long snapshotBytes) {
     private static final int MAX_MEMBERS = 7;
 
-    /** Whether this is a cluster node, even the only one. */
+    /** Whether this server is a cluster node. A cluster may consist of a single node. */
     boolean isOn() {
         return !members.isEmpty();
     }
@@ -112,18 +116,18 @@ public record ClusterProperties(
     }
 
     /**
-     * Rejects cluster settings without {@code members}. A node that lost the list, for example through an empty
-     * template, must not grant locks that its cluster holds.
+     * Rejects cluster settings if {@code members} is empty. If the list were lost, for example through a templating
+     * error, the node would run standalone and grant locks that are already held in its cluster.
      */
     private void checkNoNode() {
-        Map<String, String> ofNodes = new LinkedHashMap<>();
-        ofNodes.put("node", node);
-        ofNodes.put("data-directory", dataDirectory);
-        ofNodes.put("secret", secret);
-        ofNodes.put("bundle", bundle);
-        ofNodes.values().removeIf(String::isEmpty);
-        if (!ofNodes.isEmpty()) {
-            throw new StartException("flom.cluster has " + String.join(", ", ofNodes.keySet())
+        Map<String, String> nodeSettings = new LinkedHashMap<>();
+        nodeSettings.put("node", node);
+        nodeSettings.put("data-directory", dataDirectory);
+        nodeSettings.put("secret", secret);
+        nodeSettings.put("bundle", bundle);
+        nodeSettings.values().removeIf(String::isEmpty);
+        if (!nodeSettings.isEmpty()) {
+            throw new StartException("flom.cluster has " + String.join(", ", nodeSettings.keySet())
                     + " and no members: this node would grant locks without its cluster; allowed are"
                     + " flom.cluster.members as n1=host1,n2=host2,n3=host3, or none of node, data-directory, secret"
                     + " and bundle");
@@ -157,11 +161,13 @@ public record ClusterProperties(
                     + " characters; allowed are at least " + SharedSecret.MIN_LENGTH
                     + ", better 32 random ones: whoever reaches the port can try secrets at home");
         }
-        boolean isForOthers = !listenAddress.isEmpty() && !isLoopback(listenAddress);
-        if (!isSecured() && (isForOthers || all.stream().anyMatch(member -> !isLoopback(member.host())))) {
+        boolean listensBeyondLoopback = !listenAddress.isEmpty() && !isLoopback(listenAddress);
+        if (!isSecured() && (listensBeyondLoopback || all.stream().anyMatch(member -> !isLoopback(member.host())))) {
             throw new StartException(
                     "flom.cluster.secret is empty; allowed for "
-                            + (isForOthers ? "flom.cluster.listen-address = " + listenAddress : "nodes on other hosts")
+                            + (listensBeyondLoopback
+                                    ? "flom.cluster.listen-address = " + listenAddress
+                                    : "nodes on other hosts")
                             + " is a secret, the same for each, or flom.cluster.bundle: whoever reaches the port could change every lock");
         }
     }
@@ -171,7 +177,7 @@ public record ClusterProperties(
         return !secret.isEmpty() || !bundle.isEmpty();
     }
 
-    /** Compares the full name, because a name that only begins like a loopback address may lead anywhere. */
+    /** Matches the whole name, because a name such as {@code 127.0.0.1.example.com} can resolve to any address. */
     private static boolean isLoopback(String host) {
         return host.matches("127\\.[0-9.]+") || host.equals("localhost") || host.equals("::1");
     }

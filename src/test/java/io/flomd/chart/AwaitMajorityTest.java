@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs the preStop hook of a cluster node against simulated meters and DNS records. */
+/** Runs the preStop hook of a cluster node against simulated metrics and DNS records. */
 @EnabledOnOs(OS.LINUX)
 class AwaitMajorityTest {
     private static final String WAITS = "the majority needs this node";
@@ -82,7 +82,8 @@ class AwaitMajorityTest {
         "1, 3, 2, 0, the other nodes are being deleted as well",
         "1, 2, 2, 1, two members can never spare one"
     })
-    void aNodeStopsAtOnce(int ready, int members, int open, int readyPods, String reason) throws Exception {
+    void stopsImmediatelyWhenWaitingWouldNotProtectTheQuorum(
+            int ready, int members, int open, int readyPods, String reason) throws Exception {
         show(ready, members, open, readyPods);
         awaitEnd(start(3600));
         assertThat(log()).as(reason).isEmpty();
@@ -91,11 +92,11 @@ class AwaitMajorityTest {
 
     @ParameterizedTest
     @CsvSource({"3, 2", "5, 3"})
-    void aNodeThatTheMajorityNeedsWaitsForAnotherOne(int members, int open) throws Exception {
+    void waitsForAnotherNodeWhenTheQuorumNeedsThisOne(int members, int open) throws Exception {
         show(1, members, open, open - 1);
         Process hook = start(3600);
         await().atMost(Duration.ofMinutes(1)).until(() -> log().contains(WAITS));
-        // An election does not end the wait.
+        // The hook must keep waiting while a leader election makes the node unready.
         show(0, members, open, 0);
         int seen = scrapes.get();
         await().atMost(Duration.ofMinutes(1)).until(() -> scrapes.get() > seen + 1);
@@ -104,9 +105,12 @@ class AwaitMajorityTest {
         awaitEnd(hook);
     }
 
-    /** Kubernetes knows at once that a container has ended, and the cluster only when the lease of its node is over. */
+    /**
+     * Kubernetes notices immediately that a container has exited, but the cluster notices only when that node's lease
+     * expires.
+     */
     @Test
-    void aNodeThatHasJustFailedIsNoticed() throws Exception {
+    void waitsWhenAPeerHasFailedButItsLeaseHasNotYetExpired() throws Exception {
         show(1, 3, 3, 1);
         start(3600);
         await().atMost(Duration.ofMinutes(1)).until(() -> scrapes.get() > 0);
@@ -115,14 +119,14 @@ class AwaitMajorityTest {
     }
 
     @Test
-    void theWaitIsLimited() throws Exception {
+    void stopsWaitingAfterTheTimeLimit() throws Exception {
         show(1, 3, 2, 1);
         awaitEnd(start(2));
         assertThat(log()).contains(WAITS, "this node stops after a wait of");
     }
 
     @Test
-    void theMetersAreReadOverHttps() throws Exception {
+    void readsMetricsOverHttps() throws Exception {
         assumeTrue(
                 new ProcessBuilder("sh", "-c", "command -v openssl").start().waitFor() == 0,
                 "openssl is not installed");
@@ -142,14 +146,14 @@ class AwaitMajorityTest {
     }
 
     @Test
-    void aNodeThatDoesNotAnswerStops() throws Exception {
+    void stopsImmediatelyWhenMetricsAreUnavailable() throws Exception {
         node.removeContext("/actuator/prometheus");
         awaitEnd(start(3600));
         assertThat(log()).isEmpty();
     }
 
     @Test
-    void theWaitIsAddedToTheGracePeriodOfDeletionsOnly() {
+    void extendsGracePeriodForDeletionButNotForLivenessFailure() {
         assertThat(CHART.pods().getSpec().getTerminationGracePeriodSeconds()).isEqualTo(3630);
         assertThat(CHART.container().getLivenessProbe().getTerminationGracePeriodSeconds())
                 .isEqualTo(30);
@@ -161,7 +165,9 @@ class AwaitMajorityTest {
         assertThat(off.container().getLifecycle().getPreStop().getExec()).isNull();
     }
 
-    /** Sets the meters of the node and the number of other ready pods. DNS also still lists the node's own pod. */
+    /**
+     * Sets the node's metrics and the number of other ready pods. The DNS records also still list the node's own pod.
+     */
     private void show(int ready, int members, int open, int readyPods) throws IOException {
         Files.writeString(folder.resolve("flomd-ready.locking.svc.cluster.local"), records(0, readyPods));
         meters = """

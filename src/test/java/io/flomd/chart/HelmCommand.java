@@ -10,20 +10,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** The programs {@code helm} and {@code kubectl} as people run them, with no cluster but the one that a test names. */
+/** Runs the real {@code helm} and {@code kubectl} commands, isolated from the user's own cluster and settings. */
 final class HelmCommand {
     private final Path home;
     private final Map<String, String> variables;
 
-    /** What a program printed, errors included. */
+    /** The exit status and the combined stdout and stderr of a command. */
     record Run(int status, String output) {}
 
-    /** @param home for its caches and settings */
+    /** Creates a runner that has no cluster, and keeps its caches and settings in {@code home}. */
     HelmCommand(Path home) {
         this(home, "/dev/null");
     }
 
-    /** @param kubeconfig file that names the cluster */
+    /** Creates a runner for the cluster described in the {@code kubeconfig} file. */
     HelmCommand(Path home, String kubeconfig) {
         this.home = home;
         this.variables = Map.of("HOME", home.toString(), "KUBECONFIG", kubeconfig);
@@ -34,7 +34,7 @@ final class HelmCommand {
         return run("helm", List.of(arguments));
     }
 
-    /** Runs a line of the documentation, in a shell in the root of the project. */
+    /** Runs a shell command, such as one from the documentation, in the project's root directory. */
     Run shell(String line) {
         return run("bash", List.of("-ec", line));
     }

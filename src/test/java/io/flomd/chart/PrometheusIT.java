@@ -34,8 +34,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Prometheus itself scrapes a service in use: it finds nothing wrong with our series, and has an answer to every
- * question of the dashboard.
+ * Lets a real Prometheus scrape a busy server, and checks that the metrics are well formed and that every dashboard
+ * query returns data.
  */
 @Tag("system")
 @Tag("together")
@@ -45,11 +45,11 @@ class PrometheusIT {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private ConfigurableApplicationContext service;
-    private UsedService use;
+    private BackgroundTraffic use;
     private RunningProcess prometheus;
     private int port;
 
-    static Stream<SeriesTest.Asked> panels() {
+    static Stream<SeriesTest.Query> panels() {
         return SeriesTest.panels();
     }
 
@@ -60,8 +60,8 @@ class PrometheusIT {
                 Chart.render("host-network"),
                 directory,
                 "--flom.network.network-interface=lo",
-                "--flom.admin.operator-token=" + UsedService.TOKEN);
-        use = new UsedService(
+                "--flom.admin.operator-token=" + BackgroundTraffic.TOKEN);
+        use = new BackgroundTraffic(
                 new InetSocketAddress(
                         InetAddress.getLoopbackAddress(),
                         service.getBean(FlomServer.class).port()),
@@ -101,7 +101,7 @@ class PrometheusIT {
     }
 
     @Test
-    void promtoolFindsNothingWrongWithOurSeries(@TempDir Path directory) throws Exception {
+    void metricsPassPromtoolCheck(@TempDir Path directory) throws Exception {
         String ours = get(http("/actuator/prometheus"))
                 .lines()
                 .filter(line -> line.matches("(# (HELP|TYPE) )?flom_.*"))
@@ -112,14 +112,14 @@ class PrometheusIT {
 
     @ParameterizedTest
     @MethodSource("panels")
-    void everyPanelHasData(SeriesTest.Asked panel) {
+    void everyDashboardPanelHasData(SeriesTest.Query panel) {
         String expression = panel.expression()
                 .replace("$namespace", "locking")
                 .replace("$job", "flomd")
                 .replace("$__rate_interval", "20s");
         String query = "http://127.0.0.1:" + port + "/api/v1/query?query="
                 + URLEncoder.encode(expression, StandardCharsets.UTF_8);
-        // A quantile of nothing is not a number.
+        // A quantile is NaN until its histogram has samples, so keep waiting until it is a number.
         await().atMost(LIMIT)
                 .untilAsserted(() -> assertThat(get(query))
                         .contains("\"status\":\"success\"", "\"value\":[")

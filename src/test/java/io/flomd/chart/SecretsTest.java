@@ -18,12 +18,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tokens and the secret of the nodes are in Secrets and nowhere else, be they made by the chart or given to it. */
+/**
+ * Checks that tokens and the nodes' shared secret appear only in Secrets, whether the chart generates them or the user
+ * provides them.
+ */
 class SecretsTest {
     private static final String TOKEN = "a-token-of-the-administrator";
 
     @Test
-    void eachInstallationHasARandomTokenForOperators() {
+    void generatesARandomOperatorTokenForEachInstallation() {
         RenderedChart chart = Chart.render(Chart.DEFAULT);
         String token = text(chart, "flomd-tokens", "operator-token");
         assertThat(token)
@@ -32,12 +35,12 @@ class SecretsTest {
                 .isNotEqualTo(text(Chart.renderValues("{}"), "flomd-tokens", "operator-token"));
         assertThat(config(chart)).contains("operator-token-file: /etc/flomd/tokens/operator-token");
         assertThat(mounted(chart)).containsExactly("flomd-tokens");
-        // The pod is not replaced for another token.
+        // A different token must not change the pod template, which would restart the pod.
         assertThat(chart.pods()).isEqualTo(Chart.renderValues("{}").pods());
     }
 
     @Test
-    void upgradesKeepWhatIsThere() {
+    void upgradeKeepsExistingTokenAndNodeSecret() {
         RenderedChart chart = Chart.renderValues("""
                 cluster: {enabled: true}
                 global:
@@ -50,9 +53,9 @@ class SecretsTest {
         assertThat(text(chart, "flomd-nodes", "secret")).isEqualTo("old-secret");
     }
 
-    /** A rollback applies the manifest of an earlier revision, and runs none of these hooks. */
+    /** A rollback applies an earlier manifest but does not run these hooks, so it cannot restore an old secret. */
     @Test
-    void inAClusterOnlyHooksWriteSecrets() {
+    void writesSecretsOnlyFromHooksOnARealInstall() {
         RenderedChart chart = renderInCluster("cluster: {enabled: true}", "");
         assertThat(hooks(chart))
                 .containsExactlyInAnyOrder(
@@ -62,7 +65,7 @@ class SecretsTest {
     }
 
     @Test
-    void aSecretIsReplacedOnlyIfItsTextsChange() {
+    void replacesSecretOnlyIfItsContentsChange() {
         String present = tokens("helm.sh/resource-policy: keep", "operator-token: b2xk, mine: b2xk");
         assertThat(hooks(renderInCluster("", present))).containsExactly("flomd-tokens post-delete");
 
@@ -73,23 +76,26 @@ class SecretsTest {
                 .containsEntry("operator-token", "b2xk");
     }
 
-    /** Helm 3 cannot roll back to a revision with an object that exists, but is not in the current revision. */
+    /**
+     * Helm 3 cannot roll back to a revision that contains an object which exists but is missing from the current
+     * revision.
+     */
     @Test
-    void aSecretOfAnEarlierChartStaysInTheManifest() {
+    void keepsSecretOfAnEarlierChartInTheManifest() {
         RenderedChart chart = renderInCluster("", tokens("other: annotation", "operator-token: b2xk"));
         assertThat(hooks(chart)).containsExactly("flomd-tokens null");
         assertThat(text(chart, "flomd-tokens", "operator-token")).isEqualTo("old");
     }
 
     @Test
-    void aForeignSecretOfTheSameNameIsNotReplaced() {
+    void refusesToReplaceAnUnrelatedSecretWithTheSameName() {
         assertThatThrownBy(() -> renderInCluster("", "flomd-tokens: {metadata: {name: flomd-tokens}}"))
                 .hasMessageContaining("the Secret flomd-tokens exists, but lacks the label")
                 .hasMessageContaining("tokens.existingSecret");
     }
 
     @Test
-    void theExamplesWithCertificatesWorkTogether() {
+    void tlsAndConsoleExamplesUseDifferentCertificateSecrets() {
         RenderedChart chart = Chart.renderValues(Chart.values("tls") + Chart.values("console"));
         assertThat(chart.one(Ingress.class).getSpec().getTls().get(0).getSecretName())
                 .isNotEqualTo(chart.one(Certificate.class).getSpec().secretName());
@@ -122,7 +128,7 @@ class SecretsTest {
                 "{flom.admin: {reader_token: %s}}",
                 "{flom.admin.reader-token: %s}"
             })
-    void aTokenOfTheConfigMovesIntoTheSecret(String config) {
+    void movesTokenFromConfigIntoTheSecret(String config) {
         RenderedChart chart = Chart.renderValues("config: " + config.formatted(TOKEN));
         assertThat(text(chart, "flomd-tokens", "reader-token")).isEqualTo(TOKEN);
         assertThat(text(chart, "flomd-tokens", "operator-token")).hasSizeGreaterThan(40);
@@ -131,9 +137,9 @@ class SecretsTest {
                 .doesNotContain(TOKEN);
     }
 
-    /** Secrets that come from a variable or a volume of the user. */
+    /** The user supplies these tokens through a mounted file and an environment variable. */
     @Test
-    void tokensThatAreElsewhereStayThere() {
+    void leavesTokensFromFilesOrVariablesUntouched() {
         RenderedChart chart = Chart.renderValues(
                 "config: {flom: {admin: {operator-token-file: /mine/token, reader-token: '${READER_TOKEN}'}}}");
         assertThat(chart.every(Secret.class)).isEmpty();
@@ -142,7 +148,7 @@ class SecretsTest {
     }
 
     @Test
-    void anExistingSecretIsMountedInstead() {
+    void mountsExistingSecretInsteadOfGeneratingOne() {
         RenderedChart chart = Chart.renderValues("tokens: {existingSecret: mine}");
         assertThat(chart.every(Secret.class)).isEmpty();
         assertThat(mounted(chart)).containsExactly("mine");
@@ -153,9 +159,9 @@ class SecretsTest {
                         "config.flom.admin.reader-token: not with tokens.existingSecret; put it into that Secret");
     }
 
-    /** A node with another secret would not be let in, so it must not change by mistake. */
+    /** The cluster rejects a node with a different secret, so the secret must not change by accident. */
     @Test
-    void theNodesOfAClusterHaveARandomSecretThatCannotChange() {
+    void generatesAnImmutableRandomSecretForClusterNodes() {
         RenderedChart chart = Chart.renderValues("cluster: {enabled: true}");
         Secret secret = chart.named(Secret.class, "flomd-nodes");
         assertThat(secret.getImmutable()).isTrue();
@@ -164,7 +170,7 @@ class SecretsTest {
     }
 
     @Test
-    void aSecretOfNodesThatIsGivenIsTaken() {
+    void usesUserProvidedNodeSecretOrBundle() {
         RenderedChart chart = Chart.renderValues("{cluster: {enabled: true, secretName: mine}}");
         assertThat(secretOfNodes(chart)).containsExactly("mine");
         assertThat(chart.plain()).doesNotContainKey("Secret/flomd-nodes");
@@ -184,7 +190,7 @@ class SecretsTest {
         "issuer: ca, flomd-tls, 1",
         "'existingSecret: mine, issuer: ca', mine, 0"
     })
-    void theSecretWithTheCertificateIsMounted(String tls, String secret, int certificates) {
+    void mountsTheTlsSecret(String tls, String secret, int certificates) {
         RenderedChart chart = Chart.renderValues("tls: {" + tls + "}");
         assertThat(chart.pods().getSpec().getVolumes())
                 .filteredOn(volume -> volume.getName().equals("tls"))
@@ -198,7 +204,7 @@ class SecretsTest {
                         assertThat(certificate.getSpec().secretName()).isEqualTo(secret));
         assertThat(Chart.install("tls: {" + tls + "}"))
                 .contains("--tls-certificate=/etc/flomd/tls/tls.crt")
-                .doesNotContain("can take and hold every lock");
+                .doesNotContain("can take any lock");
     }
 
     private static String config(RenderedChart chart) {

@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who reaches which port of the service, and what the other objects select. */
-class AccessTest {
+/** Tests which peers can reach each port, and which pods and Services the chart's other objects select. */
+class NetworkAccessTest {
     private static final String NAMESPACE_NAME = "kubernetes.io/metadata.name";
 
     @Test
-    void withAPortForMetersThreeRolesReachWhatTheyNeed() {
+    void limitsEachRoleToItsPortsWhenThereIsAManagementPort() {
         NetworkPolicy policy = Chart.render("guarded").one(NetworkPolicy.class);
         assertThat(portsFor(policy, peer -> inNamespace(peer, "flomd.io/client", "true")))
                 .containsExactly("locks");
@@ -33,12 +33,12 @@ class AccessTest {
                 .containsExactly("management");
         assertThat(portsFor(policy, peer -> inNamespace(peer, NAMESPACE_NAME, "operations")))
                 .containsExactly("http", "management");
-        assertThat(portsFor(policy, AccessTest::isTestPod)).containsExactly("locks", "http", "management");
+        assertThat(portsFor(policy, NetworkAccessTest::isTestPod)).containsExactly("locks", "http", "management");
         assertThat(policy.getSpec().getIngress()).hasSize(4);
     }
 
     @Test
-    void withoutAPortForMetersScrapingNeedsHttp() {
+    void admitsScrapersToHttpPortWhenThereIsNoManagementPort() {
         NetworkPolicy policy = Chart.renderValues("""
                 networkPolicy:
                   enabled: true
@@ -60,7 +60,7 @@ class AccessTest {
     }
 
     @Test
-    void theMonitorOfThePrometheusOperatorGetsThrough() {
+    void admitsPrometheusOperatorWhenServiceMonitorIsEnabled() {
         NetworkPolicy policy = Chart.renderValues("{networkPolicy: {enabled: true}, serviceMonitor: {enabled: true}}")
                 .one(NetworkPolicy.class);
         assertThat(portsFor(
@@ -74,7 +74,7 @@ class AccessTest {
     }
 
     @Test
-    void theIngressLeadsToHttpWithTlsAndUnderANameThatHttpAccepts() {
+    void ingressRoutesToHttpPortWithTlsAndAnAllowedHost() {
         RenderedChart chart = Chart.render("console");
         IngressSpec ingress = chart.one(Ingress.class).getSpec();
         assertThat(ingress.getTls())
@@ -89,21 +89,21 @@ class AccessTest {
         assertThat(chart.one(ConfigMap.class).getData().get("application.yml")).contains("- locks.example.com\n");
     }
 
-    /** A rule without peers would admit all hosts. */
+    /** The chart must omit the rule, because Kubernetes treats a rule without peers as admitting everyone. */
     @Test
-    void anEmptyListIsNobody() {
+    void emptyPeerListAdmitsOnlyTheTestPod() {
         NetworkPolicy policy = Chart.renderValues("networkPolicy: {enabled: true, lockFrom: []}")
                 .one(NetworkPolicy.class);
         assertThat(policy.getSpec().getIngress())
                 .singleElement()
-                .satisfies(rule -> assertThat(rule.getFrom()).allMatch(AccessTest::isTestPod));
+                .satisfies(rule -> assertThat(rule.getFrom()).allMatch(NetworkAccessTest::isTestPod));
         assertThat(policy.getSpec().getPolicyTypes()).containsExactly("Ingress", "Egress");
         assertThat(policy.getSpec().getEgress()).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"guarded", "everything"})
-    void noRuleIsForEverybodyOrEveryPort(String mode) {
+    void everyIngressRuleNamesItsPeersAndPorts(String mode) {
         NetworkPolicy policy = Chart.render(mode).one(NetworkPolicy.class);
         assertThat(policy.getSpec().getIngress()).allSatisfy(rule -> {
             assertThat(rule.getFrom()).isNotEmpty();
@@ -113,7 +113,7 @@ class AccessTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"guarded", "everything"})
-    void policyAndBudgetAreOfThePod(String mode) {
+    void networkPolicyAndDisruptionBudgetSelectTheServerPods(String mode) {
         RenderedChart chart = Chart.render(mode);
         Map<String, String> selector =
                 chart.one(StatefulSet.class).getSpec().getSelector().getMatchLabels();
@@ -125,7 +125,7 @@ class AccessTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"monitored", "everything"})
-    void prometheusScrapesTheOneServiceInside(String mode) {
+    void serviceMonitorSelectsExactlyOneInternalService(String mode) {
         RenderedChart chart = Chart.render(mode);
         ServiceMonitor monitor = chart.one(ServiceMonitor.class);
         Map<String, String> selector = monitor.getSpec().getSelector().getMatchLabels();
@@ -137,7 +137,7 @@ class AccessTest {
             assertThat(service.getSpec().getPorts())
                     .anyMatch(port -> port.getName()
                             .equals(monitor.getSpec().getEndpoints().get(0).getPort()));
-            // A pod that drains is terminating and unready.
+            // A draining pod is not ready, but must still be scraped.
             assertThat(service.getSpec().getPublishNotReadyAddresses()).isTrue();
             if (mode.equals("monitored")) {
                 assertThat(Alerts.ONE_POD.rules().get(0).getExpr().getStrVal()).contains("job=\"flomd\"");

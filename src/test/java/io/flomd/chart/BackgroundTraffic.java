@@ -10,12 +10,12 @@ import java.net.http.HttpResponse;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Clients of all kinds, good and bad ones, who do the same again and again until this is closed. */
-final class UsedService implements AutoCloseable {
-    /** Of an operator. */
+/** Generates a continuous mix of valid and invalid client traffic, so that the server's metrics have data. */
+final class BackgroundTraffic implements AutoCloseable {
+    /** The operator token that the server must be configured with. */
     static final String TOKEN = "the-token-of-operators-in-this-test";
 
-    /** One level more than a path may have. */
+    /** A path with one more level than the default limit allows. */
     private static final String TOO_DEEP = "/a".repeat(65);
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -26,7 +26,7 @@ final class UsedService implements AutoCloseable {
     private final Thread thread = new Thread(this::run, "clients");
     private volatile boolean closed;
 
-    UsedService(InetSocketAddress locks, URI http) {
+    BackgroundTraffic(InetSocketAddress locks, URI http) {
         this.locks = locks;
         this.http = http;
         thread.start();
@@ -57,7 +57,7 @@ final class UsedService implements AutoCloseable {
         }
     }
 
-    /** One holds, one gives up its wait, one gets the lock after it. */
+    /** One client holds the lock, another abandons its wait, and a third gets the lock when it is released. */
     private void takeTurns() {
         try (TestClient first = new TestClient(locks);
                 TestClient second = new TestClient(locks)) {
