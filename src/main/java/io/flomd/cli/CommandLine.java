@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The command line, split into options and the command to run.
  *
- * <p>The command begins after {@code --} or at the first word that is not an option. An option's value is attached
- * ({@code -p3115}, {@code --unicast-port=3115}) or is the next word, even if that begins with a dash.
+ * <p>The command begins after {@code --} or at the first word that is not an option. An option's value is either
+ * attached ({@code -p3115}, {@code --unicast-port=3115}) or the next word, even if that word begins with a dash.
  */
 final class CommandLine {
     /** The longest time that any server accepts: one year. */
@@ -35,7 +35,11 @@ final class CommandLine {
         this.args = args;
     }
 
-    /** @throws CommandFailure if an option is unknown, or its value is missing or not the number that it must be */
+    /**
+     * Parses the arguments.
+     *
+     * @throws CommandFailure if an option is unknown, lacks its value, or has an invalid number
+     */
     static CommandLine parse(String... args) throws CommandFailure {
         CommandLine line = new CommandLine(args);
         line.parseOptions();
@@ -54,13 +58,13 @@ final class CommandLine {
                 parseShort(word);
             }
         }
-        if (next < args.length && !args[next].isEmpty() && isPrintedDash(args[next].charAt(0))) {
+        if (next < args.length && !args[next].isEmpty() && isTypographicDash(args[next].charAt(0))) {
             throw failure("Unknown option " + args[next] + "; type its dash again, it is not that of the keyboard");
         }
     }
 
     /** Whether the character is a dash that word processors substitute for a hyphen. */
-    private static boolean isPrintedDash(char character) {
+    private static boolean isTypographicDash(char character) {
         return character != '-' && Character.getType(character) == Character.DASH_PUNCTUATION;
     }
 
@@ -73,7 +77,7 @@ final class CommandLine {
         }
         if (!(option instanceof Option.Flag)) {
             add(option, spelling, equals < 0 ? nextWord(option, spelling) : word.substring(equals + 1));
-        } else if (equals < 0 || option.isOfFlom) {
+        } else if (equals < 0 || option.isInOriginal) {
             // FLoM ignores the value of a flag, as in --version=1.
             add(option, spelling, null);
         } else {
@@ -83,7 +87,7 @@ final class CommandLine {
 
     private void parseShort(String word) throws CommandFailure {
         if (word.length() > 2 && Options.named(word.substring(1).split("=", 2)[0]) != null) {
-            // Otherwise -lease would be read as -l ease, and -show as the socket "how".
+            // Reject a long option with one dash. Otherwise -lease would be read as "-l ease", and -show as "-s how".
             throw failure("Unknown option " + word).because(OptionHints.forSingleDash(word));
         }
         for (int i = 1; i < word.length(); i++) {
@@ -96,7 +100,7 @@ final class CommandLine {
                 add(option, spelling, null);
                 continue;
             }
-            // A file name may begin with an equals sign.
+            // Reject -x=VALUE, except for paths, which may really begin with an equals sign.
             if (word.startsWith("=", i + 1) && option.argument != Argument.FILE && option.argument != Argument.DIR) {
                 throw failure(spelling + " takes its value without an equals sign: " + spelling + " "
                         + word.substring(i + 2));
@@ -124,7 +128,10 @@ final class CommandLine {
         return word;
     }
 
-    /** Whether no later check would notice that the option has consumed the next option as its value. */
+    /**
+     * Whether the option accepts any text. If its value is missing, such an option would silently consume the next
+     * option.
+     */
     private static boolean takesAnyText(Option option) {
         return option == Options.SOCKET_NAME
                 || option == Options.REASON
@@ -161,11 +168,14 @@ final class CommandLine {
     }
 
     private static CommandFailure failure(String reason) {
-        // Escaped, because a carriage return from a Windows file would make the terminal overwrite the message.
+        // Escape the text, because a carriage return from a Windows file would make the terminal overwrite the message.
         return CommandFailure.error("option parsing failed: " + EscapedText.of(reason));
     }
 
-    /** Reads milliseconds in C notation, or a time with a {@linkplain TimeWithUnit unit}; null for other words. */
+    /**
+     * Parses a number of milliseconds in C notation, or a time with a {@linkplain TimeWithUnit unit}. Returns null if
+     * the word is neither.
+     */
     static @Nullable Long millis(String word) {
         Long bare = CInteger.parse(word);
         if (bare != null) {
@@ -197,14 +207,14 @@ final class CommandLine {
         return last(option) != null;
     }
 
-    /** Returns the last value as the user wrote it; null if there is none. */
+    /** Returns the option's last value as the user wrote it, or null if there is none. */
     @Nullable
     String text(Option option) {
         Given last = last(option);
         return last == null ? null : last.value;
     }
 
-    /** Returns all values as the user wrote them. */
+    /** Returns the values of all occurrences of the option, as the user wrote them. */
     List<String> texts(Option option) {
         List<String> values = new ArrayList<>();
         for (Given one : given) {
@@ -215,7 +225,7 @@ final class CommandLine {
         return values;
     }
 
-    /** Returns the last value, in milliseconds if it is a time; null if there is none. */
+    /** Returns the option's last value as a number, in milliseconds if it is a time, or null if there is none. */
     @Nullable
     Integer number(Option.Int option) {
         String text = text(option);
@@ -223,7 +233,7 @@ final class CommandLine {
         return number == null ? null : number.intValue();
     }
 
-    /** Returns the last value in milliseconds; null if there is none. */
+    /** Returns the option's last value in milliseconds, or null if there is none. */
     @Nullable
     Long millis(Option.LongTime option) {
         String text = text(option);

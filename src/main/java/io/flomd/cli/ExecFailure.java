@@ -9,10 +9,10 @@ import java.util.Set;
 
 /** Finds out why a command cannot be executed. */
 final class ExecFailure {
-    /** The kernel looks for a script's interpreter in this many bytes. */
+    /** The kernel reads only this many bytes of a script to find its interpreter. */
     private static final int FIRST_LINE_BYTES = 256;
 
-    /** Words that often begin a shell command and are not programs. */
+    /** Shell keywords and built-ins. A command that starts with one of them needs a shell. */
     private static final Set<String> SHELL_WORDS = Set.of(
             ".", "alias", "cd", "eval", "exec", "export", "for", "if", "set", "source", "trap", "ulimit", "umask",
             "unset", "until", "while", "{", "!");
@@ -21,7 +21,11 @@ final class ExecFailure {
 
     private ExecFailure() {}
 
-    /** @param path directories of programs, separated by colons */
+    /**
+     * Explains why a program cannot be executed.
+     *
+     * @param path the value of {@code PATH}
+     */
     static String reason(String word, String path) {
         if (word.indexOf('/') >= 0) {
             return reason(new File(word), word)
@@ -55,7 +59,7 @@ final class ExecFailure {
         return "the system cannot execute '" + name + "'" + mistakeInFirstLine(file);
     }
 
-    /** Returns the error in a script's first line; empty if there is none. */
+    /** Describes what is wrong with a script's {@code #!} line. The result is empty if nothing is. */
     private static String mistakeInFirstLine(File file) {
         String line;
         try (InputStream in = new FileInputStream(file)) {

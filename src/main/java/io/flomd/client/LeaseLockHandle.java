@@ -20,19 +20,23 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One lock request of a lease, and the resulting lock. Its number identifies it, so that it can be sent again to
- * another server. Carries out what its {@link LeaseLockMachine} decides.
+ * One lock request of a lease, and the lock that results from it. The request has a number, so it can safely be sent
+ * again to another server.
  *
- * <p>Times are those of {@link System#nanoTime()}. Thread-safe.
+ * <p>{@link LeaseLockMachine} makes the decisions. This class synchronizes access to it, builds the messages and
+ * notifies the holder. All times are in {@link System#nanoTime()}. Thread-safe.
  */
 final class LeaseLockHandle implements LockHandle {
-    /** Extra time before the server ends a wait, so that the client ends it first. */
+    /** Added to the timeout that is sent to the server, so that the client times out first. */
     private static final long LATE_MILLIS = 1_000;
 
-    /** The least value of {@code flom.server.max-message-bytes}. A server ends the connection of a longer message. */
+    /**
+     * The lowest allowed value of {@code flom.server.max-message-bytes}. Every server accepts messages of this size,
+     * but may close the connection after a longer one.
+     */
     private static final int MAX_SAFE_BYTES = 1_023;
-    /** Number of connections that may end with a longer request unanswered. */
-    private static final int MAX_LOST_SENDINGS = 3;
+    /** A request above {@link #MAX_SAFE_BYTES} fails after this many connections have closed without answering it. */
+    private static final int MAX_UNANSWERED_SENDS = 3;
 
     final long number;
     final LockRequest request;
@@ -43,19 +47,19 @@ final class LeaseLockHandle implements LockHandle {
     @GuardedBy("this")
     private final LeaseLockMachine machine;
 
-    /** Result of the latest extension; null if there was none. */
+    /** Completes with whether the server accepted the latest extension. Null if the lock was never extended. */
     @GuardedBy("this")
-    private @Nullable CompletableFuture<Boolean> agreement;
-    /** Result of the latest downgrade; null if there was none. */
+    private @Nullable CompletableFuture<Boolean> extension;
+    /** Completes with whether the server accepted the latest downgrade. Null if the lock was never downgraded. */
     @GuardedBy("this")
     private @Nullable CompletableFuture<Boolean> downgrade;
-    /** Reason why the server has refused a longer hold or keep time; null if it has not. */
+    /** The server's refusal of a longer hold or keep time, saved until it can be thrown to the application; or null. */
     @GuardedBy("this")
     private @Nullable FlomException refusedTime;
 
-    /** Number of connections that ended before the first answer. */
+    /** The number of connections that closed after the request was sent and before it was answered. */
     @GuardedBy("this")
-    private int lostSendings;
+    private int unansweredSends;
 
     @GuardedBy("this")
     private boolean rollback;
@@ -86,7 +90,7 @@ final class LeaseLockHandle implements LockHandle {
         return machine.wasQueued();
     }
 
-    /** Returns null if there was no answer. */
+    /** Returns the answer that queued, granted or refused the request, or null if there is none yet. */
     synchronized @Nullable LockAnswer answer() {
         return machine.answer();
     }
@@ -120,7 +124,10 @@ final class LeaseLockHandle implements LockHandle {
                 message.request().options(acquisition.call.startNanos()));
     }
 
-    /** Returns how long the server may queue the request if this client disappears; 0 if the lease ends earlier. */
+    /**
+     * Returns how long the server should keep the request queued if this client disappears. The result is 0, meaning no
+     * limit, if the request has no timeout or the lease would expire first.
+     */
     private long limitMillis(long nowNanos) {
         Long deadline = acquisition.deadlineNanos;
         if (deadline == null) {
@@ -135,13 +142,16 @@ final class LeaseLockHandle implements LockHandle {
         return machine.isUnansweredSince(momentNanos);
     }
 
-    /** Fails a request that may be too long for the server, because it would end each connection of the lease. */
+    /**
+     * Handles a disconnect. Fails the request if it seems too long for the server, because resending it would break
+     * every further connection of the lease.
+     */
     void onDisconnected() {
         synchronized (this) {
-            lostSendings += machine.onDisconnected() ? 1 : 0;
+            unansweredSends += machine.onDisconnected() ? 1 : 0;
             State state = machine.state();
             acquisition.onOutage(state == State.QUEUED ? settings.reconnectTimeout() : settings.answerTimeout());
-            Message message = lostSendings < MAX_LOST_SENDINGS ? null : machine.peekMessage(System.nanoTime());
+            Message message = unansweredSends < MAX_UNANSWERED_SENDS ? null : machine.peekMessage(System.nanoTime());
             int length = message == null ? 0 : MessageWriter.encode(onWire(message)).length;
             if (state != State.SENT || length <= MAX_SAFE_BYTES) {
                 return;
@@ -149,7 +159,7 @@ final class LeaseLockHandle implements LockHandle {
             machine.fail();
             failure = new FlomException(
                     ReturnCode.BUFFER_OVERFLOW,
-                    "resource '" + request.resource() + "': " + lostSendings + " connections ended before server "
+                    "resource '" + request.resource() + "': " + unansweredSends + " connections ended before server "
                             + server() + " answered the request, which may be too long with " + length
                             + " bytes (flom.server.max-message-bytes)");
         }
@@ -171,24 +181,7 @@ final class LeaseLockHandle implements LockHandle {
         Set<Effect> effects;
         synchronized (this) {
             effects = machine.onAnswer(received, attributes);
-            if (effects.contains(Effect.QUEUED)) {
-                acquisition.onServed();
-            }
-            if (effects.contains(Effect.LOST)) {
-                loss = lossOf(received, attributes);
-            }
-            if (effects.contains(Effect.TIME_REFUSED)) {
-                refusedTime = new FlomException(
-                        ReturnCode.INVALID_OPTION,
-                        "resource '" + request.resource() + "': server " + server()
-                                + " refused to extend or keep the lock: " + attributes.reason());
-            }
-            if (effects.contains(Effect.TIME_AGREED) || effects.contains(Effect.TIME_REFUSED)) {
-                complete(agreement, effects.contains(Effect.TIME_AGREED));
-            }
-            if (effects.contains(Effect.MODE_AGREED) || effects.contains(Effect.MODE_REFUSED)) {
-                complete(downgrade, effects.contains(Effect.MODE_AGREED));
-            }
+            applyEffects(effects, received, attributes);
         }
         if (effects.contains(Effect.LOST)) {
             reportLoss();
@@ -199,6 +192,29 @@ final class LeaseLockHandle implements LockHandle {
         acquisition.onChange(this);
     }
 
+    /** Applies those effects of an answer that must be atomic with the change of state. */
+    @GuardedBy("this")
+    private void applyEffects(Set<Effect> effects, LockAnswer received, LeaseReplyAttributes attributes) {
+        if (effects.contains(Effect.QUEUED)) {
+            acquisition.onServed();
+        }
+        if (effects.contains(Effect.LOST)) {
+            loss = lossOf(received, attributes);
+        }
+        if (effects.contains(Effect.TIME_REFUSED)) {
+            refusedTime = new FlomException(
+                    ReturnCode.INVALID_OPTION,
+                    "resource '" + request.resource() + "': server " + server()
+                            + " refused to extend or keep the lock: " + attributes.reason());
+        }
+        if (effects.contains(Effect.TIME_CONFIRMED) || effects.contains(Effect.TIME_REFUSED)) {
+            complete(extension, effects.contains(Effect.TIME_CONFIRMED));
+        }
+        if (effects.contains(Effect.MODE_CONFIRMED) || effects.contains(Effect.MODE_REFUSED)) {
+            complete(downgrade, effects.contains(Effect.MODE_CONFIRMED));
+        }
+    }
+
     private static void complete(@Nullable CompletableFuture<Boolean> result, boolean isAgreed) {
         if (result != null) {
             result.complete(isAgreed);
@@ -207,47 +223,52 @@ final class LeaseLockHandle implements LockHandle {
 
     private LockLoss lossOf(LockAnswer received, LeaseReplyAttributes attributes) {
         String name = received.compound() == null ? null : received.compound().name();
-        return attributes.state().equals("expired") ? timeOver() : Losses.of(request, server(), attributes, name);
+        return attributes.state().equals("expired")
+                ? holdTimeExpired()
+                : Losses.of(request, server(), attributes, name);
     }
 
-    private LockLoss timeOver() {
+    private LockLoss holdTimeExpired() {
         return new LockLoss(
                 LockLoss.Kind.CLOSED_BY_SERVER,
                 "it was held for the " + request.holdMillis() + " ms that it was asked for");
     }
 
-    /** Ends the lock, or repeats a waiting request in another lease. */
-    void onLeaseOver(LockLoss why) {
+    /** Handles the loss of the lease: a held lock is lost, and a waiting request is repeated in a new lease. */
+    void onLeaseLost(LockLoss why) {
         synchronized (this) {
-            loss = machine.onLeaseOver() ? why : loss;
+            loss = machine.onLeaseLost() ? why : loss;
         }
         reportLoss();
         acquisition.onChange(this);
     }
 
-    /** Ends the lock if its hold time is over. */
+    /** Expires the lock if its maximum hold time has passed. */
     void onTime(long nowNanos) {
         synchronized (this) {
             if (!machine.onTime(nowNanos)) {
                 return;
             }
-            loss = loss == null ? timeOver() : loss;
+            loss = loss == null ? holdTimeExpired() : loss;
         }
         reportLoss();
         lease.defer(() -> lease.send(this));
     }
 
-    /** Returns {@link Long#MAX_VALUE} if the lock has no known end. */
+    /** Returns when the lock expires, or {@link Long#MAX_VALUE} if no expiry time is known. */
     synchronized long endNanos() {
         return machine.endNanos();
     }
 
-    /** Forgets when the lock ends; returns false if it has no hold time. */
-    synchronized boolean forgetEnd() {
-        return machine.forgetEnd();
+    /** Discards the lock's expiry time. Returns whether the server must be asked for it again. */
+    synchronized boolean forgetExpiry() {
+        return machine.forgetExpiry();
     }
 
-    /** Notifies the holder if the lock is lost, and then wakes its threads, so that they find the reason. */
+    /**
+     * If the lock is lost, notifies the holder and then wakes the threads that wait for an extension or a downgrade. In
+     * this order, those threads see the loss when they wake up.
+     */
     private void reportLoss() {
         HeldLock lock;
         LockLoss known;
@@ -260,12 +281,12 @@ final class LeaseLockHandle implements LockHandle {
         }
         lock.onLoss(known);
         synchronized (this) {
-            complete(agreement, false);
+            complete(extension, false);
             complete(downgrade, true);
         }
     }
 
-    /** Returns null if a server has accepted the request, or the lease has ended. */
+    /** Returns why the request is in the state {@link State#FAILED}, or null if it is not. */
     synchronized @Nullable FlomException failure() {
         return failure;
     }
@@ -283,7 +304,7 @@ final class LeaseLockHandle implements LockHandle {
 
     @Override
     public @Nullable LockLoss noticedLoss() {
-        // After a suspension of the process, the caller may run before the thread that watches the time.
+        // Check the expiry here too: after the process was suspended, the caller may run before the expiry thread.
         lease.loseIfUnconfirmed();
         onTime(System.nanoTime());
         LockLoss known;
@@ -335,8 +356,8 @@ final class LeaseLockHandle implements LockHandle {
         CompletableFuture<Boolean> answer;
         synchronized (this) {
             machine.extend(time, System.nanoTime());
-            answer = agreement == null || agreement.isDone() ? new CompletableFuture<>() : agreement;
-            agreement = answer;
+            answer = extension == null || extension.isDone() ? new CompletableFuture<>() : extension;
+            extension = answer;
         }
         lease.send(this);
         if (limit.isZero()) {
@@ -379,7 +400,7 @@ final class LeaseLockHandle implements LockHandle {
         }
     }
 
-    /** Waits for the server's answer; an interrupt does not end the wait. */
+    /** Waits for the server's answer, ignoring interrupts. Returns {@code withoutAnswer} after the timeout. */
     private static boolean await(CompletableFuture<Boolean> answer, Duration limit, boolean withoutAnswer) {
         CompletableFuture<Boolean> result = answer.copy();
         Future<?> timer = AsyncThreads.runAfter(Times.nanos(limit), () -> result.complete(withoutAnswer));

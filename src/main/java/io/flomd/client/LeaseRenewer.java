@@ -9,20 +9,23 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renews one lease, and moves it to another server when that fails. A second thread ends the lease and its locks when
- * their time is over.
+ * Keeps one lease alive, using two threads.
+ *
+ * <p>The renewer thread connects to a server, renews the lease about three times per time to live, and fails over to
+ * another server if a renewal is not confirmed. It may block on the network. A separate expiry thread therefore reports
+ * the loss of the lease, or of a lock with a maximum hold time, on time.
  */
 final class LeaseRenewer {
     private static final int RENEWALS_IN_TTL = 3;
-    /** Renewals come earlier or later by up to this fraction, so that those of many clients are spread. */
+    /** Renewal intervals vary randomly by up to this fraction, so that many clients do not renew at the same time. */
     private static final double JITTER = 0.1;
 
-    /** Return codes of servers that will not accept the lease later either. */
+    /** Return codes that mean a permanent refusal of the lease, so that waiting requests fail immediately. */
     private static final Set<ReturnCode> REFUSALS =
             Set.of(ReturnCode.PROTOCOL_LEVEL_MISMATCH, ReturnCode.CONTAINER_FULL, ReturnCode.INVALID_OPTION);
 
     private static final Duration MAX_PAUSE = Duration.ofMillis(250);
-    /** Interval for detecting that this host has slept. */
+    /** How often the renewer checks whether this host has slept. */
     private static final long CHECK_NANOS = Times.nanos(Duration.ofSeconds(1));
 
     private final LeaseManager manager;
@@ -30,27 +33,27 @@ final class LeaseRenewer {
     private final LeaseRpc rpc;
     private final ChangeSignal changes = new ChangeSignal();
     final ClientLease lease;
-    /** Servers that have rejected the lease since one last accepted it. */
+    /** Servers that have failed or rejected the lease in the current round of connection attempts. */
     private final Set<String> avoided = new LinkedHashSet<>();
 
-    /** Reason why the last of them rejected it. */
+    /** The failure to report if no server accepts the lease in the current round. */
     private @Nullable FlomException failure;
-    /** Reason why no server accepts the lease; null if one may. */
+    /** Why the last round of connection attempts failed, or null if no outage is known. */
     private volatile @Nullable FlomException outage;
 
     private long pauseNanos = Times.nanos(RequestFailover.FIRST_PAUSE);
     private final long nodeNanos;
-    /** Whether a server has confirmed the end or the new time of the lease. */
+    /** Whether a server has confirmed the final message, which revokes the lease or detaches it from the client. */
     private volatile boolean finished;
 
     private volatile boolean over;
 
     LeaseRenewer(LeaseManager manager) {
         this.manager = manager;
-        this.settings = manager.servers.settings;
+        this.settings = manager.acquirer.settings;
         this.nodeNanos = Times.nanos(settings.nodeTimeout());
         this.rpc = manager.rpc;
-        this.lease = new ClientLease(changes, manager::giveUp);
+        this.lease = new ClientLease(changes, manager::abandon);
     }
 
     void start() {
@@ -58,7 +61,11 @@ final class LeaseRenewer {
         DaemonThread.start("flom-lease-time", this::watchTime);
     }
 
-    /** @throws FlomException if no server opens the lease */
+    /**
+     * Waits until a server has opened the lease.
+     *
+     * @throws FlomException if no server does so within {@link ClientSettings#tryTimeout}
+     */
     void awaitOpen() {
         outage = null;
         long limit = Times.nanos(settings.tryTimeout());
@@ -84,25 +91,25 @@ final class LeaseRenewer {
 
     private void watchTime() {
         while (!over) {
-            long next = lease.nextEndNanos();
+            long next = lease.nextExpiryNanos();
             changes.awaitUninterruptibly(
-                    () -> over || lease.nextEndNanos() != next, next == Long.MAX_VALUE ? null : next);
+                    () -> over || lease.nextExpiryNanos() != next, next == Long.MAX_VALUE ? null : next);
             lease.onTime(System.nanoTime());
         }
     }
 
     /** Whether the lease was confirmed after the last sleep of this host. */
     private boolean isConfirmed() {
-        return lease.isConfirmedSince(manager.sleep.wokenNanos());
+        return lease.isConfirmedSince(manager.sleep.lastWakeNanos());
     }
 
     private void renewUntilEnd() {
         try {
-            while (isNeeded() || mustLeave()) {
+            while (isNeeded() || hasFinalMessage()) {
                 lease.runDeferred();
                 Connection connection = reach();
                 if (connection != null) {
-                    keep(connection);
+                    maintain(connection);
                     connection.close();
                     lease.detach();
                 }
@@ -118,12 +125,12 @@ final class LeaseRenewer {
     }
 
     private boolean isNeeded() {
-        return !lease.isOver() && !manager.isEnding();
+        return !lease.isOver() && !manager.isClosing();
     }
 
-    /** Whether a server must still learn of released locks, or how long the lease outlives the client. */
-    private boolean mustLeave() {
-        return !lease.isOver() && !finished && (manager.leftMillis() > 0 || lease.hasUnconfirmedReleases());
+    /** Whether a closing client still needs a server, to deliver releases or to set how long the lease outlives it. */
+    private boolean hasFinalMessage() {
+        return !lease.isOver() && !finished && (manager.detachMillis() > 0 || lease.hasUnconfirmedReleases());
     }
 
     private static boolean isRefusal(FlomException why) {
@@ -134,7 +141,7 @@ final class LeaseRenewer {
     private @Nullable Connection reach() {
         Connection connection;
         try {
-            connection = manager.servers.open(avoided);
+            connection = manager.acquirer.open(avoided);
         } catch (FlomException noServer) {
             onNoServer(failure == null ? noServer : failure, !avoided.isEmpty());
             return null;
@@ -147,12 +154,12 @@ final class LeaseRenewer {
             if (failure == null || !isRefusal(why)) {
                 failure = why;
             }
-            if (avoided.size() >= connection.places()) {
-                onNoServer(failure, connection.places() > 1);
+            if (avoided.size() >= connection.addressCount()) {
+                onNoServer(failure, connection.addressCount() > 1);
             }
             return null;
         }
-        manager.servers.silent.onAnswer(connection.server());
+        manager.acquirer.unresponsive.onAnswer(connection.server());
         avoided.clear();
         failure = null;
         outage = null;
@@ -160,25 +167,29 @@ final class LeaseRenewer {
         return connection;
     }
 
-    /** @param others whether there are several servers, of which one may soon accept the lease */
+    /**
+     * Reports that a round of connection attempts has failed, and pauses before the next one.
+     *
+     * @param others whether there are several servers, in which case requests keep waiting for a while
+     */
     private void onNoServer(FlomException why, boolean others) {
         avoided.clear();
         failure = null;
         outage = why;
         changes.announce();
         lease.onNoServer(why, others && !isRefusal(why) ? settings.answerTimeout() : Duration.ZERO);
-        if (!lease.isOpen() && lease.endIfUnused()) {
+        if (!lease.isOpen() && lease.closeIfUnused()) {
             return;
         }
-        changes.awaitUninterruptibly(() -> !isNeeded() && !mustLeave(), System.nanoTime() + pauseNanos);
+        changes.awaitUninterruptibly(() -> !isNeeded() && !hasFinalMessage(), System.nanoTime() + pauseNanos);
         pauseNanos = Math.min(2 * pauseNanos, Times.nanos(MAX_PAUSE));
     }
 
-    /** Ends abandoned leases, and opens or renews the current one. Throws if the server refuses. */
+    /** Revokes abandoned leases, and opens or renews the current one. Throws if the server refuses. */
     private void begin(Connection connection) {
         connection.onLeaseAnswer(answer -> lease.onAnswer(connection, answer));
         connection.onEnd(end -> changes.announce());
-        for (String old : manager.givenUp()) {
+        for (String old : manager.abandoned()) {
             rpc.ask(connection, old, 0L, rpc.limit(connection));
             manager.forget(old);
         }
@@ -203,70 +214,80 @@ final class LeaseRenewer {
         }
     }
 
-    /** Returns at most half of the remaining time, so that another connection can renew the lease. */
+    /** Returns the timeout of a renewal: at most half of the lease's remaining time, which leaves time to fail over. */
     private Duration limit(Connection connection) {
-        long limitNanos = Math.min(Times.nanos(rpc.limit(connection)), lease.sureNanos() / 2);
+        long limitNanos = Math.min(Times.nanos(rpc.limit(connection)), lease.validNanos() / 2);
         return Duration.ofNanos(Math.max(limitNanos, Times.nanos(RequestFailover.FIRST_ANSWER_FLOOR)));
     }
 
-    private void keep(Connection connection) {
+    /** Renews the lease on this connection until the connection fails or the lease is no longer needed. */
+    private void maintain(Connection connection) {
         lease.attach(connection);
-        long renewedNanos = System.nanoTime();
-        long renewNanos = renewedNanos + intervalNanos();
-        long deferralNanos = Times.nanos(RequestFailover.FIRST_PAUSE);
+        long lastRenewalNanos = System.nanoTime();
+        long nextRenewalNanos = lastRenewalNanos + intervalNanos();
+        // Deferred tasks are retries of requests, so they run with an exponential backoff.
+        long backoffNanos = Times.nanos(RequestFailover.FIRST_PAUSE);
         while (true) {
             boolean hasDeferred = lease.hasDeferred();
-            deferralNanos = hasDeferred ? deferralNanos : Times.nanos(RequestFailover.FIRST_PAUSE);
-            long checkNanos = System.nanoTime() + (hasDeferred ? deferralNanos : Math.min(CHECK_NANOS, nodeNanos));
-            changes.awaitUninterruptibly(
-                    () -> connection.end() != null
-                            || !isNeeded()
-                            || !isConfirmed()
-                            || lease.hasDeferred() != hasDeferred,
-                    ClientLease.earlier(renewNanos, checkNanos));
+            if (!hasDeferred) {
+                backoffNanos = Times.nanos(RequestFailover.FIRST_PAUSE);
+            }
+            long checkNanos = System.nanoTime() + (hasDeferred ? backoffNanos : Math.min(CHECK_NANOS, nodeNanos));
+            awaitEvent(connection, hasDeferred, ClientLease.earlier(nextRenewalNanos, checkNanos));
             long now = System.nanoTime();
-            boolean isTime = now - renewNanos >= 0;
+            boolean isRenewalDue = now - nextRenewalNanos >= 0;
             if (connection.end() != null || lease.isOver()) {
                 return;
-            } else if (manager.isEnding() || (isTime && lease.endIfUnused())) {
+            } else if (manager.isClosing() || (isRenewalDue && lease.closeIfUnused())) {
                 finish(connection);
                 return;
             }
             if (hasDeferred && now - checkNanos >= 0) {
                 lease.runDeferred();
-                deferralNanos = Math.min(2 * deferralNanos, Times.nanos(RequestFailover.MAX_PAUSE));
+                backoffNanos = Math.min(2 * backoffNanos, Times.nanos(RequestFailover.MAX_PAUSE));
             }
-            // A server that leaves a request unanswered may be hanging.
-            boolean isDoubtful = now - renewedNanos >= nodeNanos && lease.isUnansweredSince(now - nodeNanos);
-            if (isTime || isDoubtful || !isConfirmed()) {
+            if (isRenewalDue || needsEarlyRenewal(now, lastRenewalNanos)) {
                 if (!renewAll(connection)) {
                     return;
                 }
-                renewedNanos = now;
-                renewNanos = now + intervalNanos();
+                lastRenewalNanos = now;
+                nextRenewalNanos = now + intervalNanos();
             }
         }
     }
 
+    /** Sleeps until the deadline, or until something happens that {@link #maintain} must handle. */
+    private void awaitEvent(Connection connection, boolean hadDeferred, long deadlineNanos) {
+        changes.awaitUninterruptibly(
+                () -> connection.end() != null || !isNeeded() || !isConfirmed() || lease.hasDeferred() != hadDeferred,
+                deadlineNanos);
+    }
+
+    /** Whether to test the server now, because it has left a request unanswered or this host has slept. */
+    private boolean needsEarlyRenewal(long nowNanos, long lastRenewalNanos) {
+        boolean mayHang = nowNanos - lastRenewalNanos >= nodeNanos && lease.isUnansweredSince(nowNanos - nodeNanos);
+        return mayHang || !isConfirmed();
+    }
+
     /**
-     * Renews the lease, and after a sleep of this host asks when its locks end. Returns false if the server does not
-     * confirm.
+     * Renews the lease. After this host has slept, it also refreshes the expiry times of the locks. Returns false if
+     * the server does not confirm the renewal.
      */
     private boolean renewAll(Connection connection) {
         long beginNanos = System.nanoTime();
         try {
-            if (connection.awaitTurn(limit(connection))) {
+            if (connection.awaitWritable(limit(connection))) {
                 if (!isConfirmed()) {
-                    lease.askForEnds();
+                    lease.refreshExpiries();
                 }
                 renew(connection);
                 lease.onAllConfirmed(beginNanos);
                 return true;
             }
         } catch (FlomException unconfirmed) {
-            // Another connection may work.
+            // The caller fails over to another connection.
         }
-        if (connection.places() > 1) {
+        if (connection.addressCount() > 1) {
             avoided.add(connection.server());
         }
         return false;
@@ -278,27 +299,27 @@ final class LeaseRenewer {
     }
 
     /**
-     * Makes the server end the lease or keep it for its remaining time. It has then processed all earlier messages
-     * about its locks.
+     * Sends the final message, which revokes the lease or detaches it from the client. Messages are processed in order,
+     * so its confirmation also covers all earlier releases.
      */
     private void finish(Connection connection) {
-        long newTtl = manager.leftMillis();
+        long newTtl = manager.detachMillis();
         if (newTtl > 0) {
-            lease.withdrawAllBut(manager.leftLocks());
+            lease.withdrawAllBut(manager.detachedLocks());
         }
-        boolean hasOthers = connection.places() > 1;
+        boolean hasOthers = connection.addressCount() > 1;
         try {
-            // Leave time for another server.
+            // In a cluster use only half of the timeout, so that there is time to try another node.
             rpc.ask(connection, lease.secret, newTtl, settings.closeTimeout().dividedBy(hasOthers ? 2 : 1));
             finished = true;
         } catch (FlomException unconfirmed) {
-            if (!manager.isEnding()) {
-                manager.giveUp(lease.secret);
+            if (!manager.isClosing()) {
+                manager.abandon(lease.secret);
             } else if (hasOthers) {
                 avoided.add(connection.server());
                 return;
             }
         }
-        connection.closeInOrder(settings.closeTimeout());
+        connection.closeGracefully(settings.closeTimeout());
     }
 }

@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** The alerts of the chart: no mode has all of them, these two have them together. */
+/** Two configurations of the chart that together render every alert. No single configuration renders all of them. */
 enum Alerts {
-    /** Of one pod, which clients find by multicast. */
+    /** A standalone server with multicast discovery. */
     ONE_POD(Chart.values("host-network"), "alert-cases.yaml"),
-    /** Of a cluster. */
+    /** A cluster. */
     CLUSTER("{cluster: {enabled: true, secretName: s}, prometheusRule: {enabled: true}}", "cluster-alert-cases.yaml");
 
     private final String values;
@@ -24,19 +24,19 @@ enum Alerts {
         this.cases = Path.of("src", "test", "resources", "chart", cases);
     }
 
-    /** Series, and what fires at which time: promtool's own format. */
+    /** Returns the promtool test file, which lists input series and the alerts that they should trigger. */
     Path cases() {
         return cases;
     }
 
-    /** The rules, parsed strictly. */
+    /** Returns the rendered alert rules as typed objects. */
     List<Rule> rules() {
         return Chart.renderValues(values).one(PrometheusRule.class).getSpec().getGroups().stream()
                 .flatMap(group -> group.getRules().stream())
                 .toList();
     }
 
-    /** The rules as promtool reads them. */
+    /** Returns the rendered alert rules in the format of a Prometheus rule file. */
     Map<String, Object> file() {
         return Yamls.map(Objects.requireNonNull(Chart.renderValues(values)
                 .plain()
@@ -44,7 +44,7 @@ enum Alerts {
                 .get("spec")));
     }
 
-    /** Every alert, once. */
+    /** Returns the alerts of both configurations, without duplicates. */
     static List<Rule> all() {
         Map<String, Rule> byName = new LinkedHashMap<>();
         Stream.of(values()).flatMap(mode -> mode.rules().stream()).forEach(rule -> byName.put(rule.getAlert(), rule));

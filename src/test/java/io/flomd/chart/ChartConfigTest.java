@@ -26,14 +26,14 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 
-/** The service starts with what each mode configures. */
+/** Starts a real server with the configuration that the chart renders. */
 @ExtendWith(OutputCaptureExtension.class)
 class ChartConfigTest {
     @TempDir
     private Path directory;
 
     @Test
-    void theDefaultOpensTheAddressesAndNoDiscovery(CapturedOutput output) throws Exception {
+    void defaultValuesListenOnAllAddressesWithoutDiscovery(CapturedOutput output) throws Exception {
         try (ConfigurableApplicationContext context = ChartService.start(Chart.render(Chart.DEFAULT), directory)) {
             assertThat(Objects.requireNonNull(context.getBean(FlomServer.class).address())
                             .getAddress()
@@ -50,7 +50,7 @@ class ChartConfigTest {
     /** An Istio sidecar forwards all remote clients from 127.0.0.6. Only Linux has that address by default. */
     @Test
     @EnabledOnOs(OS.LINUX)
-    void theClientsOfASidecarAreNotTrusted(CapturedOutput output) throws Exception {
+    void doesNotTrustClientsForwardedByASidecar(CapturedOutput output) throws Exception {
         try (ConfigurableApplicationContext context = ChartService.start(Chart.render(Chart.DEFAULT), directory)) {
             int http = context.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
             String list = "GET /locks HTTP/1.1\r\nHost: flomd\r\nConnection: close\r\n\r\n";
@@ -75,7 +75,7 @@ class ChartConfigTest {
     }
 
     @Test
-    void theHostNetworkHasDiscoveryThatTellsTheNodesAddress(CapturedOutput output) throws Exception {
+    void hostNetworkModeAdvertisesTheHostsAddress(CapturedOutput output) throws Exception {
         RenderedChart chart = Chart.render("host-network");
         try (ConfigurableApplicationContext context =
                 ChartService.start(chart, directory, "--flom.network.network-interface=lo")) {
@@ -87,7 +87,7 @@ class ChartConfigTest {
     }
 
     @Test
-    void aNamedInterfaceIsTheOneThatIsJoined(CapturedOutput output) {
+    void passesConfiguredNetworkInterfaceToDiscovery(CapturedOutput output) {
         RenderedChart chart =
                 Chart.renderValues("discovery: {mode: hostNetwork, networkInterface: nope0, multicastPort: 28016}");
         assertThatThrownBy(() -> ChartService.start(chart, directory)).isNotNull();
@@ -95,7 +95,7 @@ class ChartConfigTest {
     }
 
     @Test
-    void everythingIsKnownToTheService(CapturedOutput output) throws Exception {
+    void serverAcceptsEverySettingOfTheFullExample(CapturedOutput output) throws Exception {
         try (ConfigurableApplicationContext context = ChartService.start(Chart.render("everything"), directory)) {
             Environment environment = context.getEnvironment();
             assertThat(environment.getProperty("flom.locking.max-resources", Integer.class))
@@ -110,7 +110,7 @@ class ChartConfigTest {
     }
 
     @Test
-    void allowedHostsAddToTheNamesOfTheService() throws Exception {
+    void allowedHostsExtendTheServicesDnsNames() throws Exception {
         RenderedChart chart = Chart.renderValues(
                 "{fullnameOverride: locks, allowedHosts: [locks.example.com, locks], clusterDomain: cluster.example}");
         try (ConfigurableApplicationContext context = ChartService.start(chart, directory)) {
@@ -124,9 +124,9 @@ class ChartConfigTest {
         }
     }
 
-    /** The schema of the chart does not know every time zone. */
+    /** The chart's schema cannot validate time zones, so the server has to reject this value. */
     @Test
-    void aBadValueStopsTheStart(CapturedOutput output) {
+    void invalidValueThatPassesTheSchemaFailsStartup(CapturedOutput output) {
         RenderedChart chart = Chart.renderValues("config: {flom: {locking: {time-zone: Europe/Rom}}}");
         assertThatThrownBy(() -> ChartService.start(chart, directory)).isNotNull();
         assertThat(output).contains("flom.locking.time-zone = Europe/Rom: not allowed");

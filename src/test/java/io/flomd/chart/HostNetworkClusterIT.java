@@ -30,8 +30,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three nodes on three hosts, as the chart starts them in the host's network: clients on further hosts find them by
- * multicast, also when a host is lost.
+ * Runs a three-node cluster on three simulated hosts, configured by the chart's host networking example. Clients on
+ * another host discover the nodes by multicast.
  */
 @Tag("system")
 @Tag("release")
@@ -40,10 +40,13 @@ class HostNetworkClusterIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String GROUP = "239.255.0.1";
     private static final String PORT = "28015";
-    /** What flom.cluster.node-lease is, and time for a new leader and for a busy machine. */
+    /** The default node lease of 5 seconds, plus time for a leader election on a busy machine. */
     private static final Duration LEASE_AND_MORE = Duration.ofSeconds(5 + 15);
 
-    /** Runs what it is given in the pod: on its host the port is that of the pod already. */
+    /**
+     * A fake kubectl that runs the command of {@code exec} directly. It ignores {@code port-forward}, because the pod's
+     * ports are already open on its host.
+     */
     private static final String KUBECTL =
             "#!/bin/sh\n[ \"$1\" = exec ] || exit 0\nwhile [ \"$1\" != -- ]; do shift; done\nshift\nexec \"$@\"\n";
 
@@ -55,8 +58,8 @@ class HostNetworkClusterIT {
         SystemRequirements.requireNamespaces("ip", "ss", "sysctl", "curl");
         pods = new PodsOnHosts(Chart.render("host-network-cluster"), root, Map.of());
         clients = pods.host("clients", "10.77.0.9");
-        // Before a test loses one.
-        eachNodeTellsItsOwnAddress();
+        // Check this here, before a test kills one of the nodes.
+        assertEachNodeAdvertisesItsAddress();
     }
 
     @AfterAll
@@ -66,8 +69,8 @@ class HostNetworkClusterIT {
         }
     }
 
-    /** The message is that of the original client. */
-    private void eachNodeTellsItsOwnAddress() {
+    /** Sends a discovery query recorded from FLoM's client, and checks that each node replies with its own address. */
+    private void assertEachNodeAdvertisesItsAddress() {
         String query = Transcript.load("discover_wildcard_a_0_0_0_0")
                 .texts(Direction.CLIENT_TO_SERVER)
                 .get(0);
@@ -86,7 +89,7 @@ class HostNetworkClusterIT {
     }
 
     @Test
-    void clientsFindAnotherNodeWhenAHostIsLost() {
+    void clientsDiscoverAnotherNodeWhenAHostFails() {
         lock("/backup", "sh", "-c", "echo got it; sleep 300");
         String connections = clients.run("ss", "-Htn", "state", "established", "dport", "=", ":" + PORT);
         Matcher server = Pattern.compile("(10\\.77\\.0\\.[123])]?:" + PORT).matcher(connections);
@@ -100,9 +103,9 @@ class HostNetworkClusterIT {
         assertThat(waited).isLessThan(LEASE_AND_MORE);
     }
 
-    /** From the alert to the end of the lock, with the commands as they are printed. */
+    /** Runs the runbook's commands exactly as they are printed. */
     @Test
-    void theRunbookEndsALockThatIsHeldForTooLong(@TempDir Path bin) throws IOException {
+    void runbookCommandsRevokeALockThatIsHeldTooLong(@TempDir Path bin) throws IOException {
         RunningProcess holder = lock("/forgotten", "sh", "-c", "echo got it; exec sleep 300");
         Files.writeString(bin.resolve("kubectl"), KUBECTL);
         Files.setPosixFilePermissions(bin.resolve("kubectl"), PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -117,9 +120,9 @@ class HostNetworkClusterIT {
         assertThat(holder.awaitEnd(LIMIT)).isNotZero();
     }
 
-    /** With the token of the Secret every node shows locks to other hosts, and without it none does. */
+    /** The token comes from the Secret that the chart generates. Remote requests without it must get status 401. */
     @Test
-    void theTokenOfTheSecretOpensEachNode() {
+    void everyNodeRequiresAndAcceptsTheOperatorToken() {
         String token = pods.secret("flomd-tokens").get("operator-token");
         for (String address : pods.addresses()) {
             String url = "http://" + address + ":8080/api/v1/resources";
@@ -137,7 +140,7 @@ class HostNetworkClusterIT {
         return Objects.requireNonNull(found.group(1));
     }
 
-    /** What the commands write, in a shell on the host of a pod. */
+    /** Runs the commands in a shell on a pod's host, and returns their output. */
     private String operator(Path bin, String commands) {
         Host host = pods.anyHost();
         return host.run(

@@ -20,9 +20,7 @@ import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Objects of Kubernetes and of the Prometheus operator, parsed strictly: a key that the API does not have is an error.
- */
+/** Parses Kubernetes and Prometheus Operator objects strictly, so that a field unknown to the API is an error. */
 final class KubernetesObjects {
     private static final Map<String, Class<? extends HasMetadata>> KINDS = Map.ofEntries(
             Map.entry("v1 ConfigMap", ConfigMap.class),
@@ -46,9 +44,9 @@ final class KubernetesObjects {
     private KubernetesObjects() {}
 
     /**
-     * The object as its class.
+     * Converts the object to the model class for its kind.
      *
-     * @throws IllegalArgumentException naming a key that is not of the API, or a value of the wrong type
+     * @throws IllegalArgumentException if a field is unknown or has the wrong type
      */
     static HasMetadata parse(Map<String, Object> object) {
         String kind = object.get("apiVersion") + " " + object.get("kind");
@@ -60,7 +58,7 @@ final class KubernetesObjects {
         return STRICT.convertValue(object, type);
     }
 
-    /** The models take keys that they do not know into a map of their own, unless their annotations are passed over. */
+    /** Disables {@code @JsonAnySetter}, through which the model classes would silently accept unknown fields. */
     private static final class WithoutAnySetters extends JacksonAnnotationIntrospector {
         private static final long serialVersionUID = 1;
 

@@ -8,17 +8,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The tool that comes with Prometheus. */
+/** Runs promtool, the command-line tool of Prometheus. */
 final class Promtool {
     static final String NOTHING = "";
 
     private Promtool() {}
 
     /**
-     * Runs it in this folder, to which it writes, and has it succeed.
+     * Runs promtool in this directory, and fails the test unless it succeeds.
      *
-     * @param input what it is given to read
-     * @return what it says
+     * @param input the text for its standard input
+     * @return its output
      */
     static String run(Path directory, String input, String... arguments) throws IOException, InterruptedException {
         Path given = Files.writeString(directory.resolve("promtool.in"), input);

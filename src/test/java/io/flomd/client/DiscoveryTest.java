@@ -1,14 +1,18 @@
 package io.flomd.client;
 
 import static io.flomd.testing.ScriptedServer.HEADER;
+import static io.flomd.testing.ScriptedServer.first;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flomd.client.Discovery.Found;
 import io.flomd.server.TestServer;
 import io.flomd.testing.ScriptedResponder;
-import java.net.Inet6Address;
+import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.MulticastSocket;
 import java.net.NetworkInterface;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +41,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void asksWithTheBytesOfTheOriginalAndTakesTheFirstAnswer() {
+    void sendsSameQueryAsOriginalFlomAndUsesFirstAnswer() {
         try (ScriptedResponder responder = new ScriptedResponder(List.of(List.of(ANSWER, answer("127.0.0.2", 1))))) {
             assertThat(find(responder, 2, 2000)).isEqualTo(new Found("127.0.0.1", 31061, null));
             assertThat(responder.received()).containsExactly(QUERY);
@@ -45,7 +49,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void anEmptyAddressMeansTheSender() {
+    void usesSenderAddressWhenAnswerHasNone() {
         try (ScriptedResponder responder = new ScriptedResponder(List.of(List.of(answer("", 31061))))) {
             assertThat(find(responder, 1, 2000)).isEqualTo(new Found("127.0.0.1", 31061, null));
         }
@@ -65,7 +69,7 @@ class DiscoveryTest {
                 HEADER + "<msg level=\"3\" verb=\"4\" step=\"8\"></msg>",
                 HEADER + "<msg level=\"3\" verb=\"1\" step=\"24\"><answer rc=\"0\"/></msg>"
             })
-    void whatIsNoValidAnswerIsIgnoredWithinTheSameAttempt(String datagram) {
+    void ignoresInvalidAnswerAndKeepsWaiting(String datagram) {
         try (ScriptedResponder responder = new ScriptedResponder(List.of(List.of(datagram, ANSWER)))) {
             assertThat(find(responder, 1, 2000)).isEqualTo(new Found("127.0.0.1", 31061, null));
             assertThat(responder.received()).hasSize(1);
@@ -73,7 +77,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void asksAgainWithoutAnAnswer() {
+    void repeatsQueryWhenNoAnswerArrives() {
         try (ScriptedResponder responder =
                 new ScriptedResponder(List.of(List.of(), List.of("garbage"), List.of(ANSWER)))) {
             assertThat(find(responder, 3, 100)).isNotNull();
@@ -82,7 +86,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void givesUpAfterAttemptsTimesTimeout() {
+    void givesUpWhenAllAttemptsTimeOut() {
         try (ScriptedResponder responder = new ScriptedResponder(List.of())) {
             long begin = System.nanoTime();
             assertThat(find(responder, 4, 100)).isNull();
@@ -92,7 +96,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void findsAServerThroughAGroup() throws Exception {
+    void findsServerInMulticastGroup() throws Exception {
         NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
         try (ScriptedResponder responder =
                 ScriptedResponder.inGroup("239.255.77.1", loopback, List.of(List.of(), List.of(ANSWER)))) {
@@ -107,7 +111,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void aClientLocksOnTheServerThatItFoundAndAsksAgainWhenThatIsGone() throws InterruptedException {
+    void reusesDiscoveredServerUntilItStops() throws InterruptedException {
         List<List<String>> answers = new ArrayList<>();
         try (TestServer first = new TestServer();
                 TestServer second = new TestServer()) {
@@ -129,7 +133,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void aServerWhoseNameIsGoneIsLookedForAgain() throws Exception {
+    void repeatsDiscoveryWhenRememberedHostNoLongerResolves() throws Exception {
         try (TestServer server = new TestServer();
                 ScriptedResponder responder = new ScriptedResponder(
                         List.of(List.of(answer("127.0.0.1", server.address().getPort()))))) {
@@ -145,7 +149,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void saysWhatCannotBeResolvedOrUsed() {
+    void namesUnknownHostOrInterfaceInError() {
         assertThatThrownBy(() -> new Discovery(
                                 new ServerAddress.Multicast("no-such-host.invalid", 1),
                                 null,
@@ -159,20 +163,21 @@ class DiscoveryTest {
                 .hasMessageContaining("nosuch0");
     }
 
-    @Test
-    void aLinkLocalAddressGetsTheScopeOfTheInterface() throws Exception {
-        NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
-        InetAddress address = HostResolver.resolve("fe80::1", 1, loopback)[0].getAddress();
-        assertThat(((Inet6Address) address).getScopeId()).isEqualTo(loopback.getIndex());
-        assertThat(HostResolver.resolve("127.0.0.1", 1, loopback)[0].getAddress())
-                .isEqualTo(InetAddress.getByName("127.0.0.1"));
-    }
-
     @ParameterizedTest
     @ValueSource(ints = {0, 256})
-    void aTtlIsBetween1And255(int ttl) {
+    void rejectsTtlOutside1To255(int ttl) {
         assertThatThrownBy(() -> new DiscoverySettings(1, Duration.ofMillis(1), ttl))
                 .hasMessageContaining("1 and 255");
         assertThat(new DiscoverySettings(1, Duration.ofMillis(1), 255).ttl()).isEqualTo(255);
+    }
+
+    @Test
+    void doesNotShareItsUdpPort() throws IOException {
+        try (MulticastSocket socket = Discovery.unsharedSocket();
+                DatagramSocket other = new DatagramSocket(null)) {
+            other.setReuseAddress(true);
+            assertThatThrownBy(() -> other.bind(new InetSocketAddress(socket.getLocalPort())))
+                    .isInstanceOf(IOException.class);
+        }
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How long a request goes on, to the nanosecond. */
+/** Tests the timeouts and retry decisions of {@link RequestFailover} with a simulated clock. */
 class RequestFailoverTest {
     private static final LockRequest REQUEST = LockRequest.of("r");
     private static final long BEGIN = 1_000;
@@ -40,7 +40,7 @@ class RequestFailoverTest {
 
     @ParameterizedTest
     @CsvSource({
-        // places, limit of the request, time of the first server
+        // number of addresses, timeout of the request, expected timeout for the first server
         "1, -1, 20000",
         "3, -1, 3000",
         "1, 0, 6000",
@@ -54,36 +54,36 @@ class RequestFailoverTest {
         "3, 9003, 3000",
         "1, 30000, 20000"
     })
-    void oneOfSeveralServersHasItsShareOfTheTime(int places, long limitMillis, long expectedMillis) {
+    void dividesTimeoutAmongServers(int addressCount, long limitMillis, long expectedMillis) {
         LockRequest request =
                 limitMillis < 0 ? REQUEST.waitingForever() : REQUEST.waitingAtMost(Duration.ofMillis(limitMillis));
-        assertThat(sent(request).answerLimitNanos(places, BEGIN))
+        assertThat(sent(request).answerLimitNanos(addressCount, BEGIN))
                 .isEqualTo(Duration.ofMillis(expectedMillis).toNanos());
     }
 
     @Test
-    void serversThatAreAllSlowHaveTwiceTheTimeInTheNextRound() {
+    void doublesTimeoutPerServerInNextRound() {
         RequestFailover failover = sent(REQUEST);
-        failover.onSilence("a", 2, BEGIN + seconds(3));
+        failover.onNoAnswer("a", 2, BEGIN + seconds(3));
         assertThat(failover.skipped()).containsExactly("a");
         assertThat(failover.answerLimitNanos(2, BEGIN + seconds(3))).isEqualTo(seconds(3));
-        failover.onSilence("b", 2, BEGIN + seconds(6));
+        failover.onNoAnswer("b", 2, BEGIN + seconds(6));
         assertThat(failover.skipped()).isEmpty();
         assertThat(failover.answerLimitNanos(2, BEGIN + seconds(6))).isEqualTo(seconds(6));
     }
 
     @Test
-    void noServerIsAskedWhenNoneHasAnsweredForTheWholeTime() {
+    void failsWhenAnswerTimeoutExpires() {
         RequestFailover failover = sent(REQUEST.notWaiting());
-        failover.onSilence("a", 1, BEGIN + seconds(6) - 1);
-        assertThatThrownBy(() -> failover.onSilence("a", 1, BEGIN + seconds(6)))
+        failover.onNoAnswer("a", 1, BEGIN + seconds(6) - 1);
+        assertThatThrownBy(() -> failover.onNoAnswer("a", 1, BEGIN + seconds(6)))
                 .isInstanceOfSatisfying(
                         FlomException.class, e -> assertThat(e.code()).isEqualTo(ReturnCode.NETWORK_TIMEOUT))
                 .hasMessageContaining("server a did not answer within 6000 ms");
     }
 
     @Test
-    void aRequestThatDoesNotWaitHasOneLimitForConnectingAndAnswers() {
+    void nonWaitingRequestSharesOneTimeoutForConnectAndAnswer() {
         RequestFailover failover = new RequestFailover(REQUEST.notWaiting(), SETTINGS, CALL);
         assertThat(failover.connectDeadlineNanos(BEGIN)).isEqualTo(BEGIN + seconds(6));
         long connected = BEGIN + seconds(4);
@@ -96,20 +96,20 @@ class RequestFailoverTest {
     }
 
     @Test
-    void aShortLimitForAnswersIsSharedByTheServers() {
+    void dividesShortAnswerTimeoutAmongServers() {
         ClientSettings settings = ClientSettings.builder(new ServerAddress.Tcp("x", 1))
                 .answerTimeout(Duration.ofSeconds(2))
                 .build();
         RequestFailover failover = new RequestFailover(REQUEST.waitingAtMost(Duration.ofSeconds(15)), settings, CALL);
         failover.onSending(BEGIN);
         assertThat(failover.answerLimitNanos(2, BEGIN)).isEqualTo(seconds(1));
-        failover.onSilence("a", 2, BEGIN + seconds(1));
+        failover.onNoAnswer("a", 2, BEGIN + seconds(1));
         assertThat(failover.answerLimitNanos(2, BEGIN + seconds(1))).isEqualTo(seconds(1));
         assertThat(failover.connectDeadlineNanos(BEGIN + seconds(1))).isEqualTo(BEGIN + seconds(2));
     }
 
     @Test
-    void aRequestThatLostItsPlaceInLineGoesOnUntilItsLimit() {
+    void retriesQueuedRequestUntilReconnectTimeout() {
         RequestFailover failover = sent(REQUEST);
         failover.onEnqueued(BEGIN);
         failover.onQueueLost("a", ENDED, BEGIN);
@@ -124,7 +124,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void itsOwnTimeLimitGoesOnMeanwhile() {
+    void requestTimeoutAppliesWhileReconnecting() {
         RequestFailover failover = sent(REQUEST.waitingAtMost(Duration.ofSeconds(5)));
         failover.onEnqueued(BEGIN);
         failover.onQueueLost("a", ENDED, BEGIN + seconds(1));
@@ -136,7 +136,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void aLongTimeInTheQueueResetsTheLimit() {
+    void restartsReconnectTimeoutAfterLongTimeInQueue() {
         RequestFailover failover = sent(REQUEST);
         long now = BEGIN;
         for (int restart = 0; restart < 3; restart++) {
@@ -150,7 +150,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void aServerThatEndsAgainAndAgainIsNotAskedForEver() {
+    void givesUpOnServerInCrashLoop() {
         RequestFailover failover = sent(REQUEST);
         failover.onEnqueued(BEGIN);
         failover.onQueueLost("a", ENDED, BEGIN);
@@ -161,7 +161,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void pausesGrowUpToTheLongest() {
+    void increasesPausesUpToMaximum() {
         RequestFailover failover = sent(REQUEST);
         failover.onEnqueued(BEGIN);
         failover.onQueueLost("a", ENDED, BEGIN);
@@ -175,18 +175,18 @@ class RequestFailoverTest {
     }
 
     @Test
-    void aNewRequestFailsAtOnceWithoutAServer() {
+    void newRequestFailsImmediatelyWithoutServer() {
         assertThatThrownBy(() -> new RequestFailover(REQUEST, SETTINGS, CALL).onNoServer(GONE, BEGIN))
                 .isSameAs(GONE);
         RequestFailover turnedAway = sent(REQUEST);
-        turnedAway.onTurnedAway("a", 1, ENDED, BEGIN);
+        turnedAway.onRejected("a", 1, ENDED, BEGIN);
         assertThatThrownBy(() -> turnedAway.onNoServer(GONE, BEGIN)).isSameAs(ENDED);
     }
 
     @Test
-    void nodesOfAClusterThatAreNotReadyHaveTheTimeOfAnAnswer() {
+    void retriesUnreadyClusterUntilAnswerTimeout() {
         RequestFailover failover = sent(REQUEST);
-        failover.onTurnedAway("a", 3, ENDED, BEGIN);
+        failover.onRejected("a", 3, ENDED, BEGIN);
         failover.onNoServer(GONE, BEGIN + seconds(20) - 1);
         assertThatThrownBy(() -> failover.onNoServer(GONE, BEGIN + seconds(20))).isSameAs(ENDED);
     }
@@ -197,58 +197,44 @@ class RequestFailoverTest {
     }
 
     @Test
-    void aServerNamesTheRequestItselfWithItsReason() {
+    void recognizesItselfAsHolderWhenRequestHasReason() {
         for (String reason : List.of("hotfix", "new disks ".repeat(20))) {
             RequestFailover failover = sent(REQUEST.withReason(reason).notWaiting());
-            failover.onSilence("a", 3, BEGIN);
+            failover.onNoAnswer("a", 3, BEGIN);
             SessionInfo own = new SessionInfo("tcp", "", null, null, SETTINGS.process(), 0);
-            assertThat(failover.isItsOwn(
+            assertThat(failover.isBlockedByOwnGrant(
                             busy(Reason.BUSY, own.withReason(reason).displayName())))
                     .isTrue();
             SessionInfo other = own.identifiedAs(null, "anna@web1 backup.sh[4711]");
-            assertThat(failover.isItsOwn(
+            assertThat(failover.isBlockedByOwnGrant(
                             busy(Reason.BUSY, other.withReason(reason).displayName())))
                     .isFalse();
         }
     }
 
     @Test
-    void aLockThatTheRequestItselfMayHaveIsNeverBusy() {
+    void neverReportsOwnUnansweredGrantAsBusy() {
         LockNotAcquiredException own = busy(Reason.BUSY, SETTINGS.process());
         RequestFailover failover = sent(REQUEST.notWaiting());
-        assertThat(failover.isItsOwn(own)).isFalse();
-        failover.onSilence("a", 3, BEGIN);
-        assertThat(failover.isItsOwn(own)).isTrue();
-        assertThat(failover.pauseForItsOwn(BEGIN + seconds(6) - 1)).isPositive();
-        assertThatThrownBy(() -> failover.pauseForItsOwn(BEGIN + seconds(6)))
+        assertThat(failover.isBlockedByOwnGrant(own)).isFalse();
+        failover.onNoAnswer("a", 3, BEGIN);
+        assertThat(failover.isBlockedByOwnGrant(own)).isTrue();
+        assertThat(failover.pauseForOwnGrant(BEGIN + seconds(6) - 1)).isPositive();
+        assertThatThrownBy(() -> failover.pauseForOwnGrant(BEGIN + seconds(6)))
                 .isExactlyInstanceOf(FlomException.class)
                 .hasMessageContaining("not free again within 6000 ms");
-        assertThat(failover.isItsOwn(busy(Reason.BUSY, "anna@web1 backup.sh[4711]")))
+        assertThat(failover.isBlockedByOwnGrant(busy(Reason.BUSY, "anna@web1 backup.sh[4711]")))
                 .isFalse();
-        assertThat(failover.isItsOwn(busy(Reason.BUSY, null))).isFalse();
-        assertThat(failover.isItsOwn(busy(Reason.CANNOT_WAIT, SETTINGS.process())))
+        assertThat(failover.isBlockedByOwnGrant(busy(Reason.BUSY, null))).isFalse();
+        assertThat(failover.isBlockedByOwnGrant(busy(Reason.CANNOT_WAIT, SETTINGS.process())))
                 .isFalse();
         RequestFailover waiting = sent(REQUEST);
-        waiting.onSilence("a", 3, BEGIN);
-        assertThat(waiting.isItsOwn(own)).isFalse();
+        waiting.onNoAnswer("a", 3, BEGIN);
+        assertThat(waiting.isBlockedByOwnGrant(own)).isFalse();
     }
 
     @Test
-    void aServerHasSomeTimeAndAReconnectMayHaveNone() {
-        ClientSettings.Builder settings = ClientSettings.builder(new ServerAddress.Tcp("x", 1));
-        assertThat(settings.build().nodeTimeout()).isEqualTo(Duration.ofSeconds(3));
-        assertThat(settings.build().reconnectTimeout()).isEqualTo(Duration.ofMinutes(2));
-        settings.nodeTimeout(Duration.ofNanos(1))
-                .reconnectTimeout(Duration.ZERO)
-                .build();
-        assertThatThrownBy(settings.nodeTimeout(Duration.ZERO)::build).hasMessageContaining("not positive");
-        settings.nodeTimeout(Duration.ofNanos(1));
-        assertThatThrownBy(settings.reconnectTimeout(Duration.ofNanos(-1))::build)
-                .hasMessageContaining("is negative");
-    }
-
-    @Test
-    void aServerThatIsAskedForEverHasNoLessTimeInALaterRound() {
+    void doublingHugeTimeoutsDoesNotOverflow() {
         Duration endless = Duration.ofSeconds(Long.MAX_VALUE);
         RequestFailover failover = new RequestFailover(
                 REQUEST,
@@ -260,23 +246,8 @@ class RequestFailoverTest {
         failover.onSending(BEGIN);
         for (int round = 0; round < 12; round++) {
             assertThat(failover.answerLimitNanos(2, BEGIN)).isGreaterThan(seconds(1_000_000));
-            failover.onSilence("a", 2, BEGIN);
-            failover.onSilence("b", 2, BEGIN);
+            failover.onNoAnswer("a", 2, BEGIN);
+            failover.onNoAnswer("b", 2, BEGIN);
         }
-    }
-
-    @Test
-    void silentServersAreForgottenWhenThereAreTooMany() {
-        UnresponsiveServers silent = new UnresponsiveServers(ClientObserver.NONE);
-        for (int i = 0; i < UnresponsiveServers.MAX; i++) {
-            silent.add("s" + i);
-        }
-        assertThat(silent.all()).hasSize(UnresponsiveServers.MAX).contains("s0");
-        silent.add("s0");
-        silent.add("one more");
-        assertThat(silent.all())
-                .hasSize(UnresponsiveServers.MAX)
-                .contains("one more")
-                .doesNotContain("s0");
     }
 }

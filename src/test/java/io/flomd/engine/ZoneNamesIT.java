@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * may use different versions of the time zone database, so instants for which their offsets differ are skipped.
  */
 @Tag("system")
-@Tag("together")
+@Tag("release")
 class ZoneNamesIT {
     private static final Path ZONES = Path.of("/usr/share/zoneinfo");
     private static final long END_OF_2019 = 1_577_836_800L;

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * the timing, so a failure prints the whole history.
  */
 @Tag("system")
-@Tag("together")
+@Tag("release")
 @MostlyWaits
 class ChangedMembersIT {
 
