@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Values of the command line. */
+/** Applies the values of the command line to the settings. */
 final class OptionValues extends SettingValues {
     private static final List<Option> SERVERS =
             List.of(Options.SOCKET_NAME, Options.UNICAST_ADDRESS, Options.MULTICAST_ADDRESS);
@@ -27,7 +27,7 @@ final class OptionValues extends SettingValues {
     @Override
     void apply() throws CommandFailure {
         if (hasAny(SERVERS)) {
-            // An option that names a server replaces all servers that files name.
+            // A server on the command line replaces all servers from configuration files.
             settings.socketName = null;
             settings.unicastAddress = null;
             settings.multicastAddress = null;
@@ -39,10 +39,9 @@ final class OptionValues extends SettingValues {
         settings.withoutServer = choice(Options.WITHOUT_SERVER, settings.withoutServer);
         settings.underKey = line.text(Options.UNDER);
         // Scripts with --daemon-lifespan=0 expect an immediate failure if there is no server.
-        settings.looksForServer =
+        settings.retriesConnection =
                 !Integer.valueOf(0).equals(line.number(Options.DAEMON_LIFESPAN)) || line.has(Options.RECONNECT_TIMEOUT);
-        boolean acquires = settings.action == Action.RUN || settings.action == Action.TAKE;
-        if (acquires && (settings.leaseMillis > 0 || hasAny(NEEDING_LEASE))) {
+        if (settings.action.acquiresLock() && (settings.leaseMillis > 0 || hasAny(NEEDING_LEASE))) {
             new LeaseOptions(settings, line).apply();
         }
         warn();
@@ -67,7 +66,7 @@ final class OptionValues extends SettingValues {
                 if (doubt != null) {
                     output.err("Warning: the name is '" + EscapedText.of(value) + "', with " + doubt);
                 }
-            } else if (value != null && option.argument == Option.Argument.TIME && !option.isOfFlom) {
+            } else if (value != null && option.argument == Option.Argument.TIME && !option.isInOriginal) {
                 warnIfBare(given.spelling(), value, output);
             }
         }
@@ -105,8 +104,7 @@ final class OptionValues extends SettingValues {
         for (ExitCase exitCase : settings.statuses.keySet()) {
             String needed = switch (exitCase) {
                 case NO_SERVER -> "";
-                case BUSY, REPLACED ->
-                    settings.action == Action.RUN || settings.action == Action.TAKE ? "" : "a command or --take";
+                case BUSY, REPLACED -> settings.action.acquiresLock() ? "" : "a command or --take";
                 case LOST -> settings.action == Action.RUN ? "" : "a command";
                 case HELD, KEPT, FREE ->
                     settings.action == Action.SHOW && showsOnce ? "" : "--show NAME without --watch";
@@ -128,7 +126,7 @@ final class OptionValues extends SettingValues {
     String text(Option option) throws CommandFailure {
         String text = line.text(option);
         if (text != null && text.isBlank() && SERVERS.contains(option)) {
-            // Java would resolve the value of an unset variable to this host.
+            // An empty host usually comes from an unset shell variable, and Java would resolve it to localhost.
             throw invalid(option, "the address of a server, not empty");
         }
         return text;
@@ -164,7 +162,7 @@ final class OptionValues extends SettingValues {
         return line.texts(option);
     }
 
-    /** Creates the error that FLoM has for this option, and adds what is allowed. */
+    /** Creates the same error as FLoM for an invalid value of this option, and adds the allowed values. */
     @Override
     CommandFailure invalid(Option option, String allowed) {
         if (option == Options.RESOURCE_NAME) {

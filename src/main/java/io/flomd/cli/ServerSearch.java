@@ -8,8 +8,8 @@ import io.flomd.text.TimeWithUnit;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds another server if none answers or one ends before it grants the lock: starts a server, or waits until a service
- * is back.
+ * Recovers when no server is reachable, or when the server fails before it grants the lock. It either starts a local
+ * server or waits until the service is back.
  */
 final class ServerSearch {
     private static final int PAUSE_MILLIS = 500;
@@ -36,17 +36,12 @@ final class ServerSearch {
         int limit = limitMillis();
         FlomException why = missing;
         if (mayStartServer() && (!hasStarted || leftOf(limit) > 0)) {
-            if (hasStarted) {
-                // A server that is shutting down may still accept connections.
-                pause(limit);
-            }
-            hasStarted = true;
             try {
-                new ServerStarter(settings, context).start(client, missing);
+                startServer(missing, limit);
                 return;
             } catch (FlomException e) {
                 if (settings.socketName != null) {
-                    // No other process starts a server for this socket.
+                    // Nothing else will start a server on this socket, so waiting is pointless.
                     throw e;
                 }
                 why = e;
@@ -54,37 +49,56 @@ final class ServerSearch {
         }
         if (!hasPrinted && limit > 0) {
             hasPrinted = true;
-            String resource = acquires() ? "resource '" + settings.resourceName() + "': " : "";
-            String message = EscapedText.of(String.valueOf(why.getMessage()));
-            context.output()
-                    .err("flom: " + (message.startsWith(resource) ? "" : resource) + message
-                            + "; looking for a server for " + TimeWithUnit.of(limit));
+            printSearch(why, limit);
         }
-        while (leftOf(limit) > 0) {
-            pause(limit);
+        awaitServer(why, limit);
+    }
+
+    private void startServer(FlomException missing, int limitMillis) throws InterruptedException {
+        if (hasStarted) {
+            // Pause first, because the previous server may still be listening while it shuts down.
+            pause(limitMillis);
+        }
+        hasStarted = true;
+        new ServerStarter(settings, context).start(client, missing);
+    }
+
+    private void printSearch(FlomException why, int limitMillis) {
+        String resource = settings.action.acquiresLock() ? "resource '" + settings.resourceName() + "': " : "";
+        String message = EscapedText.of(String.valueOf(why.getMessage()));
+        context.output()
+                .err("flom: " + (message.startsWith(resource) ? "" : resource) + message + "; looking for a server for "
+                        + TimeWithUnit.of(limitMillis));
+    }
+
+    /** Retries until the client is connected. Throws the most recent failure if the time runs out. */
+    private void awaitServer(FlomException firstFailure, int limitMillis) throws InterruptedException {
+        FlomException failure = firstFailure;
+        while (leftOf(limitMillis) > 0) {
+            pause(limitMillis);
             try {
                 client.connect();
                 return;
             } catch (ServerUnavailableException stillNone) {
-                why = stillNone;
+                failure = stillNone;
             }
         }
-        throw why;
+        throw failure;
     }
 
-    private boolean acquires() {
-        return settings.action == Action.RUN || settings.action == Action.TAKE;
-    }
-
-    /** A new server would not know the lock that {@code --extend} or {@code --release-key} refers to. */
+    /**
+     * Whether flom may start a server. That is useless for {@code --extend} and {@code --release-key}, because a new
+     * server would not know the lock.
+     */
     private boolean mayStartServer() {
-        return settings.daemonLifespanMillis != 0 && acquires();
+        return settings.daemonLifespanMillis != 0 && settings.action.acquiresLock();
     }
 
     private int limitMillis() {
-        // No service restarts a server that flom starts for a socket.
-        boolean isOwnServer = settings.socketName != null && settings.daemonLifespanMillis != 0 && !acquires();
-        if (!settings.looksForServer || isOwnServer) {
+        // A server that flom started on a socket is not restarted by anything, so do not wait for it.
+        boolean isOwnServer =
+                settings.socketName != null && settings.daemonLifespanMillis != 0 && !settings.action.acquiresLock();
+        if (!settings.retriesConnection || isOwnServer) {
             return 0;
         }
         int timeout = settings.resourceTimeoutMillis;

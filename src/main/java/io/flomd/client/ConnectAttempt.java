@@ -7,20 +7,20 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects to a server on its own thread, including name resolution and discovery. So the waiting caller can be
- * interrupted, has a time limit, and stops when the client closes.
+ * Opens a connection on a separate thread. Name resolution, discovery and connecting cannot be interrupted, so this
+ * lets the caller stop waiting after an interrupt, after a timeout, or when the client is closed.
  */
 final class ConnectAttempt {
     private final Set<String> avoided;
     private final long remainingNanos;
-    private final Set<String> last;
-    /** Whether the servers in {@link #last} are tried now. Only the connecting thread uses this. */
-    private boolean usesLast;
+    private final Set<String> lastResort;
+    /** Whether the attempt has moved on to the servers in {@link #lastResort}. Used only by the connecting thread. */
+    private boolean usesLastResort;
 
     private final ChangeSignal changes = new ChangeSignal();
-    /** Resource of the unfinished connection, closed if the attempt is abandoned. */
+    /** The socket that is being connected. It is closed if the attempt is abandoned. */
     @GuardedBy("this")
-    private @Nullable Closeable part;
+    private @Nullable Closeable socket;
 
     @GuardedBy("this")
     private @Nullable Connection connection;
@@ -35,19 +35,21 @@ final class ConnectAttempt {
         this(Set.of(), Set.of(), Times.MAX_NANOS);
     }
 
-    private ConnectAttempt(Set<String> avoided, Set<String> last, long remainingNanos) {
+    private ConnectAttempt(Set<String> avoided, Set<String> lastResort, long remainingNanos) {
         this.avoided = Set.copyOf(avoided);
-        this.last = last;
+        this.lastResort = lastResort;
         this.remainingNanos = remainingNanos;
     }
 
     /**
-     * @param avoided servers that must not be asked, named as by {@link Transport#server}
-     * @param last servers that are asked only if there is no other
-     * @param remainingNanos remaining time of the request, shared among several servers
+     * Starts an attempt.
+     *
+     * @param avoided servers that must not be used, named as by {@link Transport#server}
+     * @param lastResort servers that are tried only if no other one is reachable
+     * @param remainingNanos the remaining time of the request, which is divided among the servers
      */
-    static ConnectAttempt start(Connector connector, Set<String> avoided, Set<String> last, long remainingNanos) {
-        ConnectAttempt connectAttempt = new ConnectAttempt(avoided, last, remainingNanos);
+    static ConnectAttempt start(Connector connector, Set<String> avoided, Set<String> lastResort, long remainingNanos) {
+        ConnectAttempt connectAttempt = new ConnectAttempt(avoided, lastResort, remainingNanos);
         DaemonThread.start("flom-connector", () -> connectAttempt.open(connector));
         return connectAttempt;
     }
@@ -62,7 +64,7 @@ final class ConnectAttempt {
         }
         boolean wanted;
         synchronized (this) {
-            part = null;
+            socket = null;
             connection = made;
             failure = thrown;
             wanted = !abandoned;
@@ -74,9 +76,11 @@ final class ConnectAttempt {
     }
 
     /**
-     * @param deadlineNanos deadline by {@link System#nanoTime()}; null to use only the limits of the settings
-     * @return null if the deadline passed, or {@link #abandon} was called
-     * @throws FlomException see {@link Connector#connect}
+     * Waits for the connection, and abandons the attempt if it has not finished.
+     *
+     * @param deadlineNanos the deadline in {@link System#nanoTime()}, or null to rely on the configured timeouts
+     * @return the connection, or null if the deadline passed or {@link #abandon} was called
+     * @throws FlomException as for {@link Connector#connect}
      */
     @Nullable
     Connection await(@Nullable Long deadlineNanos, boolean interruptible) throws InterruptedException {
@@ -89,7 +93,7 @@ final class ConnectAttempt {
 
     private synchronized @Nullable Connection take() {
         if (abandoned) {
-            // A failure after that does not matter.
+            // Abandoning closes the socket, so a failure after it is expected and not reported.
             return null;
         }
         if (failure instanceof Error error) {
@@ -108,37 +112,37 @@ final class ConnectAttempt {
     }
 
     boolean avoids(String server) {
-        return avoided.contains(server) || last.contains(server) != usesLast;
+        return avoided.contains(server) || lastResort.contains(server) != usesLastResort;
     }
 
-    /** Returns the remaining time; {@link Times#MAX_NANOS} without a limit. */
+    /** Returns the time that the request had left when the attempt started, at most {@link Times#MAX_NANOS}. */
     long remainingNanos() {
         return remainingNanos;
     }
 
-    /** Switches to the servers that are tried last; returns false if there are none. */
-    boolean switchToLast() {
-        usesLast = !last.isEmpty();
-        return usesLast;
+    /** Moves on to the servers that are tried only as a last resort. Returns false if there are none. */
+    boolean switchToLastResort() {
+        usesLastResort = !lastResort.isEmpty();
+        return usesLastResort;
     }
 
     /**
-     * Registers a resource to close if the attempt is abandoned.
+     * Registers a socket that must be closed if the attempt is abandoned.
      *
-     * @throws IOException if it is abandoned already
+     * @throws IOException if the attempt is already abandoned
      */
-    void closeOnAbandon(Closeable newPart) throws IOException {
+    void closeOnAbandon(Closeable newSocket) throws IOException {
         synchronized (this) {
             if (!abandoned) {
-                part = newPart;
+                socket = newSocket;
                 return;
             }
         }
-        newPart.close();
+        newSocket.close();
         throw new IOException("the connection attempt was abandoned");
     }
 
-    /** Ends the wait without a connection, and closes what was opened. */
+    /** Aborts the attempt: wakes the waiting caller and closes any socket that was opened. */
     void abandon() {
         Connection unwanted;
         Closeable unfinished;
@@ -146,8 +150,8 @@ final class ConnectAttempt {
             abandoned = true;
             unwanted = connection;
             connection = null;
-            unfinished = part;
-            part = null;
+            unfinished = socket;
+            socket = null;
         }
         changes.announce();
         if (unfinished != null) {

@@ -16,26 +16,31 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
+/** The handle of a lock without a lease. Such a lock is held for as long as its connection stays open. */
 final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> {
     private final Connection connection;
     private final ConnectionPool pool;
     private final ResourceName resource;
     private final ClientSettings settings;
-    /** Whether no other lock may use the connection, because closing it must free nothing else. */
-    private final boolean isAlone;
-    /** Notice that a compound request has lost a lock; null for a plain request. */
+    /** Whether the connection is reserved for this lock, so that closing it releases no other lock. */
+    private final boolean isDedicated;
+    /** Completes when a compound request loses one of its locks. Null for a plain request. */
     private final @Nullable CompletableFuture<FlomMessage.Ping> partLost;
 
     private final LockRequest request;
     private volatile @Nullable HeldLock holder;
 
     ConnectionLockHandle(
-            Connection connection, ConnectionPool pool, LockRequest request, boolean isAlone, ClientSettings settings) {
+            Connection connection,
+            ConnectionPool pool,
+            LockRequest request,
+            boolean isDedicated,
+            ClientSettings settings) {
         this.connection = connection;
         this.pool = pool;
         this.request = request;
         this.resource = request.resource();
-        this.isAlone = isAlone;
+        this.isDedicated = isDedicated;
         this.partLost = request.isCompound() ? connection.partLost() : null;
         this.settings = settings;
     }
@@ -63,14 +68,14 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // the dependent stage does all the work
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback reports the loss; its future is not needed
     public void watch(HeldLock lock) {
         holder = lock;
         if (partLost != null) {
             partLost.thenAccept(notice -> lock.onLoss(lossOf(notice)));
         }
         connection.onEnd(this);
-        if (!isAlone) {
+        if (!isDedicated) {
             pool.granted(connection);
         }
     }
@@ -82,7 +87,7 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
 
     @Override
     public void drop() {
-        // The server frees the lock when it notices that.
+        // The server releases the lock when it notices the disconnect.
         connection.close();
     }
 
@@ -95,12 +100,13 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
             connection.close();
             throw e;
         }
-        // A request that has lost its last lock has ended, and the server may take its release for a mistake.
-        if (isAlone && (partLost == null || !partLost.isDone())) {
+        // Reuse a dedicated connection only if no lock was lost. After a loss, the server may treat this release as an
+        // error and close the connection.
+        if (isDedicated && (partLost == null || !partLost.isDone())) {
             pool.granted(connection);
         }
         if (pool.released(connection, resource)) {
-            connection.closeInOrder(settings.closeTimeout());
+            connection.closeGracefully(settings.closeTimeout());
         }
     }
 
@@ -120,7 +126,7 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
                 .toList();
         OptionAttributes options =
                 new OptionAttributes(0, null, null, null, 0, new CompoundAttributes(parts, List.of(), true));
-        ConnectionRequest asked = connection.askAside(
+        ConnectionRequest asked = connection.query(
                 new FlomMessage.LockRequest(
                         null,
                         parts.get(0).name(),

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Prometheus itself reads the alerts of the chart, and they fire when they should and only then. */
+/** Tests the chart's alerts with promtool, which evaluates them as Prometheus does. */
 @Tag("system")
 @Tag("together")
 class AlertRulesIT {
@@ -30,17 +30,17 @@ class AlertRulesIT {
 
     @ParameterizedTest
     @EnumSource
-    void theyFireWhenTheyShouldAndOnlyThen(Alerts alerts) throws Exception {
-        // Where an alert leads is the business of RunbooksTest, and would be in every case.
+    void alertsFireOnlyInTheExpectedCases(Alerts alerts) throws Exception {
+        // The cases contain no runbook links, because RunbooksTest checks those.
         write("rules.yaml", Yamls.dump(alerts.file()));
         Files.copy(alerts.cases(), directory.resolve("cases.yaml"));
         assertThat(promtool("test", "rules", "cases.yaml")).contains("SUCCESS");
     }
 
-    /** A drain of four and a half minutes is ordinary, and one of six minutes is stuck. */
+    /** A drain of 4.5 minutes must not trigger an alert, while a longer one must trigger FlomdDrainStuck. */
     @ParameterizedTest
     @CsvSource({"ONE_POD, 1", "CLUSTER, 3"})
-    void noneFiresDuringAnOrdinaryUpgradeOrDrain(Alerts alerts, int pods) throws Exception {
+    void noAlertFiresDuringANormalUpgradeOrDrain(Alerts alerts, int pods) throws Exception {
         List<Object> tests = List.of(
                 new OrdinaryRollout(pods, 0).test(),
                 new OrdinaryRollout(pods, 1).test(),
@@ -60,14 +60,14 @@ class AlertRulesIT {
 
     @ParameterizedTest
     @EnumSource
-    void theRulesAreRules(Alerts alerts) throws Exception {
+    void rulesPassPromtoolLint(Alerts alerts) throws Exception {
         write("rules.yaml", Yamls.dump(alerts.file()));
         assertThat(promtool("check", "rules", "--lint-fatal", "rules.yaml"))
                 .contains(alerts.rules().size() + " rules found");
     }
 
     @Test
-    void theRulesOfEachModeAreRules() throws Exception {
+    void rulesOfExampleValuesPassPromtoolLint() throws Exception {
         for (String mode : List.of("monitored", "everything")) {
             for (Map<String, Object> object : Chart.render(mode).plain().values()) {
                 if ("PrometheusRule".equals(object.get("kind"))) {

@@ -11,9 +11,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What each mode makes, as people read it: for the default every object, for the others those that are new or differ
- * from the default. Alerts are in full in the mode that is about them, and name and expression elsewhere; labels that
- * all objects have are in the default. {@code mvn test -Dtest=ChartGoldenTest -Dgolden=write} rewrites the files.
+ * Compares the rendered objects of each mode with a golden file, so that changes to the chart can be reviewed as a
+ * diff.
+ *
+ * <p>To keep the files short, only the default mode lists every object and the common labels. Other modes list the
+ * objects that differ from the default. Only the {@code monitored} mode lists the alerts in full. Run with
+ * {@code -Dgolden=write} to regenerate the files.
  */
 class ChartGoldenTest {
     private static final Path DIRECTORY = Path.of("src", "test", "resources", "chart", "golden");
@@ -33,7 +36,7 @@ class ChartGoldenTest {
 
     @ParameterizedTest
     @MethodSource("modes")
-    void makesTheObjectsOfTheGoldenFile(String mode) throws IOException {
+    void renderedObjectsMatchTheGoldenFile(String mode) throws IOException {
         Map<String, Map<String, Object>> ofDefault = Chart.render(Chart.DEFAULT).plain();
         StringBuilder golden = new StringBuilder();
         Chart.render(mode).plain().forEach((name, object) -> {
@@ -48,8 +51,8 @@ class ChartGoldenTest {
     }
 
     /**
-     * The object without what is in a file of its own, and with a word for random texts and for the checksum, which
-     * follows from the rest.
+     * Returns a copy of the object for the golden file, with placeholders for embedded files, random values and
+     * checksums.
      */
     private static Map<String, Object> shortened(String mode, Map<String, Object> object) {
         Map<String, Object> copy = new LinkedHashMap<>();

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.w3c.dom.Element;
 
-/** Values, schema, README, templates and the project say the same. */
+/** Checks that values.yaml, the schema, the templates and the README are consistent with each other. */
 class ChartValuesTest {
     private static final Path README = Chart.DIRECTORY.resolve("README.md");
     private static final Map<String, Object> SCHEMA =
@@ -31,7 +31,7 @@ class ChartValuesTest {
     }
 
     @Test
-    void theVersionIsTheProjects() throws Exception {
+    void chartVersionMatchesTheProjectVersion() throws Exception {
         Element project = DocumentBuilderFactory.newInstance()
                 .newDocumentBuilder()
                 .parse(Path.of("pom.xml").toFile())
@@ -60,17 +60,17 @@ class ChartValuesTest {
                         .matches("[A-Z`].*[.]"));
     }
 
-    /** Templates cannot read values.yaml. */
+    /** Templates cannot read values.yaml as a file, so they get the defaults from a generated copy. */
     @Test
-    void theTemplatesKnowTheDefaults() throws IOException {
+    void defaultsFileMatchesValuesYaml() throws IOException {
         Map<String, Object> defaults = new LinkedHashMap<>();
         values().forEach(value -> defaults.put(value.path(), value.value()));
         GoldenFiles.check(Chart.DIRECTORY.resolve("files/defaults.yaml"), Yamls.dump(defaults));
     }
 
-    /** A value without text in a file is null. It means the default, whatever Helm makes of it. */
+    /** A key without a value is null in YAML, and Helm then removes its default. The templates have to restore it. */
     @Test
-    void emptyValuesMeanTheDefaults() {
+    void nullValuesFallBackToTheDefaults() {
         Map<String, Object> empty = new LinkedHashMap<>();
         for (ChartValue value : values()) {
             Map<String, Object> parent = empty;
@@ -80,14 +80,14 @@ class ChartValuesTest {
             }
             parent.put(names[names.length - 1], null);
         }
-        // Each rendering makes other tokens.
+        // Use an existing Secret, because generated tokens would differ between the two renderings.
         empty.put("tokens", Map.of("existingSecret", "t"));
         assertThat(Chart.renderValues(Yamls.dump(empty)).plain())
                 .isEqualTo(Chart.renderValues("tokens: {existingSecret: t}").plain());
     }
 
     @Test
-    void theSchemaHasTheSameKeys() {
+    void schemaHasTheSameKeysAsValuesYaml() {
         TreeSet<String> documented = new TreeSet<>();
         values().forEach(value -> documented.add(value.path()));
         TreeSet<String> typed = new TreeSet<>(schemaKeys("", SCHEMA, documented));
@@ -95,13 +95,13 @@ class ChartValuesTest {
     }
 
     @Test
-    void theSchemaRefusesOtherKeysInEachObjectThatHasSome() {
+    void schemaRejectsUnknownKeys() {
         assertThat(openObjects("", SCHEMA)).isEmpty();
     }
 
     @ParameterizedTest
     @MethodSource("values")
-    void theTemplatesUseEveryValue(ChartValue value) throws IOException {
+    void templatesUseEveryValue(ChartValue value) throws IOException {
         String templates;
         try (Stream<Path> files = Files.walk(Chart.DIRECTORY.resolve("templates"))) {
             templates = files.filter(Files::isRegularFile).map(Chart::read).collect(Collectors.joining());
@@ -117,7 +117,7 @@ class ChartValuesTest {
     }
 
     @Test
-    void theReadmeListsThem() throws IOException {
+    void readmeListsEveryValueAndExample() throws IOException {
         String begin =
                 "<!-- values: written by mvn test -Dtest=ChartValuesTest -Dgolden=write -->\n\nDefaults are written as JSON.\n\n";
         String end = "<!-- end of values -->\n";
@@ -143,7 +143,7 @@ class ChartValuesTest {
         "guarded, port-forward svc/flomd 28015 8080",
         "everything, 'get svc locks-of-everybody-external -o jsonpath='"
     })
-    void theNotesTellHowToHoldAFirstLock(String mode, String part) {
+    void notesShowHowToTakeAFirstLock(String mode, String part) {
         assertThat(Chart.install(Chart.values(mode)))
                 .contains(part)
                 .contains("-r /first -- echo got it")
@@ -151,14 +151,14 @@ class ChartValuesTest {
     }
 
     @Test
-    void theNotesWarnOnlyOfWhatIsOpen() {
+    void notesDescribeOnlyTheAccessThatIsConfigured() {
         assertThat(Chart.install(Chart.values("console"))).contains("https://locks.example.com/");
-        assertThat(Chart.install(Chart.values("guarded"))).doesNotContain("Everybody who reaches");
-        assertThat(Chart.install(Chart.values("host-network"))).contains("The node's firewall decides");
-        assertThat(Chart.install("replicaCount: 0")).contains("the service is switched off");
+        assertThat(Chart.install(Chart.values("guarded"))).doesNotContain("Any client that can reach");
+        assertThat(Chart.install(Chart.values("host-network"))).contains("Use the host's firewall");
+        assertThat(Chart.install("replicaCount: 0")).contains("flomd is not running");
     }
 
-    /** The keys of the schema, down to those that are documented as a whole. */
+    /** Returns the schema's keys, without descending into values that are documented as a whole. */
     private static List<String> schemaKeys(String path, Map<String, Object> schema, TreeSet<String> documented) {
         if (documented.contains(path) || !schema.containsKey("properties")) {
             return List.of(path);
@@ -171,8 +171,8 @@ class ChartValuesTest {
     }
 
     /**
-     * Objects of the schema with keys of their own that take others as well; neither settings of the service nor global
-     * values are the chart's.
+     * Returns the schema objects that declare properties but also allow unknown ones. It skips {@code config} and
+     * {@code global}, which contain keys that the chart does not own.
      */
     private static List<String> openObjects(String path, Map<String, Object> schema) {
         List<String> open = new ArrayList<>();

@@ -7,18 +7,18 @@ import java.util.StringJoiner;
 import java.util.function.IntToDoubleFunction;
 
 /**
- * The series that Prometheus scrapes while Kubernetes replaces each pod in turn. A pod drains, is away for one scrape,
- * fails its readiness probe for one more, and is then ready at a new address. The next pod stops at once, so no scrape
- * sees all nodes open. Times are counted in scrapes.
+ * Generates the series that Prometheus would scrape during a rolling update. Each pod drains, is missing for one
+ * scrape, is unready for another, and is then ready at a new address. The next pod stops immediately, so no scrape
+ * during the rollout sees all nodes serving. Time is measured in scrapes.
  *
- * @param pods number of pods; more than one are a cluster
+ * @param pods the number of pods; more than one means a cluster
  * @param drainScrapes how long each pod waits for its holders
  */
 record OrdinaryRollout(int pods, int drainScrapes) {
     private static final int SCRAPE_SECONDS = 30;
     private static final int FIRST_STOP = 12;
 
-    /** Series that a rollout does not change, with their values. */
+    /** The series that stay constant during a rollout, with their values. */
     private static final String STEADY = """
             up 1
             jvm_memory_usage_after_gc{area="heap",pool="long-lived"} 0.2
@@ -49,7 +49,7 @@ record OrdinaryRollout(int pods, int drainScrapes) {
             flom_discovery_requests_total{outcome="limited"} 0
             """;
 
-    /** A test for promtool which expects that exactly these alerts have fired by ten minutes after the rollout. */
+    /** Returns a promtool test that expects exactly these alerts to have fired by ten minutes after the rollout. */
     Map<String, Object> test(String... alerts) {
         List<Object> fired = new ArrayList<>();
         for (String alert : alerts) {
@@ -84,7 +84,7 @@ record OrdinaryRollout(int pods, int drainScrapes) {
         return completion() + 20;
     }
 
-    /** One process of a pod, with the scrapes at which it starts, begins to drain, and is gone. */
+    /** One process of a pod, with the scrapes at which it starts, begins to drain, and disappears. */
     private record Instance(OrdinaryRollout rollout, int pod, int start, int stop, int gone) {
         List<Object> series() {
             List<Object> all = new ArrayList<>();
@@ -93,7 +93,7 @@ record OrdinaryRollout(int pods, int drainScrapes) {
                     .forEach(line -> all.add(of(line[0], at -> Double.parseDouble(line[1]))));
             all.add(of("process_start_time_seconds", at -> start * SCRAPE_SECONDS));
             all.add(of("flom_draining_seconds", at -> at < stop ? 0 : (at - stop) * SCRAPE_SECONDS + 10));
-            // Ratis logs an error if a message of the leader arrives while it closes.
+            // Ratis logs an error if a message from the leader arrives while the node is shutting down.
             all.add(of("logback_events_total{level=\"error\"}", at -> at >= stop && at == gone - 1 ? 1 : 0));
             // The readiness probe runs six times between two scrapes.
             all.add(of(

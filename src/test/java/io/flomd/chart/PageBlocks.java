@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The blocks of a page, such as the commands for operators. */
+/** Extracts the fenced code blocks of a Markdown page. */
 final class PageBlocks {
     private static final Pattern BLOCK = Pattern.compile("(?s)\n```\\w*\n(.*?)\n```");
 
@@ -17,7 +17,7 @@ final class PageBlocks {
                 .toList();
     }
 
-    /** The first block with this text. */
+    /** Returns the first block that contains this text. */
     static String with(String text, Path page) {
         return of(page).stream()
                 .filter(block -> block.contains(text))

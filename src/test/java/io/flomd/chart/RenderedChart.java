@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** The objects that Helm made of the chart, by {@code Kind/name}. */
+/** The Kubernetes objects that Helm rendered from the chart, keyed by {@code Kind/name}. */
 final class RenderedChart {
     private final Map<String, Map<String, Object>> objects = new LinkedHashMap<>();
 
@@ -30,17 +30,17 @@ final class RenderedChart {
         }
     }
 
-    /** The objects as plain maps, in the order of Helm. */
+    /** Returns the objects as plain maps, in the order in which Helm rendered them. */
     Map<String, Map<String, Object>> plain() {
         return objects;
     }
 
-    /** All objects, parsed strictly. */
+    /** Returns all objects as typed models. An unknown field is an error. */
     List<HasMetadata> all() {
         return objects.values().stream().map(KubernetesObjects::parse).toList();
     }
 
-    /** The one object of a kind, parsed strictly. */
+    /** Returns the only object of this kind, and fails if there is not exactly one. */
     <T extends HasMetadata> T one(Class<T> kind) {
         List<T> found = every(kind);
         if (found.size() != 1) {
@@ -49,7 +49,7 @@ final class RenderedChart {
         return found.get(0);
     }
 
-    /** The objects of a kind, parsed strictly. */
+    /** Returns all objects of this kind. */
     <T extends HasMetadata> List<T> every(Class<T> kind) {
         return objects.values().stream()
                 .filter(object -> kind.getSimpleName().equals(object.get("kind")))
@@ -58,22 +58,22 @@ final class RenderedChart {
                 .toList();
     }
 
-    /** What the pods of the service are like. */
+    /** Returns the pod template of the StatefulSet. */
     PodTemplateSpec pods() {
         return one(StatefulSet.class).getSpec().getTemplate();
     }
 
-    /** The one container of such a pod. */
+    /** Returns the flomd container of the pod template. */
     Container container() {
         return pods().getSpec().getContainers().get(0);
     }
 
-    /** The labels by which the StatefulSet knows its pods. */
+    /** Returns the StatefulSet's pod selector. */
     Map<String, String> selector() {
         return one(StatefulSet.class).getSpec().getSelector().getMatchLabels();
     }
 
-    /** The object of a kind with this name, parsed strictly. */
+    /** Returns the object with this kind and name. */
     <T extends HasMetadata> T named(Class<T> kind, String name) {
         return kind.cast(
                 KubernetesObjects.parse(Objects.requireNonNull(objects.get(kind.getSimpleName() + "/" + name))));

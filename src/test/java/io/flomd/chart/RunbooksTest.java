@@ -19,9 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Each alert has a page that says what to do, leads to it, and has test cases for promtool; and each page has an alert.
- */
+/** Checks that every alert has a runbook and promtool test cases, and that every runbook has an alert. */
 class RunbooksTest {
     private static final Path PAGES = Path.of("src", "docs", "runbooks");
     private static final String INDEX = "README.md";
@@ -33,18 +31,18 @@ class RunbooksTest {
 
     @ParameterizedTest
     @MethodSource("alerts")
-    void anAlertHasAPageWithWhatItMeansHowToCheckAndWhatToDo(Rule alert) {
+    void everyAlertHasARunbookWithAllSections(Rule alert) {
         String name = alert.getAlert();
         String severity = alert.getLabels().get("severity");
         assertThat(Chart.read(PAGES.resolve(name + ".md")))
-                .startsWith("# " + name + "\n\n" + severity + ". ")
-                .containsSubsequence("**Means.** ", "**Check.**", "```sh\n", "**Do.** ");
+                .startsWith("# " + name + "\n\nSeverity: " + severity + "\n")
+                .containsSubsequence("## Meaning", "## Diagnosis", "```sh\n", "## Mitigation");
         assertThat(Chart.read(PAGES.resolve(INDEX)))
                 .contains("| [" + name + "](" + name + ".md) | " + severity + " | ");
     }
 
     @Test
-    void thereIsNoPageWithoutAnAlert() throws IOException {
+    void everyRunbookBelongsToAnAlert() throws IOException {
         try (Stream<Path> pages = Files.list(PAGES)) {
             assertThat(pages.map(page -> page.getFileName().toString()))
                     .containsExactlyInAnyOrderElementsOf(
@@ -70,10 +68,10 @@ class RunbooksTest {
                         .containsEntry("runbook_url", "https://wiki.example.com/flomd/" + alert.getAlert() + ".md"));
     }
 
-    /** Each command is for something that the installation has, whatever its kind. */
+    /** The commands must work for both a standalone server and a cluster. */
     @ParameterizedTest
     @ValueSource(strings = {"host-network", "host-network-cluster"})
-    void theCommandsAreForWhatIsThere(String mode) {
+    void runbookCommandsReferOnlyToObjectsThatTheChartCreates(String mode) {
         RenderedChart chart = Chart.renderValues(Chart.values(mode) + "\nprometheusRule: {enabled: true}\n");
         List<String> there = new ArrayList<>(List.of("\"$POD\"", "\"$pod\""));
         chart.every(Service.class)
@@ -90,9 +88,9 @@ class RunbooksTest {
                 .allMatch(there::contains);
     }
 
-    /** Two cases at least: one in which it fires and one in which it does not. */
+    /** The cases are run by AlertRulesIT. */
     @Test
-    void eachAlertHasCasesForPromtool() {
+    void everyAlertHasAFiringAndANonFiringTestCase() {
         List<Map<String, Object>> checks = Stream.of(Alerts.values())
                 .flatMap(mode -> Yamls.list(Yamls.load(Chart.read(mode.cases())).get("tests")).stream())
                 .flatMap(each -> Yamls.list(Yamls.map(each).get("alert_rule_test")).stream())

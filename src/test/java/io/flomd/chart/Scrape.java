@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What a service shows Prometheus: series with their labels. */
+/** The series and labels in a server's Prometheus output. */
 final class Scrape {
     private static final Pattern LINE = Pattern.compile("([a-z_:][a-z0-9_:]*)(?:\\{(.*)})? [^ ]+");
     private static final Pattern LABEL = Pattern.compile("([a-z_]+)=\"((?:[^\"\\\\]|\\\\.)*)\"");
@@ -16,7 +16,7 @@ final class Scrape {
 
     private final List<Series> series = new ArrayList<>();
 
-    /** Adds the lines of a scrape. */
+    /** Parses the output of one scrape and adds its series. */
     void add(String text) {
         text.lines().filter(line -> !line.startsWith("#")).forEach(line -> {
             Matcher matcher = LINE.matcher(line);
@@ -34,7 +34,7 @@ final class Scrape {
         });
     }
 
-    /** The labels of each series that the selector means. */
+    /** Returns the labels of each series that matches the selector. */
     List<Map<String, String>> find(PromSelector selector) {
         return series.stream()
                 .filter(each -> selector.matches(each.name, each.labels))

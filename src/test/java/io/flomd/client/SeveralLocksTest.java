@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.resource.LockMode;
 import io.flomd.server.TestServer;
+import io.flomd.table.Compound;
 import io.flomd.testing.MostlyWaits;
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The server decides a request for several locks as a whole. */
+/** Tests requests for several locks that the server grants atomically. */
 @MostlyWaits
 class SeveralLocksTest extends SeveralLocksContract {
     SeveralLocksTest() {
@@ -24,7 +25,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void holdingTimesBeginWhenAllAreGranted() throws Exception {
+    void holdTimesApplyToAllLocks() throws Exception {
         FlomClient client = client(true);
         HeldLock lock = client.acquire(A.and(B).holdFor(Duration.ofMinutes(1)).keepFor(Duration.ofSeconds(30)));
         assertThat(lock.tryExtend(Duration.ofMinutes(2))).isTrue();
@@ -34,7 +35,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void theHoldTimeEndsAllLocks() throws Exception {
+    void allLocksExpireAfterMaximumHoldTime() throws Exception {
         HeldLock lock = client(true).acquire(A.and(B).holdFor(Duration.ofMillis(100)));
 
         await().atMost(LIMIT).until(() -> held().isEmpty());
@@ -44,7 +45,7 @@ class SeveralLocksTest extends SeveralLocksContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void anOperatorWhoRevokesAPartOfAWaitingRequestEndsTheRequest(boolean hasLease) throws Exception {
+    void revokingOnePartFailsWaitingRequest(boolean hasLease) throws Exception {
         client(false).acquire(B);
         CompletableFuture<HeldLock> both = client(hasLease).acquireAsync(A.and(B));
         await().atMost(LIMIT).until(() -> waiters() == 1);
@@ -94,7 +95,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void aConnectionServesOneRequestAfterTheOther() throws Exception {
+    void reusesOneConnectionForSuccessiveCompoundRequests() throws Exception {
         FlomClient client = client(false);
         for (int i = 0; i < 3; i++) {
             client.acquire(A.and(B)).release();
@@ -103,7 +104,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void theLongestElementsOfAllPartsReachTheClient() throws Exception {
+    void receivesGrantWithLongElementsOfAllParts() throws Exception {
         LockRequest sets = LockRequest.of("a" + "x".repeat(399) + ".y");
         for (String first : List.of("b", "c")) {
             sets = sets.and(LockRequest.of(first + "x".repeat(399) + ".y"));
@@ -113,7 +114,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void modesBelongToOneLockAndOtherOptionsToAll() {
+    void modeAppliesToOneLockAndOtherOptionsToAll() {
         LockRequest both = A.and(B.withPriority(3).withReason("second"))
                 .withMode(LockMode.PR)
                 .withGroup("main");
@@ -129,7 +130,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void anOversizedRequestCannotHaveTimes() {
+    void rejectsOversizedRequestWithHoldTime() {
         LockRequest large = A.and(LockRequest.ofText("/" + "x".repeat(2_200))).keepFor(Duration.ofMinutes(1));
 
         assertRefused(
@@ -137,7 +138,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void namesThatAreOneLockAreRefused() {
+    void rejectsDuplicateOrOverlappingNames() {
         assertRefused(() -> A.and(A), "resource 'a' is named twice: name it once");
         assertRefused(
                 () -> LockRequest.of("n[5]").and(LockRequest.of("n[5]").withQuantity(2)),
@@ -153,5 +154,53 @@ class SeveralLocksTest extends SeveralLocksContract {
         assertThatThrownBy(request::run)
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(why);
+    }
+
+    @Test
+    void clientAndLockTableAgreeOnMaximumNumberOfLocks() {
+        assertThat(SeveralLocks.MAX_PARTS).isEqualTo(Compound.MAX_PARTS);
+    }
+
+    @Test
+    void downgradingOnePartLeavesOtherPartExclusive() throws Exception {
+        HeldLock both = client(true).acquire(A.and(B));
+        both.parts().get(0).downgrade(LockMode.PR);
+        FlomClient reader = client(false);
+        assertThat(reader.tryAcquire(A.withMode(LockMode.PR).notWaiting())).isPresent();
+        assertThat(reader.tryAcquire(B.withMode(LockMode.PR).notWaiting())).isEmpty();
+    }
+
+    @Test
+    void holdTimesSetThroughOnePartApplyToAllLocks() throws Exception {
+        FlomClient client = client(true);
+        HeldLock both = client.acquire(A.and(B).holdFor(Duration.ofMinutes(1)));
+        HeldLock first = both.parts().get(0);
+        assertThat(first.tryExtend(Duration.ofMinutes(2))).isTrue();
+        first.keepFor(Duration.ofHours(1));
+        both.release();
+        client.close();
+        assertThat(client(false).tryAcquire(B.notWaiting())).isEmpty();
+    }
+
+    @Test
+    void downgradeAndKeepForApplyToEachLockOfOversizedRequest() throws Exception {
+        LockRequest many = A;
+        for (int i = 0; i < SeveralLocks.MAX_PARTS; i++) {
+            many = many.and(LockRequest.ofText("/many/" + i));
+        }
+        FlomClient client = client(true);
+        HeldLock all = client.acquire(many);
+        all.downgrade(LockMode.PR);
+        assertThat(all.parts()).extracting(HeldLock::mode).containsOnly(LockMode.PR);
+        client(false).acquire(A.withMode(LockMode.PR).notWaiting()).release();
+        assertThatThrownBy(() -> all.extend(LIMIT)).isInstanceOf(IllegalStateException.class);
+        all.keepFor(Duration.ofHours(1));
+        all.release();
+        client.close();
+        for (LockRequest part : many.parts()) {
+            assertThat(client(false).tryAcquire(part.notWaiting()))
+                    .as("%s", part)
+                    .isEmpty();
+        }
     }
 }
