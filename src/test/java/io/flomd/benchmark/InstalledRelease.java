@@ -1,0 +1,65 @@
+package io.flomd.benchmark;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.springframework.util.FileSystemUtils;
+
+/**
+ * A build of flomd, installed as its Debian package installs it: with its own scripts and a class archive.
+ *
+ * @param jar the build's {@code target/flomd.jar}
+ * @param home directory of the installation
+ */
+record InstalledRelease(Path jar, Path home) {
+    static InstalledRelease of(Path jar, Path home) throws IOException, InterruptedException {
+        FileSystemUtils.copyRecursively(jar.resolveSibling("packages/flomd/usr/share/flomd"), home);
+        for (String script : List.of("flomd", "flomd-archive")) {
+            if (!home.resolve("bin").resolve(script).toFile().setExecutable(true)) {
+                throw new IOException(home + " has no script " + script);
+            }
+        }
+        ProcessBuilder archive =
+                new ProcessBuilder(home.resolve("bin/flomd-archive").toString());
+        if (archive.inheritIO().start().waitFor() != 0) {
+            throw new IOException("no class archive was made for " + jar);
+        }
+        return new InstalledRelease(jar.toAbsolutePath(), home);
+    }
+
+    /** Starts the service through its script. */
+    Process startInstalled(int lockPort, int httpPort, String... settings) throws IOException {
+        return startService(List.of(home.resolve("bin/flomd").toString()), lockPort, httpPort, settings);
+    }
+
+    /** Starts the service with {@code java -jar} and no options. */
+    Process startJar(int lockPort, int httpPort) throws IOException {
+        return startService(List.of("java", "-jar", jar.toString()), lockPort, httpPort);
+    }
+
+    /** Starts a {@code flom} that finds no server on the port, and so starts one. Its command prints a line. */
+    Process startFlom(int lockPort) throws IOException {
+        String flom = jar.resolveSibling("flom.jar").toString();
+        return new ProcessBuilder(
+                        "java", "-jar", flom, "-a", "127.0.0.1", "-p", "" + lockPort, "-d", "200", "--", "echo")
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+    }
+
+    private Process startService(List<String> launcher, int lockPort, int httpPort, String... settings)
+            throws IOException {
+        List<String> command = new ArrayList<>(launcher);
+        command.add("--flom.daemon.unicast-port=" + lockPort);
+        command.add("--flom.daemon.multicast-port=0");
+        command.add("--flom.admin.token-directory=");
+        command.add("--server.port=" + httpPort);
+        command.addAll(List.of(settings));
+        return new ProcessBuilder(command)
+                .directory(Files.createDirectories(home.resolve("work")).toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(home.resolve(lockPort + ".log").toFile())
+                .start();
+    }
+}

@@ -1,0 +1,137 @@
+package io.flomd.benchmark;
+
+import io.flomd.client.ClientSettings;
+import io.flomd.client.FlomClient;
+import io.flomd.client.FlomException;
+import io.flomd.client.HeldLock;
+import io.flomd.client.LockRequest;
+import io.flomd.client.ServerAddress;
+import io.flomd.testing.FreePorts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** A new cluster of flomd or of etcd on this host, with default settings. All nodes start at the same time. */
+abstract class ThreeNodes implements AutoCloseable {
+    static final int NODES = 3;
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration POLL = Duration.ofMillis(20);
+
+    final List<Process> processes = new ArrayList<>();
+    private final List<Integer> ports = FreePorts.some(3 * NODES);
+
+    int clientPort(int node) {
+        return ports.get(node);
+    }
+
+    int peerPort(int node) {
+        return ports.get(NODES + node);
+    }
+
+    int httpPort(int node) {
+        return ports.get(2 * NODES + node);
+    }
+
+    /** Takes and releases a lock through this node; returns false if that fails. */
+    abstract boolean tryLock(int node) throws IOException, InterruptedException;
+
+    void awaitLock(int node) throws IOException, InterruptedException {
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
+        while (!ProcessUsage.isListening(clientPort(node)) || !tryLock(node)) {
+            if (System.nanoTime() - deadlineNanos > 0) {
+                throw new IOException("node " + node + " granted no lock within " + TIMEOUT);
+            }
+            LockSupport.parkNanos(POLL.toNanos());
+        }
+    }
+
+    /** Returns the members as both programs list them. */
+    String members(String scheme) {
+        return IntStream.range(0, NODES)
+                .mapToObj(node -> "n" + node + "=" + scheme + "127.0.0.1:" + peerPort(node))
+                .collect(Collectors.joining(","));
+    }
+
+    @Override
+    public void close() {
+        processes.forEach(process -> process.destroyForcibly().onExit().join());
+    }
+
+    static final class Flomd extends ThreeNodes {
+        Flomd(InstalledRelease release, Path data) throws IOException {
+            for (int node = 0; node < NODES; node++) {
+                processes.add(release.startInstalled(
+                        clientPort(node),
+                        httpPort(node),
+                        "--flom.cluster.members=" + members(""),
+                        "--flom.cluster.node=n" + node,
+                        "--flom.cluster.secret=correct horse battery",
+                        "--flom.cluster.data-directory=" + data.resolve("n" + node)));
+            }
+        }
+
+        @Override
+        boolean tryLock(int node) throws InterruptedException {
+            ServerAddress server = new ServerAddress.Tcp("127.0.0.1", clientPort(node));
+            try (FlomClient client = new FlomClient(ClientSettings.of(server));
+                    HeldLock lock = client.acquire(LockRequest.of("node" + node))) {
+                return true;
+            } catch (FlomException notReady) {
+                return false;
+            }
+        }
+
+        int leader() throws IOException {
+            for (int node = 0; node < NODES; node++) {
+                URI status = URI.create("http://127.0.0.1:" + httpPort(node) + "/api/v1/cluster");
+                try (InputStream body = status.toURL().openStream()) {
+                    if (new String(body.readAllBytes(), StandardCharsets.UTF_8).contains("\"role\":\"leader\"")) {
+                        return node;
+                    }
+                }
+            }
+            throw new IOException("the cluster has no leader");
+        }
+    }
+
+    static final class Etcd extends ThreeNodes {
+        Etcd(Path data) throws IOException {
+            for (int node = 0; node < NODES; node++) {
+                String peers = "http://127.0.0.1:" + peerPort(node);
+                String clients = "http://127.0.0.1:" + clientPort(node);
+                processes.add(startSilently(
+                        "etcd",
+                        "--name=n" + node,
+                        "--data-dir=" + data.resolve("n" + node),
+                        "--listen-peer-urls=" + peers,
+                        "--initial-advertise-peer-urls=" + peers,
+                        "--listen-client-urls=" + clients,
+                        "--advertise-client-urls=" + clients,
+                        "--initial-cluster=" + members("http://")));
+            }
+        }
+
+        @Override
+        boolean tryLock(int node) throws IOException, InterruptedException {
+            String endpoint = "--endpoints=127.0.0.1:" + clientPort(node);
+            return startSilently("etcdctl", endpoint, "lock", "node" + node, "true")
+                            .waitFor()
+                    == 0;
+        }
+
+        private static Process startSilently(String... command) throws IOException {
+            return new ProcessBuilder(command)
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+        }
+    }
+}
