@@ -50,12 +50,20 @@ class LockingConfiguration {
                 EffectiveLimits.Heap.ofThisProcess(), descriptors.forLocks(), locking, server, cluster.isOn() ? 2 : 1);
     }
 
+    @Bean
+    MemoryRelease memoryRelease(LockEngine engine) {
+        return MemoryRelease.start(engine);
+    }
+
     /** Returns null for a single server. */
     @Bean
     @Nullable
     ClusterNode clusterNode(ClusterProperties cluster, AutowireCapableBeanFactory beans) {
         cluster.check();
-        return cluster.isOn() ? beans.createBean(ClusterNode.class) : null;
+        return cluster.isOn()
+                ? (ClusterNode)
+                        beans.autowire(ClusterNode.class, AutowireCapableBeanFactory.AUTOWIRE_CONSTRUCTOR, false)
+                : null;
     }
 
     /** In a cluster, {@link ClusterNode} closes the engine. */

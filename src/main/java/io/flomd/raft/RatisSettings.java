@@ -19,7 +19,11 @@ final class RatisSettings {
     /** Longest entry in bytes. Ratis adds less than a kilobyte. */
     static final int MAX_ENTRY_BYTES = 1_048_576;
 
-    private static final SizeInBytes APPEND = SizeInBytes.valueOf("4MB");
+    /** Size of the entries in one request to a follower. */
+    private static final long APPEND_BYTES = 2L * MAX_ENTRY_BYTES;
+    /** Ratis requires a write buffer that holds one request and eight more bytes. */
+    private static final long WRITE_BUFFER_BYTES = APPEND_BYTES + 8;
+
     /**
      * Divisor of the heap size for the cache. Entries of a single lock take five times their length on the heap, so the
      * cache and the last file take an eighth.
@@ -103,8 +107,8 @@ final class RatisSettings {
         // hang (see RatisNode).
         Log.setSegmentCacheNumMax(settings, MAX_FILES);
         Log.setSegmentCacheSizeMax(settings, SizeInBytes.valueOf(cacheBytes));
-        Log.setWriteBufferSize(settings, APPEND);
-        Log.Appender.setBufferByteLimit(settings, SizeInBytes.valueOf(2L * MAX_ENTRY_BYTES));
+        Log.setWriteBufferSize(settings, SizeInBytes.valueOf(WRITE_BUFFER_BYTES));
+        Log.Appender.setBufferByteLimit(settings, SizeInBytes.valueOf(APPEND_BYTES));
         Log.Appender.setSnapshotChunkSizeMax(settings, SizeInBytes.ONE_MB);
         GrpcConfigKeys.setMessageSizeMax(settings, SizeInBytes.valueOf("8MB"));
     }
