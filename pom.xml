@@ -552,6 +552,7 @@
             <configuration>
               <target>
                 <ant antfile="src/build/build.xml" target="commit"/>
+                <ant antfile="src/build/aot.xml" target="clean"/>
               </target>
             </configuration>
           </execution>
@@ -565,6 +566,7 @@
               <target>
                 <property name="spring-boot.version" value="${project.parent.version}"/>
                 <ant antfile="src/build/build.xml" target="jars" inheritRefs="true"/>
+                <ant antfile="src/build/aot.xml" target="generate" inheritRefs="true"/>
               </target>
             </configuration>
           </execution>

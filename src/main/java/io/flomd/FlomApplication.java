@@ -1,5 +1,6 @@
 package io.flomd;
 
+import io.flomd.config.AotSelection;
 import io.flomd.config.FlomConfiguration;
 import io.flomd.config.ProcessSettings;
 import io.flomd.config.ServiceHelp;
@@ -9,6 +10,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.validation.autoconfigure.ValidationAutoConfiguration;
 import org.springframework.boot.web.server.context.WebServerPortFileWriter;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
@@ -16,6 +18,9 @@ import org.springframework.context.annotation.Import;
 /** The lock service. */
 @SpringBootConfiguration
 @EnableAutoConfiguration(
+        // SettingsValidator validates the settings. Spring's own validator would be a second one, and inspect every
+        // bean.
+        exclude = ValidationAutoConfiguration.class,
         // Excluded because they create a default user and publish unused events. Access control is in
         // io.flomd.admin.credential.
         excludeName = {
@@ -29,8 +34,6 @@ public class FlomApplication {
     private static final String LEAK_DETECTION = "io.netty.leakDetection.level";
     private static final String COMMON_THREADS = "java.util.concurrent.ForkJoinPool.common.parallelism";
     private static final int MIN_COMMON_THREADS = 4;
-    /** System property with the file for the HTTP port, from which the flom that started this server reads it. */
-    private static final String PORT_FILE = "portfile";
     /** Exit status after a failed start. */
     private static final int REFUSED = 1;
 
@@ -58,7 +61,10 @@ public class FlomApplication {
         }
         ProcessSettings.followMovedHosts();
         try {
-            run(args);
+            run(AotSelection.hasClassPathOfBuild(), args);
+        } catch (SpringApplication.AbandonedRunException abandoned) {
+            // Spring's AOT processor calls this method during the build, and stops it in this way.
+            throw abandoned;
         } catch (RuntimeException | Error failure) {
             // Report the failure like an uncaught exception, then exit, because threads that are already running would
             // keep the process alive.
@@ -68,11 +74,20 @@ public class FlomApplication {
         }
     }
 
-    /** Starts the service. A signal that stops it ends the process with status 0. */
-    static ConfigurableApplicationContext run(String... args) {
+    /**
+     * Starts the service. A signal that stops it ends the process with status 0.
+     *
+     * @param mayUseAot whether the class path is that of the packaged service, see {@link AotSelection}
+     */
+    static ConfigurableApplicationContext run(boolean mayUseAot, String... args) {
         ProcessSettings.exitInOrder();
         SpringApplication application = new SpringApplication(FlomApplication.class);
-        if (System.getProperty(PORT_FILE) != null) {
+        // Spring finds the generated bean definitions by the name of this class.
+        application.setMainApplicationClass(FlomApplication.class);
+        if (mayUseAot) {
+            application.addListeners(new AotSelection());
+        }
+        if (ProcessSettings.isStartedByFlom()) {
             application.addListeners(new WebServerPortFileWriter());
         }
         return application.run(args);

@@ -5,50 +5,107 @@ import io.flomd.client.FlomClient;
 import io.flomd.client.HeldLock;
 import io.flomd.client.LockRequest;
 import io.flomd.client.ServerAddress;
+import io.flomd.observability.LockServiceHealth;
 import io.flomd.server.FlomServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
+import java.net.ServerSocket;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.util.FileSystemUtils;
 
 /**
- * Loads the classes for the class archive that {@code src/main/scripts/flomd-archive} makes: starts the service, takes
- * a few locks, reads its state, and ends. Uses free ports of the loopback interface whatever the configuration says, so
- * that it does not disturb a running service.
+ * Loads the classes for the class archive that {@code src/main/scripts/flomd-archive} makes: starts the service as a
+ * cluster and as a standalone server, takes a few locks, reads its state, and exits. Uses free ports of the loopback
+ * interface whatever the configuration says, so that it does not disturb a running service.
  */
 public final class TrainingRun {
     private static final List<String> RESOURCES =
             List.of("simple", "numeric[5]", "one.two.three", "/a/b", "_S_sequence[1]", "_t_%Y%m%d%H%M%S[1]");
     private static final List<String> ENDPOINTS = List.of("health/liveness", "health/readiness", "prometheus");
+    private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
+    private static final long POLL_MILLIS = 50;
 
     private TrainingRun() {}
 
-    /** Runs the service once. The process ends with status 0 if all went well, with 1 otherwise. */
+    /** Runs the service. The process exits with status 0 if all went well, and with 1 otherwise. */
     public static void main(String[] args) throws IOException, InterruptedException {
-        try (ConfigurableApplicationContext context = FlomApplication.run(settings())) {
-            lock(context.getBean(FlomServer.class).port());
-            ask(context.getEnvironment().getRequiredProperty("local.server.port"));
+        Path data = Files.createTempDirectory("flomd-training");
+        try {
+            runCluster(data);
+        } finally {
+            FileSystemUtils.deleteRecursively(data);
+        }
+        // Last, because Spring uses the generated bean definitions for the rest of the process.
+        try (ConfigurableApplicationContext server = FlomApplication.run(true, settings("--flom.cluster.members="))) {
+            use(server);
         }
     }
 
-    private static String[] settings() throws IOException {
+    /** Runs three nodes, which load the classes of a leader, of a follower, and of a start without Spring AOT. */
+    private static void runCluster(Path data) throws IOException, InterruptedException {
+        String members;
+        try (ServerSocket first = new ServerSocket(0);
+                ServerSocket second = new ServerSocket(0);
+                ServerSocket third = new ServerSocket(0)) {
+            members = "a=127.0.0.1:" + first.getLocalPort() + ",b=127.0.0.1:" + second.getLocalPort() + ",c=127.0.0.1:"
+                    + third.getLocalPort();
+        }
+        String secret = UUID.randomUUID().toString();
+        try (ConfigurableApplicationContext a = startNode("a", members, secret, data);
+                ConfigurableApplicationContext b = startNode("b", members, secret, data);
+                ConfigurableApplicationContext c = startNode("c", members, secret, data)) {
+            use(a);
+            use(b);
+            use(c);
+        }
+    }
+
+    private static ConfigurableApplicationContext startNode(String name, String members, String secret, Path data)
+            throws IOException {
+        return FlomApplication.run(
+                false,
+                settings(
+                        "--flom.cluster.members=" + members,
+                        "--flom.cluster.node=" + name,
+                        "--flom.cluster.secret=" + secret,
+                        "--flom.cluster.data-directory=" + data.resolve(name)));
+    }
+
+    private static void use(ConfigurableApplicationContext service) throws IOException, InterruptedException {
+        LockServiceHealth health = service.getBean(LockServiceHealth.class);
+        long deadlineNanos = System.nanoTime() + READY_TIMEOUT.toNanos();
+        // If the service does not become ready, the first lock fails with the reason.
+        while (!health.status().isReady() && System.nanoTime() - deadlineNanos < 0) {
+            Thread.sleep(POLL_MILLIS);
+        }
+        lock(service.getBean(FlomServer.class).port());
+        ask(service.getEnvironment().getRequiredProperty("local.server.port"));
+    }
+
+    private static String[] settings(String... more) throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         NetworkInterface network = NetworkInterface.getByInetAddress(loopback);
-        return new String[] {
-            "--spring.config.location=classpath:/application.yml",
-            "--flom.config-file=",
-            "--flom.daemon.unicast-address=" + loopback.getHostAddress(),
-            "--flom.daemon.unicast-port=0",
-            "--flom.daemon.multicast-port=0",
-            "--flom.daemon.socket-name=",
-            "--flom.network.network-interface=" + (network == null ? "" : network.getName()),
-            "--flom.admin.token-directory=",
-            "--server.address=" + loopback.getHostAddress(),
-            "--server.port=0"
-        };
+        Stream<String> common = Stream.of(
+                "--spring.config.location=classpath:/application.yml",
+                "--flom.config-file=",
+                "--flom.daemon.unicast-address=" + loopback.getHostAddress(),
+                "--flom.daemon.unicast-port=0",
+                "--flom.daemon.multicast-port=0",
+                "--flom.daemon.socket-name=",
+                "--flom.network.network-interface=" + (network == null ? "" : network.getName()),
+                "--flom.admin.token-directory=",
+                "--server.address=" + loopback.getHostAddress(),
+                "--server.port=0");
+        return Stream.concat(common, Stream.of(more)).toArray(String[]::new);
     }
 
     private static void lock(int port) throws InterruptedException {

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -131,6 +132,7 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
                 // With a short lifespan, the server may exit before this client has connected. Start it again.
                 server = launch(jar);
             } else if (!alive) {
+                Files.deleteIfExists(file(HTTP));
                 throw failure(
                         "the server that was started ended with status " + server.exitValue() + "; " + log(), null);
             }
@@ -168,11 +170,24 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
         try {
             boolean isOwn =
                     Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).getName().equals(context.login());
-            String port = isOwn ? Files.readString(file).strip() : "";
+            String port = isOwn ? awaitPort(file) : "";
             return port.isEmpty() ? null : port;
         } catch (IOException none) {
             return null;
         }
+    }
+
+    /** Waits for a server that is still starting, because it takes locks before it writes its HTTP port. */
+    private static String awaitPort(Path file) throws IOException {
+        long createdMillis = Files.getLastModifiedTime(file).toMillis();
+        String port = Files.readString(file).strip();
+        while (port.isEmpty()
+                && Math.abs(System.currentTimeMillis() - createdMillis)
+                        < TimeUnit.SECONDS.toMillis(START_LIMIT_SECONDS)) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(CONNECT_INTERVAL_MILLIS));
+            port = Files.readString(file).strip();
+        }
+        return port;
     }
 
     /** Returns the path of a temporary file that is shared by all flom commands that use the same server. */

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.ssl.SslBundles;
@@ -207,6 +208,23 @@ class ListenerConfiguration {
                 source -> access.allows(new AccessRequest(AccessSubject.at(source), AccessAction.DISCOVER, null, null)),
                 new DiscoveryMeters(meters),
                 cause -> fatalErrors.onFatalError("discovery", cause));
+    }
+
+    /**
+     * Lets a server that {@code flom} started take locks before its HTTP side is set up. Any other server listens only
+     * when its start can no longer fail, because an exit would cost its first clients their locks. {@code flom}
+     * supplies the whole configuration, with a free HTTP port.
+     */
+    @Bean
+    InitializingBean earlyListening(FlomServer server, @Nullable DiscoveryResponder discovery) {
+        return () -> {
+            if (ProcessSettings.isStartedByFlom()) {
+                server.start();
+                if (discovery != null) {
+                    discovery.start();
+                }
+            }
+        };
     }
 
     /**

@@ -49,4 +49,9 @@ public final class ProcessSettings {
         LoggerFactory.getLogger(ProcessSettings.class).info("stopping on SIG{}", name);
         System.exit(0);
     }
+
+    /** Whether {@code flom} started this server. It then names the file from which it reads the HTTP port. */
+    public static boolean isStartedByFlom() {
+        return System.getProperty("portfile") != null;
+    }
 }

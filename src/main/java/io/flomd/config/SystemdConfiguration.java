@@ -21,20 +21,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Import;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.env.Environment;
 
+/** Reports to systemd if it asks for that. No bean is conditional, because {@link AotSelection} relies on that. */
 @Configuration(proxyBeanMethods = false)
-@ConditionalOnProperty(SystemdConfiguration.SOCKET)
-@Import(SystemdConfiguration.NotifySocket.class)
 class SystemdConfiguration {
     /** Variable by which systemd requests reports. */
     static final String SOCKET = "NOTIFY_SOCKET";
@@ -42,24 +40,44 @@ class SystemdConfiguration {
     private static final Duration PAUSE = Duration.ofMillis(500);
 
     @Bean
-    SystemdReports systemdReports(
-            NotifySocket socket, LockServiceHealth health, ServerProperties server, FlomProperties.Http http) {
-        return new SystemdReports(
-                socket::send, health::status, server.drainTimeout().plus(http.stopTimeout()));
+    @Nullable
+    NotifySocket notifySocket(Environment environment) {
+        String path = environment.getProperty(SOCKET);
+        return path == null ? null : new NotifySocket(path);
     }
 
     @Bean
-    ApplicationListener<ApplicationReadyEvent> reportsOfTheStart(NotifySocket socket, SystemdReports reports) {
+    @Nullable
+    SystemdReports systemdReports(
+            @Nullable NotifySocket socket,
+            LockServiceHealth health,
+            ServerProperties server,
+            FlomProperties.Http http) {
+        return socket == null
+                ? null
+                : new SystemdReports(
+                        socket::send, health::status, server.drainTimeout().plus(http.stopTimeout()));
+    }
+
+    @Bean
+    ApplicationListener<ApplicationReadyEvent> reportsOfTheStart(
+            @Nullable NotifySocket socket, @Nullable SystemdReports reports) {
         return ready -> {
-            long upNanos = System.nanoTime();
-            socket.repeat(() -> reports.report(Duration.ofNanos(System.nanoTime() - upNanos)), PAUSE);
+            if (socket != null && reports != null) {
+                long upNanos = System.nanoTime();
+                socket.repeat(() -> reports.report(Duration.ofNanos(System.nanoTime() - upNanos)), PAUSE);
+            }
         };
     }
 
     /** This event comes before anything stops. */
     @Bean
-    ApplicationListener<ContextClosedEvent> reportOfTheEnd(SystemdReports reports) {
-        return closed -> reports.end();
+    ApplicationListener<ContextClosedEvent> reportOfTheEnd(@Nullable SystemdReports reports) {
+        return closed -> {
+            if (reports != null) {
+                reports.end();
+            }
+        };
     }
 
     /** Reports start, state and shutdown to systemd, for a unit with {@code Type=notify}. Thread-safe. */
@@ -144,7 +162,7 @@ class SystemdConfiguration {
         private final Channel channel;
 
         /** @param path value of {@code NOTIFY_SOCKET}; a leading {@code @} stands for the NUL of an abstract socket */
-        NotifySocket(@Value("${" + SOCKET + "}") String path) {
+        NotifySocket(String path) {
             this.path = path;
             ChannelFuture connected = new Bootstrap()
                     .group(thread)
