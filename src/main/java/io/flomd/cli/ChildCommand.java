@@ -64,10 +64,13 @@ record ChildCommand(List<String> words, @Nullable String element, Map<String, St
 
     /** Whether this is one of the environment variables that describe a lock, possibly that of an outer flom. */
     static boolean isLockVariable(String variable) {
-        if (!variable.startsWith("FLOM_")) {
-            return false;
+        // A regular expression would take a tenth of flom's start.
+        int digits = variable.length();
+        while (digits > 0 && variable.charAt(digits - 1) >= '0' && variable.charAt(digits - 1) <= '9') {
+            digits--;
         }
-        String name = variable.replaceFirst("_[0-9]+$", "");
+        boolean isNumbered = digits < variable.length() && variable.startsWith("_", digits - 1);
+        String name = isNumbered ? variable.substring(0, digits - 1) : variable;
         return name.equals(RESOURCE) || name.equals(ELEMENT) || name.equals(TOKEN);
     }
 
