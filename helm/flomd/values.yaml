@@ -141,13 +141,13 @@ serviceAccount:
   # -- Annotations for the ServiceAccount.
   annotations: {}
 
-# -- Resources of the pod. There is no CPU limit on purpose: throttling delays every lock. Memory is requested in full,
-# because Kubernetes first evicts pods that use more than they request. With this much a single server holds 50,000
-# locks, and a cluster half as many; src/docs/configuration.md says what others need.
+# -- Resources of the pod. There is no CPU limit, because throttling delays every lock. The request covers a server
+# with a few thousand locks, and the limit allows 50,000, or half as many in a cluster. If you expect that many, raise
+# the request too: under memory pressure, Kubernetes first evicts pods that use more than they request.
 resources:
   requests:
     cpu: 100m
-    memory: 1Gi
+    memory: 256Mi
   limits:
     memory: 1Gi
 

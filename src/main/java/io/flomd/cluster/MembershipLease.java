@@ -30,9 +30,9 @@ final class MembershipLease {
 
     private record Heartbeat(long sentMicros, long wallOffsetMicros) {}
 
-    /** @param suspendedUntilMicros end of a {@linkplain #suspend suspended} lease, which is not confirmed */
+    /** @param pausedUntilMicros end of a {@linkplain #pause paused} lease, which is not confirmed */
     private record Confirmation(
-            long endMicros, long wallOffsetMicros, long toleranceMicros, long suspendedUntilMicros) {}
+            long endMicros, long wallOffsetMicros, long toleranceMicros, long pausedUntilMicros) {}
 
     MembershipLease(SlewingClock clock) {
         this.clock = clock;
@@ -47,13 +47,13 @@ final class MembershipLease {
      * Withdraws the confirmation, but keeps the lease from ending for its usual length. The node then accepts requests,
      * and delivers nothing until a later heartbeat is applied. Allowed only while no client of this node holds a lock.
      */
-    void suspend(long leaseMicros) {
+    void pause(long leaseMicros) {
         heartbeats.clear();
         confirmation = new Confirmation(NONE.endMicros, 0, 0, clock.monotonicMicros() + usablePart(leaseMicros));
     }
 
-    boolean isSuspended() {
-        return clock.monotonicMicros() < confirmation.suspendedUntilMicros;
+    boolean isPaused() {
+        return clock.monotonicMicros() < confirmation.pausedUntilMicros;
     }
 
     private static long usablePart(long leaseMicros) {
@@ -81,7 +81,7 @@ final class MembershipLease {
                     Math.max(confirmation.endMicros, sentMicros + usablePart(leaseMicros)),
                     confirmed.wallOffsetMicros,
                     leaseMicros / SUSPEND_TOLERANCE_DIVISOR,
-                    NONE.suspendedUntilMicros);
+                    NONE.pausedUntilMicros);
         }
     }
 
@@ -99,6 +99,6 @@ final class MembershipLease {
     /** Remaining time; 0 if the lease is over. */
     long remainingMicros() {
         Confirmation last = confirmation;
-        return Math.max(0, Math.max(last.endMicros, last.suspendedUntilMicros) - clock.monotonicMicros());
+        return Math.max(0, Math.max(last.endMicros, last.pausedUntilMicros) - clock.monotonicMicros());
     }
 }

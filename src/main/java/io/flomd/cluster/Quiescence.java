@@ -14,9 +14,9 @@ import java.util.Map;
  * lease, there is nothing to protect. A node then becomes <em>quiescent</em>: it stops its heartbeats, and stays ready
  * as long as Raft knows a leader. The leader, in turn, does not expire nodes that still answer Raft.
  *
- * <p>Safety does not depend on this class. A quiescent node has {@linkplain MembershipLease#suspend suspended} its
- * lease, so it delivers no effect before a new heartbeat is committed, and the leader may always postpone an
- * expiration. The first command wakes the node, and shares a log entry with that heartbeat.
+ * <p>A quiescent node has {@linkplain MembershipLease#pause paused} its lease, which is safe only because no lock is
+ * held. It delivers no effect before a new heartbeat is committed. The first command wakes the node, and shares a log
+ * entry with that heartbeat.
  *
  * <p>The caller must hold the engine's lock, except for {@link #isQuiescent()}.
  */
@@ -89,7 +89,7 @@ final class Quiescence {
             isQuiescent = true;
         }
         if (isQuiescent) {
-            lease.suspend(leaseMicros);
+            lease.pause(leaseMicros);
         }
     }
 

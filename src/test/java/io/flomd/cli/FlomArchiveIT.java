@@ -78,14 +78,14 @@ class FlomArchiveIT extends FlomScriptFixture {
      * contain.
      */
     @Test
-    void plainRunDoesNotBootstrapRecordMethods() throws Exception {
+    void plainRunLoadsNeitherRecordMethodsNorRegularExpressions() throws Exception {
         assertThat(script.run(
                         surroundings(), "export FLOM_JAVA_OPTS=-Xlog:class+load:file=classes", "flom -- echo ran"))
                 .isEqualTo(RAN);
         assertThat(dir.resolve("classes"))
                 .content()
                 .contains(LockedCommandRunner.class.getName())
-                .doesNotContain("java.lang.runtime.ObjectMethods");
+                .doesNotContain("java.lang.runtime.ObjectMethods", "java.util.regex.Pattern");
     }
 
     @Test

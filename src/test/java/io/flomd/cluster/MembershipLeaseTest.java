@@ -37,6 +37,32 @@ class MembershipLeaseTest {
     }
 
     @Test
+    void pausedLeaseIsConfirmedOnlyByALaterHeartbeat() {
+        lease.onConfirmed(lease.beginHeartbeat(LEASE), LEASE);
+        monotonicMicros++;
+        long beforePause = lease.beginHeartbeat(LEASE);
+        lease.pause(LEASE);
+        lease.onConfirmed(beforePause, LEASE);
+        assertThat(lease.isConfirmed()).isFalse();
+        assertThat(lease.isExpired()).isFalse();
+
+        monotonicMicros++;
+        lease.onConfirmed(lease.beginHeartbeat(LEASE), LEASE);
+        assertThat(lease.isConfirmed()).isTrue();
+        assertThat(lease.isPaused()).isFalse();
+    }
+
+    @Test
+    void pausedLeaseExpiresUnlessItIsPausedAgain() {
+        lease.pause(LEASE);
+        monotonicMicros += 3_999;
+        assertThat(lease.isPaused()).isTrue();
+        monotonicMicros++;
+        assertThat(lease.isPaused()).isFalse();
+        assertThat(lease.isExpired()).isTrue();
+    }
+
+    @Test
     void lateConfirmationOfOlderHeartbeatDoesNotShortenLease() {
         long first = lease.beginHeartbeat(LEASE);
         monotonicMicros += 500;
