@@ -44,7 +44,7 @@ class AccessRulesTest {
 
     /** As in a rule that was copied from a page. */
     @Test
-    void aNoBreakSpaceIsABlank() {
+    void treatsNoBreakSpaceAsSeparator() {
         AccessRules rules = AccessRules.of(List.of("deny\u00A0resource=/prod/*\u00A0from=192.0.2.7\u00A0"));
         assertThat(rules.decide(lock(someone("192.0.2.7"), "/prod/a")).allowed())
                 .isFalse();
@@ -52,7 +52,7 @@ class AccessRulesTest {
 
     /** As in a file that was saved on macOS. */
     @Test
-    void accentsApartFromTheirLettersAreThoseOfTheName() {
+    void patternWithDecomposedAccentsAlsoMatchesComposedName() {
         AccessRules rules = AccessRules.of(List.of("deny resource=/prod/gro\u0308\u00DFe"));
         for (String name : List.of("/prod/gr\u00F6\u00DFe", "/prod/gro\u0308\u00DFe")) {
             assertThat(rules.decide(lock(someone("192.0.2.7"), name)).allowed()).isFalse();
@@ -69,7 +69,7 @@ class AccessRulesTest {
     }
 
     @Test
-    void theFirstRuleThatIsAboutARequestDecides() {
+    void firstMatchingRuleDecides() {
         AccessRules rules = AccessRules.of(List.of("deny resource=secret", "allow from=192.0.2.0/24", "deny"));
         assertThat(rules.decide(lock(someone("192.0.2.7"), "secret"))).isEqualTo(new AccessDecision(false, "0"));
         assertThat(rules.decide(lock(someone("192.0.2.7"), "a"))).isEqualTo(new AccessDecision(true, "1"));
@@ -78,7 +78,7 @@ class AccessRulesTest {
     }
 
     @Test
-    void decidesAsTheReferenceDoes() {
+    void randomRulesMatchReferenceImplementation() {
         Seeds.checkEach(20_000, random -> {
             List<String> texts = new ArrayList<>();
             for (int i = random.nextInt(4); i >= 0; i--) {
@@ -93,7 +93,7 @@ class AccessRulesTest {
 
     /** What one rule says of each of a small world, condition by condition. */
     @Test
-    void eachConditionAloneDecidesAsTheReferenceDoes() {
+    void eachSingleConditionMatchesReferenceImplementation() {
         List<String> conditions = new ArrayList<>(List.of(""));
         NETWORKS.forEach(value -> conditions.add(" from=" + value));
         PRINCIPALS.forEach(value -> conditions.add(" principal=" + value));
@@ -137,7 +137,7 @@ class AccessRulesTest {
                     deny resource=units        ; units[5]       ; true
                     deny resource=units[*]     ; units[6]       ; false
                     """)
-    void whatIsDeniedIsDeniedWithWhatItCouldBeHadThrough(String rule, String name, boolean allowed) {
+    void denyRuleAlsoCoversParentPathsAndSetsThatContainTheResource(String rule, String name, boolean allowed) {
         assertThat(AccessRules.of(List.of(rule))
                         .decide(lock(someone("192.0.2.7"), name))
                         .allowed())
@@ -152,7 +152,7 @@ class AccessRulesTest {
                     allow resource=red|green   ; red.blue       ; false
                     allow resource=red.*       ; red.blue       ; true
                     """)
-    void whatIsAllowedIsAllowedAsFarAsItIsNamed(String rule, String name, boolean allowed) {
+    void allowRuleCoversOnlyResourcesThatItMatchesCompletely(String rule, String name, boolean allowed) {
         assertThat(AccessRules.of(List.of(rule, "deny"))
                         .decide(lock(someone("192.0.2.7"), name))
                         .allowed())
@@ -160,7 +160,7 @@ class AccessRulesTest {
     }
 
     @Test
-    void whoMayDoEverythingMayEndTheServerOnlyIfThatIsSaid() {
+    void shutdownRequiresExplicitPermission() {
         AccessRules fixed = AccessRules.ofShutdown("shutdown-from", List.of(IpNetwork.parse("127.0.0.0/8")));
         AccessRules open = AccessRules.of(List.of("allow from=192.0.2.0/24")).then(fixed);
         AccessRules said =
@@ -183,7 +183,7 @@ class AccessRulesTest {
     }
 
     @Test
-    void aClientWithoutAnAddressIsNotTakenForOneOnThisHost() {
+    void clientWithoutAddressMatchesNoNetworkOrUnixCondition() {
         AccessSubject unknown = new AccessSubject(null, false, List.of());
         AccessRules rules = AccessRules.of(List.of("allow from=unix|0.0.0.0/0|::/0", "deny"));
         assertThat(rules.decide(lock(unknown, "a")).allowed()).isFalse();
@@ -223,7 +223,7 @@ class AccessRulesTest {
                     deny what=shutdown modes=EX   ; done to no resource         ; what=lock, wait, create, priority, replace
                     deny what=discover|lock resource=a ; done to no resource    ; what=lock, wait, create, priority, replace
                     """)
-    void aBadRuleIsNamedByIndexValueAndWhatIsAllowed(String text, String what, String allowed) {
+    void errorForInvalidRuleShowsIndexTextAndAllowedValues(String text, String what, String allowed) {
         assertThatThrownBy(() -> AccessRules.of(List.of("allow", text)))
                 .isInstanceOf(AccessRuleException.class)
                 .hasMessageStartingWith("rules[1] = " + text + ": ")
@@ -233,7 +233,7 @@ class AccessRulesTest {
     }
 
     @Test
-    void thereAreAtMostAHundredRules() {
+    void rejectsMoreThanOneHundredRules() {
         assertThat(AccessRules.of(Collections.nCopies(AccessRules.MAX_RULES, "deny"))
                         .denying())
                 .hasSize(100);

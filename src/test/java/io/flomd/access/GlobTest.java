@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class GlobTest {
     @Test
-    void readsEveryShortPatternAsARegularExpressionDoes() {
+    void shortPatternsMatchLikeEquivalentRegularExpressions() {
         List<String> texts = words("ab", 4);
         for (String pattern : words("ab*?", 4)) {
             if (pattern.isEmpty()) {
@@ -31,7 +31,7 @@ class GlobTest {
     }
 
     @Test
-    void knowsWhetherSomethingBehindTheTextWouldMatch() {
+    void detectsWhetherAnyExtensionOfPrefixCanMatch() {
         // What a pattern of four parts stands for need be no longer than the text and four bytes.
         List<String> ends = words("ab", 4);
         for (String pattern : words("ab*?", 4)) {
@@ -52,7 +52,7 @@ class GlobTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 62, 63, 64, 65, 127, 128, 129, 254, 255})
-    void goesOnOverTheEndOfAWord(int length) {
+    void matchesPatternsWhoseStatesCross64BitBoundaries(int length) {
         String text = "ab".repeat(128).substring(0, length);
         assertThat(new Glob(text, false).matches(bytes(text))).isTrue();
         assertThat(new Glob("?".repeat(length), false).matches(bytes(text))).isTrue();
@@ -64,7 +64,7 @@ class GlobTest {
     }
 
     @Test
-    void theWorstPatternOfTheWorstTextIsRead() {
+    void handlesPathologicalPatternOnVeryLongText() {
         String pattern = "*a".repeat(127);
         byte[] text = bytes("a".repeat(1_000_000) + "b");
         assertThat(new Glob(pattern, false).matches(text)).isFalse();
@@ -72,14 +72,14 @@ class GlobTest {
     }
 
     @Test
-    void whatMeansSomethingElsewhereStandsForItself() {
+    void treatsRegexMetacharactersAsLiterals() {
         Glob glob = new Glob("_t_%Y[1].\\d+(^$)", false);
         assertThat(glob.matches(bytes("_t_%Y[1].\\d+(^$)"))).isTrue();
         assertThat(glob.matches(bytes("_t_%Y1.\\d+(^$)"))).isFalse();
     }
 
     @Test
-    void onlyLettersOfAsciiHaveACaseAndOnlyIfAsked() {
+    void ignoresCaseOnlyForAsciiLettersAndOnlyOnRequest() {
         assertThat(new Glob("Web-[1]@", true).matches(bytes("wEB-[1]@"))).isTrue();
         assertThat(new Glob("@[", true).matches(bytes("`{"))).isFalse();
         assertThat(new Glob("Ä", true).matches(bytes("ä"))).isFalse();
@@ -87,7 +87,7 @@ class GlobTest {
     }
 
     @Test
-    void aPatternHasAtMost255BytesAndAtLeastOne() {
+    void rejectsEmptyPatternAndPatternAbove255Bytes() {
         assertThat(new Glob("a".repeat(255), false).matches(bytes("a".repeat(255))))
                 .isTrue();
         assertThatIllegalArgumentException().isThrownBy(() -> new Glob("a".repeat(256), false));

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class IpNetworkTest {
     @ParameterizedTest
     @CsvSource({"239.255.0.1, true", "ff02::1, true", "223.255.255.255, false", "group.example.com, false"})
-    void aGroupIsAnAddressOfMulticastAndNoName(String text, boolean isGroup) {
+    void recognizesMulticastAddressesButNotHostNames(String text, boolean isGroup) {
         assertThat(IpNetwork.isMulticastAddress(text)).isEqualTo(isGroup);
     }
 
@@ -35,13 +35,13 @@ class IpNetworkTest {
         "::ffff:192.0.2.7,      192.0.2.7,   true",
         "::ffff:0.0.0.0/96,     192.0.2.7,   true"
     })
-    void hasTheAddressesThatShareItsBits(String network, String address, boolean has) throws UnknownHostException {
+    void containsAddressesWithSamePrefix(String network, String address, boolean has) throws UnknownHostException {
         assertThat(IpNetwork.parse(network).contains(InetAddress.getByName(address)))
                 .isEqualTo(has);
     }
 
     @Test
-    void anAddressThatIsMappedIntoIpv6IsTheIpv4Address() throws UnknownHostException {
+    void treatsIpv4MappedAddressAsIpv4() throws UnknownHostException {
         byte[] bytes = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, -1, (byte) 192, 0, 2, 7};
         Inet6Address mapped = Inet6Address.getByAddress(null, bytes, -1);
         assertThat(mapped.getAddress()).hasSize(16);
@@ -51,7 +51,7 @@ class IpNetworkTest {
     }
 
     @Test
-    void theZoneOfAnAddressDoesNotMatter() throws UnknownHostException {
+    void ignoresIpv6ZoneOfAddress() throws UnknownHostException {
         byte[] bytes = {(byte) 0xfe, (byte) 0x80, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1};
         assertThat(IpNetwork.parse("fe80::/10").contains(Inet6Address.getByAddress(null, bytes, 7)))
                 .isTrue();
@@ -77,7 +77,7 @@ class IpNetworkTest {
                 "0x7f.0.0.1",
                 "256.0.0.1"
             })
-    void whatIsNoNetworkIsRefused(String text) {
+    void rejectsInvalidNetworkNotation(String text) {
         assertThat(IpNetwork.isNetwork(text)).isFalse();
     }
 }

@@ -29,7 +29,7 @@ class ConsoleFilesTest {
 
     @ParameterizedTest
     @MethodSource("files")
-    void loadOnlyWhatIsInTheJar(Path file) throws IOException {
+    void consoleLoadsOnlyFilesThatAreInTheJar(Path file) throws IOException {
         String text = Files.readString(file);
         for (MatchResult loaded : LOADED.matcher(text).results().toList()) {
             String place = URI.create("/" + ROOT.relativize(file))
@@ -43,7 +43,7 @@ class ConsoleFilesTest {
 
     @ParameterizedTest
     @MethodSource("files")
-    void haveNothingThatThePolicyRefuses(Path file) throws IOException {
+    void consoleFilesComplyWithContentSecurityPolicy(Path file) throws IOException {
         String text = Files.readString(file);
         assertThat(REFUSED.matcher(text).results().map(MatchResult::group)).isEmpty();
         assertThat(ELSEWHERE.matcher(text).results().map(MatchResult::group)).isEmpty();

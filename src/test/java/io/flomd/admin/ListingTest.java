@@ -32,7 +32,7 @@ class ListingTest {
 
     @ParameterizedTest
     @EnumSource(ListingFormat.class)
-    void theWorkGrowsAsTheNumberOfLocks(ListingFormat format) {
+    void listingCostGrowsLinearlyWithNumberOfLocks(ListingFormat format) {
         fill(0, MANY / 4);
         listed(format);
         long few = bytesTaken(format);
@@ -45,7 +45,7 @@ class ListingTest {
     }
 
     @Test
-    void aLineOfManyWaitersIsShownInSmallSteps() {
+    void readsLongQueueInSmallPages() {
         for (int i = 0; i < 5000; i++) {
             ManyLocks.lock(locks.session(), "one");
         }
@@ -69,14 +69,14 @@ class ListingTest {
     }
 
     @Test
-    void nothingIsAnEmptyObjectAndAHead() {
+    void emptyTableGivesEmptyJsonListsAndOnlyTheTextHeader() {
         assertThat(listed(ListingFormat.JSON))
                 .matches("\\{\"at\":\"[^\"]+\",\"resources\":\\[],\"awaitingCreation\":\\[]}");
         assertThat(listed(ListingFormat.TEXT)).startsWith("RESOURCE").hasLineCount(1);
     }
 
     @Test
-    void namesThatLookTheSameAreTwoResources() {
+    void listsNamesWithDifferentInvalidBytesAsSeparateResources() {
         LockSession session = locks.session();
         for (byte last : new byte[] {(byte) 0xfe, (byte) 0xff}) {
             session.acquire(new io.flomd.table.AcquireRequest(
@@ -95,7 +95,7 @@ class ListingTest {
     }
 
     @Test
-    void jsonShowsNothingThatMovesTheCursorOrTurnsTheText() {
+    void jsonEscapesControlAndBidirectionalCharacters() {
         String name = "/\u0001\u007f\u009b31m\u202e\u2066\u2028\u200b\ufeff\"\ud83d\ude00\udb40\udc01ü";
         ManyLocks.lock(locks.session(), name);
         String json = listed(ListingFormat.JSON);
@@ -112,7 +112,7 @@ class ListingTest {
     }
 
     @Test
-    void aLongNamePushesItsOwnLineOnly() {
+    void longNameShiftsOnlyItsOwnRow() {
         LockSession session = locks.session();
         String longName = "x".repeat(4000);
         ManyLocks.lock(session, longName);

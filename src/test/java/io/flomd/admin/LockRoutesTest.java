@@ -107,7 +107,7 @@ class LockRoutesTest {
     }
 
     @Test
-    void showsATableToThoseWhoAskForText() throws InterruptedException {
+    void returnsTableWhenClientAcceptsPlainText() throws InterruptedException {
         client.acquire(LockRequest.of("a.b"));
         String table = http.get()
                 .uri("/locks")
@@ -144,7 +144,7 @@ class LockRoutesTest {
 
     /** Also selects locks of a resource that spans pages. */
     @Test
-    void showsWhatTheProcessesOfOneUserHoldAndAwait() {
+    void filtersHoldersAndWaitersByProcessPrefix() {
         SessionInfo unknown = new SessionInfo("tcp", "test", null, 0);
         LockSession anna = server.engine.open(unknown.identifiedAs(null, "anna@web1 job[7]"), effect -> {});
         LockSession annabel = server.engine.open(unknown.identifiedAs(null, "annabel@web1 job[8]"), effect -> {});
@@ -180,7 +180,7 @@ class LockRoutesTest {
     }
 
     @Test
-    void showsMoreThanAPageInTheOrderOfTheNames() {
+    void listsResourcesInNameOrderAcrossPages() {
         LockSession session = server.engine.open(new SessionInfo("tcp", "test", null, 0), effect -> {});
         List<String> names = new ArrayList<>();
         for (int i = 0; i < LockRoutes.PAGE + 1; i++) {
@@ -221,7 +221,7 @@ class LockRoutesTest {
     }
 
     @Test
-    void showsOfATreeWhatConcernsAPath() throws InterruptedException {
+    void showsOnlyLocksThatConcernRequestedPath() throws InterruptedException {
         client.acquire(LockRequest.of("/a/b").withMode(LockMode.PR));
         client.acquire(LockRequest.of("/a/b/c").withMode(LockMode.PR));
         client.acquire(LockRequest.of("/a/bb").withMode(LockMode.PR));
@@ -236,7 +236,7 @@ class LockRoutesTest {
     }
 
     @Test
-    void changesNothing() {
+    void rejectsMethodsOtherThanGetHeadAndOptions() {
         for (String path : List.of("/locks", "/locks/x")) {
             for (String method : List.of("POST", "PUT", "DELETE", "PATCH", "TRACE", "FOO")) {
                 http.method(HttpMethod.valueOf(method))
@@ -258,7 +258,7 @@ class LockRoutesTest {
     }
 
     @Test
-    void theHeadOfAnAnswerCanBeAskedFor() throws InterruptedException {
+    void answersHeadRequestsWithoutBody() throws InterruptedException {
         client.acquire(LockRequest.of("one"));
         for (String path : List.of("/locks", "/locks?prefix=z", "/locks/one", "/locks?name=one")) {
             http.head()
@@ -295,7 +295,7 @@ class LockRoutesTest {
             text/plain;q=2                            | 406 | text/plain;charset=UTF-8
             a/b;q=x                                   | 406 | text/plain;charset=UTF-8
             """)
-    void theFormIsWhatTheClientLikesBest(String accept, int status, String type) {
+    void choosesFormatFromAcceptHeader(String accept, int status, String type) {
         http.get()
                 .uri("/locks")
                 .header("Accept", accept)
@@ -307,7 +307,7 @@ class LockRoutesTest {
     }
 
     @Test
-    void theMomentIsNowAlsoIfNothingHappened() {
+    void listingHasCurrentTimeEvenIfTableIsIdle() {
         Instant before = Instant.now().truncatedTo(ChronoUnit.MICROS);
         http.get()
                 .uri("/locks")
@@ -318,7 +318,7 @@ class LockRoutesTest {
     }
 
     @Test
-    void textOfClientsCannotMoveTheCursor() throws InterruptedException {
+    void textListingEscapesTerminalControlCharacters() throws InterruptedException {
         client.acquire(LockRequest.of("/a\u001b[2J"));
         assertThat(ListingFormat.TEXT
                         .listing(new LockPages(server.engine, EngineClock.WALL, ViewQuery.all(1000)))

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class NodeNamesTest {
     /** Users need the name of the node to end a client there. */
     @Test
-    void aClusterSaysWhichNodeAHolderIsConnectedTo() throws Exception {
+    void clusterListingShowsNodeOfEachHolder() throws Exception {
         try (LockEngine engine = SingleNode.start(
                 LockLimits.INITIAL, TableZone.UTC, EngineClock.WALL, (command, effects) -> {}, (where, cause) -> {
                     throw new AssertionError(where, cause);

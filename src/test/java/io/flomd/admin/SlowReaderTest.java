@@ -82,7 +82,7 @@ class SlowReaderTest {
     }
 
     @Test
-    void locksAreNotReadWhileTheClientDoesNotRead() throws IOException {
+    void stopsReadingTableWhileClientDoesNotReadResponse() throws IOException {
         Socket slow = begin("/locks");
         // The whole listing has more than 10 MB. At most 1 MB waits for the client, besides what the sockets hold.
         await().during(Duration.ofSeconds(1)).atMost(LONG).until(() -> locks.claims.get() < RESOURCES / 6);
@@ -94,7 +94,7 @@ class SlowReaderTest {
 
     /** The worker pauses after each task, which leaves the processors to lock clients. */
     @Test
-    void aLongAnswerIsMadeInShortPiecesOfWork() throws IOException {
+    void producesLongListingInShortWorkerTasks() throws IOException {
         assertThat(answer("/locks").contains("]}")).isTrue();
         assertThat(locks.claims.get()).isEqualTo(RESOURCES);
         assertThat(maxPerTask).hasPositiveValue().hasValueLessThan(RESOURCES / 100);
@@ -118,7 +118,7 @@ class SlowReaderTest {
     }
 
     @Test
-    void anAnswerThatIsReadMakesRoom() throws IOException {
+    void completedListingNoLongerCountsTowardsLimit() throws IOException {
         for (int i = 0; i < 3 * MOST; i++) {
             await().atMost(LONG).until(() -> answer("/locks?prefix=r10999").startsWith("HTTP/1.1 200 "));
             assertThat(answer("/locks/!")).startsWith("HTTP/1.1 404 ");

@@ -37,7 +37,7 @@ abstract class ConsoleFixture {
     }
 
     @AfterEach
-    void nothingWentWrongInTheBrowser() {
+    void checkThatBrowserReportedNoErrors() {
         browser().closePages();
         service().endClients();
         assertThat(browser().takeErrors()).isEmpty();

@@ -58,7 +58,7 @@ class ConsoleIT extends ConsoleFixture {
     }
 
     @Test
-    void theEndOfALockCutsItsHolderAndServesTheNextThatWasNamed() {
+    void releasingLockDisconnectsHolderAndGrantsAnnouncedWaiter() {
         RunningProcess holder = service().hold("ended");
         RunningProcess next = service().ask("ended");
         Page page = browser().open();
@@ -89,7 +89,7 @@ class ConsoleIT extends ConsoleFixture {
     }
 
     @Test
-    void leasesAndKeptLocksAreSeenAndEnded() throws Exception {
+    void showsAndRevokesLeasesAndKeptLocks() throws Exception {
         String secret = UUID.randomUUID().toString();
         service().lease(secret, "PUT", "/locks/1", "ttl=2h&name=nightly&resource=/leased");
         service().lease(secret, "PUT", "/locks/2", "resource=/kept&keep=3h");
@@ -128,7 +128,7 @@ class ConsoleIT extends ConsoleFixture {
     }
 
     @Test
-    void aLinkBringsItsTokenAlongAndNothingKeepsIt() {
+    void signsInWithTokenFromLinkAndRemovesItFromUrl() {
         Page page = browser().open();
         page.navigate(service().page("#token=no-token-of-this-service"));
         assertThat(page.getByRole(AriaRole.ALERT)).containsText("The token is nobody's");
@@ -145,7 +145,7 @@ class ConsoleIT extends ConsoleFixture {
     /** The last one: all have one service(). */
     @Order(Integer.MAX_VALUE)
     @Test
-    void onlyOperatorsMayHaveTheServiceEndInOrder() {
+    void onlyOperatorsCanDrainTheService() {
         try (ServiceWithClients other = new ServiceWithClients()) {
             // Without a connection no client would have to finish.
             other.hold("finished");
@@ -172,7 +172,7 @@ class ConsoleIT extends ConsoleFixture {
     @EnumSource(
             value = ColorScheme.class,
             names = {"LIGHT", "DARK"})
-    void nothingKeepsPeopleFromUsingIt(ColorScheme colours) throws IOException {
+    void pagesHaveNoSeriousAccessibilityViolations(ColorScheme colours) throws IOException {
         service().client("anna@web1 holds.sh[1]", "everybody");
         service().client("bob@web2 waits.sh[2]", "everybody");
         Page page = browser()

@@ -40,7 +40,7 @@ class ExplanationsIT extends ConsoleFixture {
     }
 
     @Test
-    void threeReadersAndAWriterAreShownAndReleasedTruthfully() throws Exception {
+    void showsSharedHoldersAndPreviewsTheirRevocation() throws Exception {
         String writer = "ops@bastion.example.com rebuild-search-index.sh[4]";
         LockSession first = ask("batch@worker1 report.py[1]", "/shared-reports", LockMode.PR, 0, "part <b>1</b>");
         LockSession second = ask("batch@worker2 report.py[2]", "/shared-reports", LockMode.PR, 0, "part 2");
@@ -89,7 +89,7 @@ class ExplanationsIT extends ConsoleFixture {
     }
 
     @Test
-    void theTimelineSaysWhichHostRanAJobAndHowFarBackItReaches() {
+    void timelineShowsHostOfEachJobAndHowFarBackItIsComplete() {
         LockSession first = ask("root@web1 nightly.sh[1]", "/cron/nightly", LockMode.EX, 0, "backup <i>1</i>");
         LockSession second = ask("root@web2 nightly.sh[2]", "/cron/nightly", LockMode.EX, 0, "backup 2");
         Page page = openAsOperator("#/resource?name=/cron/nightly");
@@ -120,7 +120,7 @@ class ExplanationsIT extends ConsoleFixture {
     }
 
     @Test
-    void aReservationShowsItsJobsAndARequestItsOtherLocks() throws Exception {
+    void showsChildLocksOfReservationAndOtherLocksOfRequest() throws Exception {
         String key = UUID.randomUUID().toString();
         String job = UUID.randomUUID().toString();
         String both = UUID.randomUUID().toString();

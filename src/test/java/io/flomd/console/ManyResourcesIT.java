@@ -19,7 +19,7 @@ class ManyResourcesIT extends ConsoleFixture {
 
     /** With a service of its own: when so many locks end, their events would push out those of the next test. */
     @Test
-    void areListedFilteredAndScrolledWithoutAHitch() {
+    void listsFiltersAndScrollsManyResourcesSmoothly() {
         try (ServiceWithClients many = new ServiceWithClients()) {
             many.holdMany(COUNT);
             Page page = browser().open();

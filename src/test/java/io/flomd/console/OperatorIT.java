@@ -27,7 +27,7 @@ class OperatorIT extends ConsoleFixture {
             """;
 
     @Test
-    void theEnvironmentStandsWhereOneEndsALock() {
+    void showsEnvironmentNameInHeaderAndReleaseDialog() {
         service().client("anna@web1 wrong.sh[1]", "environment");
         Page page = openAsOperator("#/resource?name=environment");
         Locator name = page.locator(".bar .environment");
@@ -39,7 +39,7 @@ class OperatorIT extends ConsoleFixture {
     }
 
     @Test
-    void theNodesOfTheClusterSayWhoLeadsAndWhoIsBehind() {
+    void showsLeaderAndLaggingNodes() {
         Page page = browser().open();
         alter(page, "info", info -> info.replace("\"alone\":true", "\"alone\":false"));
         page.route(
@@ -54,7 +54,7 @@ class OperatorIT extends ConsoleFixture {
     }
 
     @Test
-    void aDeadlockIsEndedWhereItIsShown() {
+    void operatorCanResolveDeadlockFromOverview() {
         LockSession first = service().client("anna@web1 first.sh[1]", "left");
         service().client("bob@web2 second.sh[2]", "right", "left");
         ServiceWithClients.acquire(first, "right");
@@ -69,7 +69,7 @@ class OperatorIT extends ConsoleFixture {
     }
 
     @Test
-    void aLockIsReservedAndGivenBack() throws Exception {
+    void operatorCanReserveAndReleaseLock() throws Exception {
         service().client("anna@web1 stuck.sh[1]", "/disks");
         service().client("bob@web2 waits.sh[2]", "/disks");
         Page page = openAsOperator("#/resource?name=/disks");
@@ -104,7 +104,7 @@ class OperatorIT extends ConsoleFixture {
     }
 
     @Test
-    void besideAWaiterStandsTheHolderThatIsInItsWay() {
+    void showsBlockingHolderNextToWaiter() {
         service().client("anna@web1 elsewhere.sh[1]", "/shop/a");
         service().client("bob@web2 in-the-way.sh[2]", "/shop/b");
         service().client("carl@web3 waits.sh[3]", "/shop/b");
@@ -121,7 +121,7 @@ class OperatorIT extends ConsoleFixture {
     }
 
     @Test
-    void onlyHoldersInTheWayOfAPathAreShown() {
+    void showsOnlyHoldersThatBlockThePath() {
         for (int customer = 1000; customer < 1010; customer++) {
             service().client("shop@app1 java[" + customer + "]", "/tree/customers/" + customer);
         }
@@ -151,7 +151,7 @@ class OperatorIT extends ConsoleFixture {
     }
 
     @Test
-    void namesCannotTurnTheirLineRound() {
+    void escapesBidirectionalOverridesInNames() {
         String name = "/photo\u202egpj.exe";
         service().client("bob@web2 evil\u202egpj.sh[12]", name);
         Page page = browser().open();
@@ -165,7 +165,7 @@ class OperatorIT extends ConsoleFixture {
     }
 
     @Test
-    void whoMayReadNothingSignsInAndSeesWhatTheLinkNames() throws IOException {
+    void opensLinkedPageAfterSignIn() throws IOException {
         service().client("anna@web1 linked.sh[1]", "linked");
         Page page = browser().open();
         page.route("**/api/v1/**", route -> {
@@ -193,7 +193,7 @@ class OperatorIT extends ConsoleFixture {
     }
 
     @Test
-    void aLinkOpensJustThisView() {
+    void copiedLinkRestoresFilteredView() {
         service().client("anna@web1 mine.sh[1]", "mine");
         service().client("bob@web2 other.sh[1]", "other");
         Page page = browser().open();
@@ -217,7 +217,7 @@ class OperatorIT extends ConsoleFixture {
     }
 
     @Test
-    void aLockIsEndedWithoutAMouse() {
+    void lockCanBeReleasedWithKeyboardOnly() {
         service().client("anna@web1 stuck.sh[1]", "keyboard");
         service().client("bob@web2 next.sh[2]", "keyboard");
         Page page = openAsOperator("");

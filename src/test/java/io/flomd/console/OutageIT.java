@@ -26,18 +26,18 @@ class OutageIT extends ConsoleFixture {
     private static final int SILENCE = 5_000;
 
     @Test
-    void aServerThatDoesNotAnswerIsNotReadyAndItsLastRowsStay() throws IOException {
+    void keepsLastRowsAndShowsOutageWhenServerDoesNotAnswer() throws IOException {
         service().client("anna@web1 backup.sh[4711]", "/outage");
-        try (Line line = new Line(service().port())) {
+        try (FaultyProxy proxy = new FaultyProxy(service().port())) {
             Page page = browser().open();
             page.clock().install();
-            page.navigate("http://127.0.0.1:" + line.port() + "/");
+            page.navigate("http://127.0.0.1:" + proxy.port() + "/");
             assertThat(row(page, "/outage")).isVisible();
             assertThat(page.getByText("live", new Page.GetByTextOptions().setExact(true)))
                     .isVisible();
             assertThat(button(page, "Ready")).isVisible();
 
-            line.freeze();
+            proxy.freeze();
             page.clock().fastForward(SILENCE);
             assertThat(button(page, "No answer")).isVisible();
             assertThat(page.locator(".outdated"))
@@ -45,18 +45,18 @@ class OutageIT extends ConsoleFixture {
             assertThat(page.locator(".old")).containsText("/outage");
             assertThat(seriousFindings(page)).isEmpty();
 
-            line.mend();
+            proxy.restore();
             assertThat(button(page, "Ready")).isVisible();
             assertThat(page.locator(".old")).hasCount(0);
 
-            line.cut();
+            proxy.cut();
             assertThat(button(page, "No answer")).isVisible();
             assertThat(page.locator(".old")).containsText("/outage");
         }
     }
 
     @Test
-    void aFailedQuestionLeavesTheReaderWhereHeIs() {
+    void keepsScrollPositionWhenRequestFails() {
         service().holdMany(1000);
         Page page = openAsOperator("#/resources");
         assertThat(row(page, "item000000")).isVisible();
@@ -69,7 +69,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void locksThatAreGoneLeaveTheListAtOnce() {
+    void removesReleasedLocksFromList() {
         LockSession holder = service().holdMany(6000);
         Page page = openAsOperator("#/resources?contains=item");
         Locator last = row(page, "item005999");
@@ -84,7 +84,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void nobodyWaitsIsSaidOnlyWhenAllWasLookedAt() {
+    void reportsNoWaitersOnlyAfterScanIsComplete() {
         AtomicBoolean complete = new AtomicBoolean();
         Page page = browser().open();
         page.route("**/api/v1/resources?*", route -> {
@@ -106,7 +106,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void aSessionWithManyLocksHasPerhapsMore() {
+    void marksLockListOfLargeSessionAsIncomplete() {
         LockSession session = service().holdMany(600);
         service().client("anna@web1 first.sh[1]", "zone");
         ServiceWithClients.acquire(session, "zone");
@@ -118,7 +118,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void aResourceWithManyHoldersHasPerhapsWaiters() {
+    void explainsThatWaitersAreHiddenWhenResourceHasManyHolders() {
         for (int i = 0; i < 600; i++) {
             service().client("job@web" + i + " job.sh[" + i + "]", "many[600]");
         }
@@ -130,7 +130,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void aBrowserThatForbidsStorageKeepsATokenForItsVisit() {
+    void signsInEvenIfBrowserBlocksSessionStorage() {
         Page page = browser().open();
         page.addInitScript("Object.defineProperty(window, 'sessionStorage', {get() { throw new Error('denied'); }})");
         page.navigate(service().page("#token=" + ServiceWithClients.OPERATOR_TOKEN));
@@ -138,7 +138,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void aTokenThatWasReplacedIsNotRepeated() {
+    void stopsSendingTokenAfterItIsRejected() {
         AtomicInteger sent = new AtomicInteger();
         Page page = browser().open();
         page.onRequest(request -> {
@@ -157,7 +157,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void whatChangedStaysThereWhileOneLooksElsewhere() {
+    void keepsRecentEventsWhenUserSwitchesPages() {
         Page page = browser().open();
         page.navigate(service().page(""));
         service().client("anna@web1 fed.sh[1]", "fed");
@@ -172,7 +172,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void eventsThatAreLostLeaveALine() {
+    void showsNoticeForMissedEvents() {
         Page page = browser().open();
         page.route(
                 "**/api/v1/events",
@@ -184,7 +184,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void plotsShowNothingOfTheTimeThatNobodyListened() {
+    void chartsLeaveGapsWhereDataIsMissing() {
         Page page = browser().open();
         alter(page, "history/stats", answer -> """
                 {"stepMillis": 10000, "startsAt": "%s", "series": {"waiters": [5, 5, null, null, 7, 7]}}
@@ -205,7 +205,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void anOddAddressAndAnOddClockDoNoHarm() {
+    void toleratesUnknownRouteAndWrongBrowserClock() {
         service().client("anna@web1 clock.sh[1]", "clock");
         Page page = browser().open();
         page.clock()

@@ -26,7 +26,7 @@ class ScreenSizesIT extends ConsoleFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {1920, 1280})
-    void timesAreWholeOnADesk(int width) {
+    void durationsAreNotTruncatedOnDesktopScreens(int width) {
         service().client("anna@web1 long.sh[1]", "wide");
         service().client("anna@web1 long.sh[2]", "wide");
         Page page = browser().open(new Browser.NewContextOptions().setViewportSize(width, 900));
@@ -46,7 +46,7 @@ class ScreenSizesIT extends ConsoleFixture {
     @EnumSource(
             value = ColorScheme.class,
             names = {"LIGHT", "DARK"})
-    void everythingCanBeReachedOnAPhone(ColorScheme colours) throws IOException {
+    void allControlsAreUsableOnPhoneScreen(ColorScheme colours) throws IOException {
         service().client("anna@web1 small.sh[1]", "small");
         service().client("bob@web2 waits.sh[1]", "small");
         Page page = browser()

@@ -53,7 +53,7 @@ class DiscoveryLifecycleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"192.0.2.1", "not an address", "223.255.255.255", "240.0.0.0", "fe80::1"})
-    void aGroupThatIsNoMulticastAddressStopsTheStart(String group) throws Exception {
+    void failsToStartWhenGroupIsNotMulticastAddress(String group) throws Exception {
         try (TestResponder server = new TestResponder(TestResponder.settings().withGroup(group))) {
             assertThatExceptionOfType(DiscoveryException.class)
                     .isThrownBy(server.responder::start)
@@ -64,7 +64,7 @@ class DiscoveryLifecycleTest {
     }
 
     @Test
-    void anInterfaceThatDoesNotExistStopsTheStart() throws Exception {
+    void failsToStartWhenInterfaceDoesNotExist() throws Exception {
         try (TestResponder server = new TestResponder(TestResponder.settings().withInterface("none7"))) {
             assertThatExceptionOfType(DiscoveryException.class)
                     .isThrownBy(server.responder::start)
@@ -77,7 +77,7 @@ class DiscoveryLifecycleTest {
     }
 
     @Test
-    void aPortThatIsHeldByAnotherProgramStopsTheStart() throws Exception {
+    void failsToStartWhenPortIsInUse() throws Exception {
         try (DatagramSocket other = new DatagramSocket(0, InetAddress.getByName("0.0.0.0"));
                 TestResponder server =
                         new TestResponder(TestResponder.settings().withPort(other.getLocalPort()))) {

@@ -22,7 +22,7 @@ class DiscoveryReplyTest {
         "::1,       ::1,       31069, ::1",
         "fe80::1%2, fe80::1,   28015, fe80::1",
     })
-    void sendsTheAddressAsConfiguredAndNoneForAWildcard(String configured, String bound, int port, String told)
+    void sendsConfiguredAddressOrEmptyAddressForWildcard(String configured, String bound, int port, String told)
             throws Exception {
         assertThat(encoded("", configured, bound, port))
                 .isEqualTo("<?xml version=\"1.0\" encoding=\"UTF-8\" ?><msg level=\"3\" verb=\"4\" step=\"16\">"
@@ -30,7 +30,7 @@ class DiscoveryReplyTest {
     }
 
     @Test
-    void sendsTheAdvertisedAddressBeforeAnyOther() throws Exception {
+    void prefersAdvertisedAddress() throws Exception {
         assertThat(encoded("node-7.example", "0.0.0.0", "0.0.0.0", 28015)).contains("address=\"node-7.example\"");
         assertThat(encoded("192.0.2.7", "127.0.0.1", "127.0.0.1", 28015)).contains("address=\"192.0.2.7\"");
     }

@@ -25,7 +25,7 @@ class DiscoveryResponderTest {
                     + "<network address=\"127.0.0.1\" port=\"28015\"/></msg>";
 
     @Test
-    void answersAQuerySentToTheGroup() throws Exception {
+    void answersMulticastQuery() throws Exception {
         try (TestResponder server = TestResponder.started(TestResponder.settings());
                 TestQuery client = TestQuery.multicast("239.255.0.1", server.port())) {
             client.sendQuery();
@@ -35,7 +35,7 @@ class DiscoveryResponderTest {
     }
 
     @Test
-    void answersAQuerySentToThisHostAlone() throws Exception {
+    void answersUnicastQuery() throws Exception {
         try (TestResponder server = TestResponder.started(TestResponder.settings());
                 TestQuery client = TestQuery.unicast("127.0.0.1", server.port())) {
             client.sendQuery();
@@ -57,7 +57,7 @@ class DiscoveryResponderTest {
     }
 
     @Test
-    void joinsOnTheChosenInterfaceAlone() throws Exception {
+    void joinsGroupOnlyOnConfiguredInterface() throws Exception {
         TestResponder.Settings settings = TestResponder.settings().withInterface(TestResponder.loopbackName());
         try (TestResponder server = TestResponder.started(settings);
                 TestQuery client = TestQuery.multicast("239.255.0.1", server.port())) {
@@ -68,7 +68,7 @@ class DiscoveryResponderTest {
     }
 
     @Test
-    void twoServersOfOneHostShareTheGroup() throws Exception {
+    void twoServersOnOneHostBothAnswer() throws Exception {
         try (TestResponder first = TestResponder.started(TestResponder.settings());
                 TestResponder second =
                         TestResponder.started(TestResponder.settings().withPort(first.port()));
@@ -102,7 +102,7 @@ class DiscoveryResponderTest {
 
     @ParameterizedTest
     @MethodSource("notQueries")
-    void ignoresWhatIsNoQueryAndAnswersTheNext(String datagram) throws Exception {
+    void ignoresMalformedDatagramAndAnswersNextQuery(String datagram) throws Exception {
         try (TestResponder server = TestResponder.started(TestResponder.settings());
                 TestQuery client = TestQuery.unicast("127.0.0.1", server.port())) {
             client.send(datagram);
@@ -114,7 +114,7 @@ class DiscoveryResponderTest {
     }
 
     @Test
-    void ignoresBytesThatAreNotText() throws Exception {
+    void ignoresBinaryDatagrams() throws Exception {
         try (TestResponder server = TestResponder.started(TestResponder.settings());
                 TestQuery client = TestQuery.unicast("127.0.0.1", server.port())) {
             for (int first = 0; first < 256; first++) {
@@ -133,7 +133,7 @@ class DiscoveryResponderTest {
 
     @ParameterizedTest
     @ValueSource(ints = {78, 200, 1024})
-    void acceptsQueriesOfTheLongestLengthAndNotOneByteMore(int maxBytes) throws Exception {
+    void acceptsQueriesUpToMaximumLength(int maxBytes) throws Exception {
         TestResponder.Settings settings = TestResponder.settings().withDatagramBytes(maxBytes);
         try (TestResponder server = TestResponder.started(settings);
                 TestQuery client = TestQuery.unicast("127.0.0.1", server.port())) {

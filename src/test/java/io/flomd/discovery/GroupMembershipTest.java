@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GroupMembershipTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void joinsWhatAppearsAndLeavesWhatIsGone(boolean epoll) throws Exception {
+    void joinsNewInterfacesAndLeavesRemovedOnes(boolean epoll) throws Exception {
         NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
         DiscoverySocket socket = open(epoll);
         GroupMembership membership = new GroupMembership(socket.channel(), new InetSocketAddress("239.255.0.1", 0));
@@ -35,7 +35,7 @@ class GroupMembershipTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void staysInTheGroupOnAnInterfaceThatIsOnlyDown(boolean epoll) throws Exception {
+    void staysInGroupWhileInterfaceIsDown(boolean epoll) throws Exception {
         NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
         DiscoverySocket socket = open(epoll);
         GroupMembership membership = new GroupMembership(socket.channel(), new InetSocketAddress("239.255.0.1", 0));
@@ -50,7 +50,7 @@ class GroupMembershipTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void reportsWhyAnInterfaceWasRefused(boolean epoll) throws Exception {
+    void reportsWhyJoiningOnInterfaceFailed(boolean epoll) throws Exception {
         NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
         DiscoverySocket socket = open(epoll);
         InetSocketAddress group = new InetSocketAddress("239.255.0.1", 0);

@@ -35,7 +35,7 @@ class QueryHandlerTest {
     private @Nullable Throwable fault;
 
     @Test
-    void aForbiddenClientGetsNoAnswerAndUsesNoLimit() throws Exception {
+    void deniedQueryGetsNoReplyAndDoesNotCountTowardsLimit() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withReplies(1, 1), OWN);
         query(channel, REFUSED);
@@ -44,7 +44,7 @@ class QueryHandlerTest {
     }
 
     @Test
-    void aListenerOnLoopbackIsSentToThisHostOnly() throws Exception {
+    void advertisesLoopbackListenerOnlyToLocalClients() throws Exception {
         EmbeddedChannel channel = channel("", "127.0.0.1");
         query(channel, "127.0.0.1");
         query(channel, OWN);
@@ -55,7 +55,7 @@ class QueryHandlerTest {
     }
 
     @Test
-    void aListenerOnAnAddressIsSentToAllHosts() throws Exception {
+    void advertisesNonLoopbackListenerToRemoteClients() throws Exception {
         EmbeddedChannel channel = channel("", OWN);
         query(channel, OTHER);
         assertThat(outcomes).containsExactly(Outcome.ANSWERED);
@@ -63,7 +63,7 @@ class QueryHandlerTest {
     }
 
     @Test
-    void anAdvertisedAddressIsSentToAllHosts() throws Exception {
+    void sendsAdvertisedAddressToRemoteClients() throws Exception {
         EmbeddedChannel channel = channel(OWN, "127.0.0.1");
         query(channel, OTHER);
         DatagramPacket reply = channel.readOutbound();
@@ -74,7 +74,7 @@ class QueryHandlerTest {
     }
 
     @Test
-    void anErrorOfTheSocketLeavesItOpen() throws Exception {
+    void keepsSocketOpenAfterIoError() throws Exception {
         EmbeddedChannel channel = channel("", OWN);
         channel.pipeline().fireExceptionCaught(new java.net.PortUnreachableException("Connection refused"));
         query(channel, OTHER);
@@ -83,7 +83,7 @@ class QueryHandlerTest {
     }
 
     @Test
-    void aFaultOfItsOwnIsCountedAndLoggedAsAnErrorAndTheNextQueryIsAnswered() throws Exception {
+    void logsAndCountsExceptionAndAnswersNextQuery() throws Exception {
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         Logger logger = (Logger) LoggerFactory.getLogger(QueryHandler.class);
@@ -108,7 +108,7 @@ class QueryHandlerTest {
     }
 
     @Test
-    void anErrorBreaksTheServer() throws Exception {
+    void treatsJavaErrorAsFatal() throws Exception {
         EmbeddedChannel channel = channel("", OWN);
         fault = new OutOfMemoryError("planted");
         query(channel, OTHER);
@@ -118,7 +118,7 @@ class QueryHandlerTest {
 
     /** With 160 per second, 16 are read at once and another one every 6.25 ms. */
     @Test
-    void readsAsManyDatagramsAsAllowedAndThenLetsThemLie() throws Exception {
+    void pausesReadingWhenDatagramLimitIsReached() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withDatagrams(160), OWN);
         query(channel, 15);
@@ -138,7 +138,7 @@ class QueryHandlerTest {
 
     /** Datagrams that one system call reads beyond the limit lengthen the next pause. */
     @Test
-    void whatIsReadBeyondTheLimitIsOwed() throws Exception {
+    void datagramsReadAboveLimitLengthenThePause() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withDatagrams(160), OWN);
         call(channel, 18);
@@ -152,7 +152,7 @@ class QueryHandlerTest {
 
     /** With 1600 per second, 160 are read at once, then 16 every 10 ms, as many as one call reads. */
     @Test
-    void readsInCallsOnceTheBurstIsUsedUp() throws Exception {
+    void readsInBatchesAfterBurstIsUsedUp() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withDatagrams(1600), OWN);
         query(channel, 144);
@@ -167,7 +167,7 @@ class QueryHandlerTest {
     }
 
     @Test
-    void closesWhileDatagramsLie() throws Exception {
+    void doesNotResumeReadingAfterClose() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withDatagrams(1), OWN);
         query(channel, OTHER);

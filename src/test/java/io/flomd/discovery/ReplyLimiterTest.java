@@ -12,7 +12,7 @@ class ReplyLimiterTest {
             Long.MAX_VALUE - SECOND / 2; // the nano clock may overflow in the middle of a second
 
     @Test
-    void allowsTheLimitOfOneSourceAndNotOneMore() throws Exception {
+    void limitsRepliesPerSource() throws Exception {
         ReplyLimiter limiter = new ReplyLimiter(100, 3, START);
         for (int i = 0; i < 3; i++) {
             assertThat(limiter.allows(source(1), START + i)).isTrue();
@@ -22,7 +22,7 @@ class ReplyLimiterTest {
     }
 
     @Test
-    void allowsTheLimitOfAllSourcesAndNotOneMore() throws Exception {
+    void limitsRepliesToAllSourcesTogether() throws Exception {
         ReplyLimiter limiter = new ReplyLimiter(5, 3, START);
         for (int i = 0; i < 5; i++) {
             assertThat(limiter.allows(source(i), START)).isTrue();
@@ -31,7 +31,7 @@ class ReplyLimiterTest {
     }
 
     @Test
-    void allowsAnotherReplyAfterItsShareOfASecondAndNotBefore() throws Exception {
+    void spacesRepliesEvenlyAfterBurst() throws Exception {
         ReplyLimiter limiter = new ReplyLimiter(1000, 4, START);
         for (int i = 0; i < 4; i++) {
             limiter.allows(source(1), START);
@@ -45,7 +45,7 @@ class ReplyLimiterTest {
     }
 
     @Test
-    void aQuerySpendsNothingOfALimitIfTheOtherRefusesIt() throws Exception {
+    void queryRefusedByOneLimitDoesNotConsumeTheOther() throws Exception {
         ReplyLimiter limiter = new ReplyLimiter(2, 1, START);
         assertThat(limiter.allows(source(1), START)).isTrue();
         assertThat(limiter.allows(source(1), START)).as("limit of the source").isFalse();
@@ -66,7 +66,7 @@ class ReplyLimiterTest {
     }
 
     @Test
-    void remembersAtMostTheSourcesOfTwoSecondsOfReplies() throws Exception {
+    void boundsNumberOfRememberedSources() throws Exception {
         ReplyLimiter limiter = new ReplyLimiter(10, 1, START);
         for (int i = 0; i < 60_000; i++) {
             limiter.allows(source(i), START + i * (SECOND / 1000));

@@ -11,7 +11,7 @@ class TokenBucketTest {
     private final TokenBucket limit = new TokenBucket(100, 5, START);
 
     @Test
-    void allowsABurstAndNotOneMore() {
+    void allowsExactlyOneBurstAtOnce() {
         for (int i = 0; i < 5; i++) {
             assertThat(limit.allows(START)).isTrue();
             limit.spend(START);
@@ -22,7 +22,7 @@ class TokenBucketTest {
     }
 
     @Test
-    void fillsAtItsRateUpToOneBurst() {
+    void refillsAtItsRateUpToBurstSize() {
         spend(5, START);
         assertThat(limit.allows(START + 10 * MILLI - 1)).isFalse();
         assertThat(limit.allows(START + 10 * MILLI)).isTrue();
@@ -36,13 +36,13 @@ class TokenBucketTest {
     }
 
     @Test
-    void eventsBeyondTheLimitAreOwed() {
+    void eventsAboveLimitLengthenTheWait() {
         spend(8, START);
         assertThat(limit.nanosUntil(1, START)).isEqualTo(40 * MILLI);
     }
 
     @Test
-    void aLongRunKeepsToTheRate() {
+    void sustainsConfiguredRateOverTime() {
         int allowed = 0;
         for (int milli = 0; milli < 10_000; milli++) {
             long now = START + milli * MILLI;

@@ -41,7 +41,7 @@ class JournalTest {
     }
 
     @Test
-    void eventsAreNumberedAndSayWhoItWas() {
+    void numbersEventsAndRecordsTheirClient() {
         lock("a");
         journal.read();
         List<JournalEvent> events = journal.eventsFrom(0, 10);
@@ -57,7 +57,7 @@ class JournalTest {
     }
 
     @Test
-    void onlySoManyAreKept() {
+    void dropsOldestEventsAboveLimit() {
         while (journal.nextEventId() < KEPT) {
             lock("a");
             journal.read();
@@ -70,7 +70,7 @@ class JournalTest {
     }
 
     @Test
-    void whatIsNotReadInTimeIsLostAndTheNumbersTell() {
+    void skipsEventIdsWhenRingBufferOverflows() {
         long commands = 0;
         while (commands <= EffectRingBuffer.CAPACITY) {
             lock("a");
@@ -82,7 +82,7 @@ class JournalTest {
     }
 
     @Test
-    void aHistorySaysFromWhenOnItIsComplete() {
+    void historyReportsSinceWhenItIsComplete() {
         lock("old");
         journal.read();
         assertThat(journal.history(ResourceName.of("old")).completeSinceMicros())
@@ -101,7 +101,7 @@ class JournalTest {
     }
 
     @Test
-    void aBusyResourceKeepsItsLatestEvents() {
+    void busyResourceKeepsOnlyItsLatestEvents() {
         for (int i = 0; i < ResourceHistories.MAX_PER_RESOURCE; i++) {
             nowMicros++;
             lock("busy");
@@ -114,7 +114,7 @@ class JournalTest {
     }
 
     @Test
-    void eachSecondSaysHowMuchHappened() {
+    void computesStatisticsPerSecondAndKeepsOneHour() {
         for (int i = 0; i < 50; i++) {
             lock("a");
         }
@@ -137,7 +137,7 @@ class JournalTest {
     }
 
     @Test
-    void aQuantileIsAtMostAFifthTooHigh() {
+    void quantileOverestimatesByAtMostOneQuarter() {
         for (long micros : new long[] {0, 1, 3, 4, 5, 7, 8, 1_000, 123_456, 987_654_321, Long.MAX_VALUE / 4}) {
             WaitTimeHistogram times = new WaitTimeHistogram();
             times.add(micros);

@@ -70,7 +70,7 @@ class TimelineTest {
     }
 
     @Test
-    void aSpanHasItsClientItsReasonItsTimesAndItsEnd() {
+    void spanRecordsClientReasonTimesAndOutcome() {
         SessionId first = ask("web1", "/nightly", true, "backup");
         ask("web2", "/nightly", false, "skipped");
         SessionId second = ask("web3", "/nightly", true, "report");
@@ -98,7 +98,7 @@ class TimelineTest {
     }
 
     @Test
-    void aNightlyJobOutlastsBusyPathsOfItsTreeAndManyShortLocks() {
+    void busyPathsAndShortLocksDoNotEvictSpanOfNightlyJob() {
         run("/cron/nightly", 60 * SECOND);
         for (int i = 0; i < MAX_SPANS; i++) {
             run("/cron/minutely", 2 * SECOND);
@@ -113,7 +113,7 @@ class TimelineTest {
     }
 
     @Test
-    void aTimelineSaysSinceWhenItIsComplete() {
+    void timelineReportsSinceWhenItIsComplete() {
         for (int i = 0; i < Timelines.MAX_PER_NAME; i++) {
             run("/busy", SECOND);
         }
@@ -169,7 +169,7 @@ class TimelineTest {
     }
 
     @Test
-    void spansHaveTheRequestedNamesAndNoRequestIsRememberedAfterItsEnd() {
+    void spansUseRequestedNamesAndEndedRequestsAreForgotten() {
         Seeds.check(100, CompoundTraces::of, trace -> {
             LockTable traced = trace.newTable();
             List<Span> spans = new ArrayList<>();
@@ -192,7 +192,7 @@ class TimelineTest {
     }
 
     @Test
-    void theRequestsOfTheQuietestSessionAreForgottenAtTheLimit() {
+    void evictsRequestsOfLeastRecentlyActiveSessionAtLimit() {
         AtomicInteger evictions = new AtomicInteger();
         OpenRequests requests = new OpenRequests(evictions::incrementAndGet);
         OpenRequests.Request request = new OpenRequests.Request(request("a", true, "why"), 0);

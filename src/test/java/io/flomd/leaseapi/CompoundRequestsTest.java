@@ -48,7 +48,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void oneNumberHoldsAllLocksInAnyOrderOfTheirNames() {
+    void oneRequestNumberHoldsAllLocksRegardlessOfNameOrder() {
         Answer held = put(first, Long.MAX_VALUE, "resource=/b&resource=x.y.z&resource=/a&reason=both");
 
         JsonNode locks = held.body().get("locks");
@@ -77,7 +77,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void aRequestWhoseWaitIsOverLeavesNothingAlthoughItsClientNeverAsksAgain() {
+    void releasesPartialLocksOnTimeoutEvenIfClientNeverPollsAgain() {
         put(second, 1, "resource=/b");
 
         put(first, 1, "resource=/a&resource=/b&wait=100ms&poll=0&keep=1h");
@@ -86,7 +86,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void theOtherLocksStayUntilALostRequestIsDeleted() {
+    void keepsOtherLocksAfterRevocationUntilClientDeletesRequest() {
         String both = "resource=/a&resource=/b";
         put(first, 1, both);
 
@@ -128,7 +128,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void aRequestRunsUnderATokenOrASecretUntilThatLockEnds() {
+    void childLockNamesParentByTokenOrSecretAndEndsWithIt() {
         String token = text(put(first, 1, "resource=/prod&mode=PW"), "/token");
 
         assertThat(put(second, 1, "resource=/prod/db&mode=PW&under=" + token).status())
@@ -147,7 +147,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void aWrongParentIsRefusedWithoutShowingIt() {
+    void rejectsInvalidParentWithoutEchoingItsValue() {
         assertThat(text(put(first, 1, "resource=/a&under=almost-a-secret"), "/detail"))
                 .startsWith("under = 15 characters is not possible");
         assertThat(text(put(first, 1, "resource=/a&resource=/b&resource=/c&under=1&under=2"), "/detail"))
@@ -155,7 +155,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void aWeakerModeDowngradesTheLockBeforeAnyWaiter() {
+    void repeatingRequestWithWeakerModeDowngradesLock() {
         String token = text(put(first, 1, "resource=/pkg"), "/token");
         String writer = "resource=/pkg&wait=1h&poll=0";
         put(second, 1, writer);
@@ -196,7 +196,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void aShorterTimeToLiveShortensTheLeaseUnlessTheRequestIsARepetition() {
+    void shorterTtlShortensLeaseUnlessRequestIsRepeated() {
         put(first, 1, "resource=/a");
 
         assertThat(text(server.askLease(first, "POST", "", "ttl=1h"), "/ttlMillis"))

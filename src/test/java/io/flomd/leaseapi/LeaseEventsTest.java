@@ -49,7 +49,7 @@ class LeaseEventsTest {
     }
 
     @Test
-    void itsClientLearnsOfAGrantAndOfEachLoss() throws IOException {
+    void streamsGrantsAndLostLocks() throws IOException {
         String ben = UUID.randomUUID().toString();
         server.askLease(ben, "PUT", "/locks/1", "ttl=1h&resource=/a");
         open("1h");
@@ -63,14 +63,14 @@ class LeaseEventsTest {
     }
 
     @Test
-    void itBeginsOnlyIfNoEventCanBeMissed() {
+    void refusesStreamIfItCannotSubscribeToTheLease() {
         server.askLease(secret, "POST", "", "ttl=1h");
         server.leases.handlesLeft.set(1);
         assertThat(server.askLease(secret, "GET", "/events", "").status()).isEqualTo(503);
     }
 
     @Test
-    void aNodeThatLosesItsClusterEndsTheStreamAndNotTheLease() throws IOException {
+    void partitionEndsStreamButNotLease() throws IOException {
         open("1h");
         server.leases.open.forEach(handle -> ((Clients.Client) handle).lose());
         String endOfBody = "0";
@@ -79,7 +79,7 @@ class LeaseEventsTest {
     }
 
     @Test
-    void aLongScanOfTheTableDoesNotCostTheLease() throws IOException {
+    void keepsRenewingLeaseWhileWorkerIsBusy() throws IOException {
         open("300ms");
         CountDownLatch scanned = new CountDownLatch(1);
         server.worker.schedule(() -> {

@@ -76,7 +76,7 @@ class LeaseParametersTest {
     }
 
     @Test
-    void aRequestMaySayEverything() throws IOException, InterruptedException {
+    void parsesAllParametersOfOneRequest() throws IOException, InterruptedException {
         String body =
                 "resource=pool[5]&mode=PR&quantity=2&name=nightly&lifespan=0&poll=25s&ttl=60s&wait=10m&hold=1.5h&keep=1d";
         assertThat(put("9223372036854775807", body, SECRET).body().toString())
@@ -119,14 +119,14 @@ class LeaseParametersTest {
             x | resource=a               | number
             9223372036854775808 | resource=a | number
             """)
-    void whatIsWrongIsNamed(String number, String body, String parameter) throws IOException, InterruptedException {
+    void errorNamesInvalidParameter(String number, String body, String parameter) throws IOException, InterruptedException {
         RouteServer.Answer answer = put(number, body, SECRET);
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.body().get("parameter").asString()).isEqualTo(parameter);
     }
 
     @Test
-    void timesAreAllowedToTheirEnds() throws IOException, InterruptedException {
+    void acceptsDurationsAtTheirBounds() throws IOException, InterruptedException {
         String ends = "resource=a&ttl=1s&wait=7d&hold=1ms&keep=168h&poll=5m&lifespan=24d&name=" + "x".repeat(100);
         assertThat(put("1", ends, SECRET).status()).isEqualTo(200);
         assertThat(put("1", "resource=a&ttl=24h&wait=0", SECRET).status()).isEqualTo(200);
@@ -136,7 +136,7 @@ class LeaseParametersTest {
 
     @ParameterizedTest
     @CsvSource({"element, 100", "group, 100", "reason, 200"})
-    void textsHaveALongestLength(String parameter, int max) throws IOException, InterruptedException {
+    void rejectsTextsAboveMaximumLength(String parameter, int max) throws IOException, InterruptedException {
         String longest = "resource=a&priority=9&" + parameter + "=" + "x".repeat(max);
         assertThat(put("1", longest, SECRET).status()).isEqualTo(200);
         assertThat(put("1", longest + "x", SECRET).body().get("parameter").asString())
@@ -152,14 +152,14 @@ class LeaseParametersTest {
                 "6f1c1a52 6d1f 4c39 9d3c 0e6c2f1f8a11",
                 "{uuid-uuid-uuid-uuid-uuid}"
             })
-    void aWrongSecretIsNotShown(String secret) throws IOException, InterruptedException {
+    void errorDoesNotEchoInvalidSecret(String secret) throws IOException, InterruptedException {
         JsonNode problem = put("1", "resource=a", secret).body();
         assertThat(problem.get("parameter").asString()).isEqualTo("Flom-Lease");
         assertThat(problem.get("value").asString()).isEqualTo(secret.length() + " characters");
     }
 
     @Test
-    void aSecretHasItsLengthAndComesOnce() throws IOException, InterruptedException {
+    void rejectsSecretThatIsTooLongOrRepeated() throws IOException, InterruptedException {
         assertThat(put("1", "resource=a", "x".repeat(22)).status()).isEqualTo(200);
         assertThat(put("1", "resource=a", "x".repeat(64)).status()).isEqualTo(200);
         assertThat(put("1", "resource=a", "x".repeat(65)).status()).isEqualTo(400);

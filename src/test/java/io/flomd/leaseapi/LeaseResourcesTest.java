@@ -45,7 +45,7 @@ class LeaseResourcesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"shop.tasks.sync", "nightly.sh", "plain", "a[3]", "/b[3]", "/data/", " ", "_s_n[1]", "100% \n"})
-    void aLockIsTheSameAsInJava(String text) {
+    void kindLockNamesSameResourceAsJavaClient(String text) {
         String secret = UUID.randomUUID().toString();
         assertThat(warning(put(secret, text, "kind=lock"))).isEmpty();
         assertThat(server.askLease(secret, "GET", "", "").body().findValuesAsString("resource"))
@@ -54,7 +54,7 @@ class LeaseResourcesTest {
     }
 
     @Test
-    void aSetThatWasNotAskedForHasAWarning() {
+    void warnsWhenDottedNameIsImplicitlyTreatedAsSet() {
         for (String options : new String[] {"", "quantity=1", "", "wait=1m&poll=0"}) {
             assertThat(warning(put("main.main1.func1", options)))
                     .startsWith("'main.main1.func1' is a set of 3 elements")
@@ -64,19 +64,19 @@ class LeaseResourcesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"kind=set", "element=four", "quantity=2"})
-    void aSetThatWasAskedForHasNoWarning(String options) {
+    void doesNotWarnWhenSetIsRequestedExplicitly(String options) {
         assertThat(warning(put("one.two.three.four.five.six.seven", options))).isEmpty();
     }
 
     @Test
-    void aSetOfTwoMustBeAskedFor() {
+    void nameWithTwoDottedPartsRequiresExplicitKind() {
         assertThat(put("left.right", "").body().get("detail").asString()).contains("kind=set");
         assertThat(put("left.right", "kind=set").body().get("element").asString())
                 .isEqualTo("left");
     }
 
     @Test
-    void bothWarningsOfASetAreSent() {
+    void combinesImplicitSetWarningAndOtherPoolWarning() {
         put("cam1.cam2.cam3", "kind=set");
         assertThat(warning(put("cam1.cam2.cam3.cam4", ""))).contains("is a set of 4", "is another pool");
     }
@@ -87,7 +87,7 @@ class LeaseResourcesTest {
     }
 
     @Test
-    void allWaysToASemaphoreShareItsPermits() {
+    void allSpellingsOfSemaphoreShareItsPermits() {
         assertThat(warning(put("/teams/red[3]", "kind=semaphore"))).isEmpty();
         assertThat(warning(put("teams/red[3]", ""))).isEmpty();
         assertThat(warning(put(ResourceName.ofSemaphore("teams/red", 3).text(), "")))
@@ -98,7 +98,7 @@ class LeaseResourcesTest {
     }
 
     @Test
-    void twoTextsForOneLockAreRefused() {
+    void rejectsTwoSpellingsOfSameLockInOneRequest() {
         assertThat(put("my-job", "resource=/my-job&kind=lock")
                         .body()
                         .get("detail")

@@ -45,7 +45,7 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void oneRequestTakesALockAndTheSameAgainIsTheSameLock() {
+    void repeatingLockRequestReturnsSameLock() {
         Answer first = server.askLease(anna, "PUT", "/locks/1", "ttl=1m&resource=/a&name=nightly");
         assertThat(first.status()).isEqualTo(200);
         assertThat(first.body().get("state").asString()).isEqualTo("held");
@@ -74,7 +74,7 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void aLockIsAwaitedAcrossAnswersAndAcrossKindsOfClients() throws Exception {
+    void waitsAcrossSeveralPollsForLockHeldByTcpClient() throws Exception {
         String secret = UUID.randomUUID().toString();
         try (FlomClient client = server.client()) {
             HeldLock held = client.acquire(LockRequest.of("/wait"));
@@ -92,7 +92,7 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void aReleaseAnswersThoseWhoWaitForTheLock() {
+    void deletingWaitingRequestEndsItsLongPolls() {
         server.askLease(ben, "PUT", "/locks/1", "ttl=1m&resource=/withdrawn");
         List<CompletableFuture<Answer>> waiting = Stream.generate(() -> CompletableFuture.supplyAsync(
                         () -> server.askLease(anna, "PUT", "/locks/1", "ttl=1m&resource=/withdrawn&wait=1h&poll=5m")))
@@ -112,7 +112,7 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void clientsNoticeTheLossOfTheirLease() {
+    void reportsExpiredOrUnknownLease() {
         String secret = UUID.randomUUID().toString();
         server.askLease(secret, "PUT", "/locks/1", "ttl=100ms&resource=/lost");
         await().until(() -> server.askLease(ben, "PUT", "/locks/" + System.nanoTime(), "ttl=1m&resource=/lost")
@@ -126,7 +126,7 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void aServerThatEndsRefusesOnlyWhatIsNew() {
+    void drainingServerRefusesOnlyNewLeasesAndRequests() {
         try (ApiServer ending = new ApiServer()) {
             Answer held = ending.askLease(anna, "PUT", "/locks/1", "ttl=1m&resource=/a");
             CompletableFuture<Answer> waiting = CompletableFuture.supplyAsync(
@@ -169,7 +169,7 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void aRenewalTellsOfLostLocks() {
+    void renewalResponseListsLostLocks() {
         server.askLease(anna, "PUT", "/locks/1", "ttl=1m&resource=/taken");
         String token = server.askLease(anna, "PUT", "/locks/2", "resource=/taken2")
                 .body()
@@ -188,7 +188,7 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void aLeaseReadsThatItHasTheLockItself() {
+    void busyResponseSaysWhenLeaseItselfHoldsTheLock() {
         server.askLease(anna, "PUT", "/locks/7", "ttl=1m&resource=/own/a");
         for (int i = 0; i < 2; i++) {
             Answer busy = server.askLease(anna, "PUT", "/locks/8", "resource=/own");
@@ -200,7 +200,7 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void aLockIsHeldAndKeptForSomeTime() {
+    void enforcesHoldAndKeepTimes() {
         String secret = UUID.randomUUID().toString();
         Answer held = server.askLease(secret, "PUT", "/locks/1", "ttl=1m&resource=/times&hold=300ms&keep=200ms");
         assertThat(held.body().get("endsInMillis").asLong()).isBetween(1L, 300L);
@@ -234,7 +234,7 @@ class LeaseRoutesTest {
                 "colour | resource=/a&colour=red | resource, mode",
                 "ttl | resource=/a&ttl=1ms | 100ms to 1d",
             })
-    void aProblemNamesTheParameter(String parameter, String form, String detail) {
+    void problemResponseNamesInvalidParameter(String parameter, String form, String detail) {
         String ttl = form.contains("ttl") ? "" : "&ttl=1m";
         Answer answer = server.askLease(UUID.randomUUID().toString(), "PUT", "/locks/1", form + ttl);
         assertProblem(answer, 400, "bad-parameter");
@@ -243,13 +243,13 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void theAccessRulesDecide() {
+    void returns403WhenAccessRuleDeniesLock() {
         assertProblem(server.askLease(ben, "PUT", "/locks/90", "ttl=1m&resource=/forbidden"), 403, "denied");
         assertThat(server.seen).contains("denied /forbidden");
     }
 
     @Test
-    void oneLeaseTooManyIsRefusedWithTheLimitThatItIsAbout() {
+    void refusesLeaseAboveLimitAndNamesTheSetting() {
         try (ApiServer small = new ApiServer()) {
             for (int i = 0; i < ApiServer.MAX_LEASES_OF_SOURCE; i++) {
                 String secret = UUID.randomUUID().toString();
@@ -275,7 +275,7 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void onePollTooManyIsRefused() {
+    void refusesLongPollAboveLimit() {
         server.askLease(anna, "PUT", "/locks/50", "ttl=1h&resource=/polls");
         server.askLease(ben, "POST", "", "ttl=1h");
         List<CompletableFuture<Answer>> polls = new ArrayList<>();

@@ -45,7 +45,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void theHigherPriorityComesFirst() {
+    void grantsWaiterWithHigherPriorityFirst() {
         put(anna, "resource=/first&reason=nightly+copy");
         put(ben, "resource=/first&wait=1h&poll=0");
         put(carl, "resource=/first&wait=1h&poll=0&priority=9&group=deploy&reason=hotfix");
@@ -68,7 +68,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void theLatestOfAGroupReplacesTheOthers() {
+    void newRequestReplacesWaitingRequestsOfItsGroup() {
         put(anna, "resource=/group");
         put(ben, "resource=/group&wait=1h&poll=0&group=main&reason=build+1");
         put(carl, "resource=/group&wait=1h&poll=0&group=main&reason=build+2");
@@ -84,7 +84,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void aSetGivesCertainElementsOrSeveral() {
+    void grantsSpecificElementOrSeveralElementsOfSet() {
         assertThat(put(anna, "resource=red.green.blue&element=green")
                         .body()
                         .get("elements")
@@ -103,14 +103,14 @@ class LockOptionsTest {
     }
 
     @Test
-    void whoMayHaveMeantAnotherPoolIsWarned() {
+    void warnsWhenPoolWithSameNameAndOtherSizeIsHeld() {
         assertThat(put(anna, "resource=licences[3]").body().has("warning")).isFalse();
         assertThat(put(ben, "resource=licences[2]").body().get("warning").asString())
                 .contains("'licences[3]' is held, too");
     }
 
     @Test
-    void rulesOfAccessMayDenyThem() {
+    void accessRulesCanDenyPriorityAndGroup() {
         for (String wrong : new String[] {"priority=1", "group=main"}) {
             Answer denied = put(anna, "resource=/calm&" + wrong);
             assertThat(denied.status()).isEqualTo(403);
@@ -120,7 +120,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void anOldTableRefusesThemWithTheCause() {
+    void refusesOptionsWithReasonDuringClusterUpgrade() {
         server.leases.isOld = true;
         try {
             for (String form : new String[] {"resource=/old&reason=x", "resource=/old&resource=/older"}) {
@@ -139,7 +139,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void anOperatorTakesALockOverBeforeAllWaiters() {
+    void operatorTakeOverBypassesAllWaiters() {
         put(anna, "resource=/over/a");
         put(carl, "resource=/over&wait=1h&poll=0");
         assertThat(takeOver("resource=/over").body().get("parameter").asString())
@@ -156,7 +156,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void aRequestThatWaitsForItsTurnTakesNothingOver() {
+    void waitingRequestCannotBeTurnedIntoTakeOver() {
         put(anna, "resource=/turn");
         put(ben, "resource=/turn&wait=1h&poll=0");
         Answer refused = takeOver("resource=/turn&wait=1h&poll=0&reason=urgent");

@@ -73,7 +73,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void oneNumberHasThemAll() {
+    void oneRequestNumberHoldsAllLocks() {
         Answer held = put(anna, 7, "resource=/b&resource=x.y.z&resource=/a&reason=both");
         assertThat(held.status()).as(held.body().toString()).isEqualTo(200);
         JsonNode locks = held.body().get("locks");
@@ -93,7 +93,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void aListInJsonIsTheSame() {
+    void acceptsResourcesAsJsonArray() {
         assertThat(server.askLease(anna, "PUT", "/locks/1", "{\"ttl\":\"1m\",\"resource\":[\"/a\",\"/b\"]}")
                         .body()
                         .get("locks"))
@@ -101,7 +101,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void oneThatIsBusyGivesTheOthersBack() {
+    void releasesOtherLocksWhenOneIsBusy() {
         put(ben, 1, "resource=/b");
         for (int i = 0; i < 2; i++) {
             Answer busy = put(anna, 1, "resource=/a&resource=/b&resource=/c&keep=1h");
@@ -118,7 +118,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void theyAreAwaitedOneAfterTheOtherInOneTime() {
+    void awaitsLocksInSequenceWithinOneTimeout() {
         put(ben, 1, "resource=/b");
         assertThat(put(anna, 1, "resource=/b&resource=/a&wait=1h&hold=5s&poll=6s")
                         .status())
@@ -137,7 +137,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void clientsThatNameThemInAnyOrderNeverWaitForEachOther() {
+    void clientsThatNameLocksInDifferentOrdersDoNotDeadlock() {
         List<CompletableFuture<Answer>> all = IntStream.range(0, 10)
                 .mapToObj(i -> CompletableFuture.supplyAsync(() -> {
                     String client = UUID.randomUUID().toString();
@@ -151,7 +151,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void aReleaseEndsARequestThatIsUnderWay() {
+    void releaseCancelsRequestThatIsStillWaiting() {
         put(ben, 1, "resource=/b");
         CompletableFuture<Answer> waiting =
                 CompletableFuture.supplyAsync(() -> put(anna, 1, "resource=/a&resource=/b&resource=/c&wait=1h"));
@@ -162,7 +162,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void theLossOfOneIsTheLossOfAll() {
+    void revokingOneLockRevokesAllLocksOfRequest() {
         String token = put(anna, 1, "resource=/a&resource=/b")
                 .body()
                 .get("locks")
@@ -180,7 +180,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void whoLosesOneToAnOperatorLosesAll() {
+    void takeOverOfOneLockRevokesAllLocksOfRequest() {
         put(anna, 1, "resource=/a&resource=/b");
         assertThat(server.askAsOperator(ben, "PUT", "/locks/1/take-over", "ttl=1m&resource=/a&reason=urgent")
                         .status())
@@ -189,7 +189,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void oneThatIsLostWhileAnotherIsAwaitedEndsTheRequest() {
+    void requestFailsIfOneLockIsRevokedWhileAnotherIsAwaited() {
         put(ben, 1, "resource=/b");
         CompletableFuture<Answer> waiting =
                 CompletableFuture.supplyAsync(() -> put(anna, 1, "resource=/a&resource=/b&wait=1h"));
@@ -206,7 +206,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void aDeadlockGivesThemBackAndBeginsAgain() throws InterruptedException {
+    void releasesLocksAndRetriesAfterDeadlock() throws InterruptedException {
         put(ben, 1, "resource=/b");
         try (FlomClient client = server.client()) {
             HeldLock last = client.acquire(LockRequest.of("/c").ownedByThread());
@@ -228,7 +228,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void aDeadlockDoesNotExtendTheWait() throws InterruptedException, IOException {
+    void retryAfterDeadlockDoesNotExtendWaitTimeout() throws InterruptedException, IOException {
         String three = "resource=/a&resource=/b&resource=/c&wait=1h";
         put(ben, 1, "resource=/b");
         try (FlomClient client = server.client()) {
@@ -261,7 +261,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void aServerThatEndsCompletesWhatHasBegun() {
+    void drainingServerCompletesRequestThatHasStarted() {
         try (ApiServer ending = new ApiServer(LockTable.LEVEL_3)) {
             String both = "ttl=1m&resource=/a&resource=/b&wait=1h&poll=0";
             ending.askLease(ben, "PUT", "/locks/1", "ttl=1m&resource=/a");
@@ -297,7 +297,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void aRequestUnderALockIsRefusedUntilTheUpgradeIsComplete() {
+    void refusesChildLockUntilUpgradeIsComplete() {
         String token = put(anna, 1, "resource=/a").body().get("token").asString();
 
         Answer child = put(ben, 1, "resource=/a/b&under=" + token);
@@ -307,7 +307,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void aLeaseNeverRunsOutOfNumbers() {
+    void leaseServesHundredsOfAlternatingSingleAndMultiLockRequests() {
         for (int number = 1; number < 400; number++) {
             String names = number % 2 == 0 ? "resource=/a&resource=/b" : "resource=/a";
             assertThat(put(anna, number, names).status()).as("number " + number).isEqualTo(200);
@@ -316,7 +316,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void heldOnesAreKnownHoweverManyFollow() {
+    void remembersHeldRequestAfterManyLaterRequests() {
         put(anna, 2, "resource=/a&resource=/b");
         for (String single : List.of("/b", "/z")) {
             assertThat(put(anna, 2, "resource=" + single).body().get("type").asString())
@@ -335,14 +335,14 @@ class SeveralLocksTest {
         "resource=/a&resource=/b&resource=/a, is there twice; write it once",
         "resource=/a/b&resource=/a-b&resource=/a, contains '/a/b'; write only '/a'",
     })
-    void oneThatIsPartOfAnotherIsRefused(String form, String detail) {
+    void rejectsDuplicateOrNestedNames(String form, String detail) {
         Answer answer = put(anna, 1, form);
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.body().get("detail").asString()).contains(detail);
     }
 
     @Test
-    void thereIsAMostOfNamesAndNumbers() {
+    void limitsNumberOfNamesAndRequestNumber() {
         String most = IntStream.range(0, Compound.MAX_PARTS)
                 .mapToObj(i -> "resource=/most" + i)
                 .collect(Collectors.joining("&"));

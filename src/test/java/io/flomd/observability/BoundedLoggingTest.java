@@ -93,7 +93,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void whatIsLoggedIsWrittenInOrder() throws Exception {
+    void writesMessagesInOrder() throws Exception {
         try (BoundedLogging logging = limit(1000, ANY)) {
             for (int i = 0; i < 500; i++) {
                 log.info("line {}", i);
@@ -113,7 +113,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void aBlockedOutputBlocksNoThread() throws Exception {
+    void blockedAppenderDoesNotBlockLoggingThreads() throws Exception {
         output.open = new CountDownLatch(1);
         try (BoundedLogging logging = limit(10, ANY)) {
             log.info("in the output");
@@ -135,7 +135,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void aBlockedOutputDoesNotDelayTheEnd() {
+    void blockedAppenderDoesNotDelayShutdown() {
         output.open = new CountDownLatch(1);
         Semaphore written = new Semaphore(0);
         addStream(new OutputStream() {
@@ -158,7 +158,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void theOutputIsGivenBack() {
+    void restoresOriginalAppenderOnClose() {
         BoundedLogging logging = limit(10, 1);
         log.warn("{}", 1);
         logging.close();
@@ -170,7 +170,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void theLogGoesOnAfterAnErrorOfTheOutput() throws Exception {
+    void keepsLoggingAfterAppenderThrowsError() throws Exception {
         try (BoundedLogging logging = limit(10, ANY)) {
             output.broken = true;
             log.info("lost");
@@ -183,7 +183,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void warningsOfOneKindAreBoundedInASecond() {
+    void limitsWarningsOfOneKindPerSecond() {
         try (BoundedLogging logging = limit(1000, 3)) {
             for (int i = 0; i < 3; i++) {
                 log.warn("{} is bad", i);
@@ -207,7 +207,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void oneSourceHasAQuarterOfTheLinesAndOneMoreIsLeftOut() {
+    void limitsOneClientAddressToQuarterOfTheRate() {
         try (BoundedLogging logging = limit(1000, 8)) {
             log.warn("{} is bad", "192.0.2.7:1");
             log.warn("{} is bad", "192.0.2.7:2");
@@ -235,7 +235,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void linesAboutNoClientShareNothing() {
+    void perClientLimitDoesNotApplyToMessagesWithoutClient() {
         try (BoundedLogging logging = limit(1000, 8)) {
             for (int i = 0; i < 8; i++) {
                 log.warn("Cannot join {} on {}", "239.255.0.1", "pod" + i);
@@ -245,7 +245,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void messagesThatAreEachPutTogetherAreOneKind() {
+    void messagesWithoutArgumentsShareOneLimitPerLogger() {
         try (BoundedLogging logging = limit(1000, 3)) {
             for (int i = 0; i < 10; i++) {
                 log.warn("bad: " + i);
@@ -255,7 +255,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void kindsThemselvesAreBounded() {
+    void limitsNumberOfTrackedMessageKinds() {
         LogRateLimiter rate = new LogRateLimiter(1, () -> 0, () -> {});
         for (int i = 0; i < LogRateLimiter.MAX_KINDS; i++) {
             rate.decide(null, log, Level.WARN, "kind " + i + " {}", new Object[] {1}, null);
@@ -268,7 +268,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void whatIsNotLoggedIsNotCounted() {
+    void doesNotCountMessagesBelowLogLevel() {
         log.setLevel(Level.ERROR);
         try (BoundedLogging logging = limit(1000, 1)) {
             for (int i = 0; i < 10; i++) {
@@ -279,7 +279,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void whatFillsAMessageIsMadeVisible() throws Exception {
+    void escapesControlCharactersInArguments() throws Exception {
         try (BoundedLogging logging = limit(1000, ANY)) {
             log.info("\n\n*** a report\nof several lines");
             log.info("one {} two {}", "a\nb\u001b", new Object[] {"\r"});
@@ -294,7 +294,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void messagesOfExceptionsAreMadeVisible() throws Exception {
+    void escapesControlCharactersInExceptionMessages() throws Exception {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         addStream(bytes);
         try (BoundedLogging logging = limit(1000, ANY)) {

@@ -38,7 +38,7 @@ class LeaseEndMetersTest {
     private final LeaseEndMeters ends = new LeaseEndMeters(meters);
 
     @Test
-    void aClientThatLosesItsLocksHasVanishedAndTheLogSaysSo(CapturedOutput log) {
+    void countsAndLogsLeaseThatExpiresWithLocksAsVanished(CapturedOutput log) {
         open(ANNA, "nightly");
         acquire(ANNA, 1, "/backup", 0);
         acquire(ANNA, 2, "/report", 0);
@@ -54,7 +54,7 @@ class LeaseEndMetersTest {
     }
 
     @Test
-    void aLockThatIsKeptIsNotLost(CapturedOutput log) {
+    void doesNotCountExpiredLeaseAsVanishedIfItsLockIsKept(CapturedOutput log) {
         open(ANNA, "nightly");
         acquire(ANNA, 1, "/backup", 60 * SECOND);
         pass(30);
@@ -65,7 +65,7 @@ class LeaseEndMetersTest {
 
     /** Leases may have ended in it, and observers do not see that. */
     @Test
-    void aSnapshotOfTheClusterReplacesTheClientsThatWereKnown(CapturedOutput log) {
+    void forgetsKnownClientsWhenSnapshotIsRestored(CapturedOutput log) {
         ReplicatedStateMachine[] machine = new ReplicatedStateMachine[1];
         ReplicatedLog replicated = fake(ReplicatedLog.class, start -> machine[0] = (ReplicatedStateMachine) start[0]);
         new MeteredLog(replicated, meters, ends).start(fake(ReplicatedStateMachine.class, arguments -> null));
@@ -83,7 +83,7 @@ class LeaseEndMetersTest {
     }
 
     @Test
-    void othersAreEndedByTheirClientsOrByOperators() {
+    void countsLeasesClosedByClientsAndRevokedByOperators() {
         open(ANNA, "nightly");
         open(BEN, "hourly");
         open(new LeaseKey(3L << 5, 3), "one too many");

@@ -47,7 +47,7 @@ class LockTableMetersTest {
     }
 
     @Test
-    void ofSeveralNodesEachCountsWhatItsOwnClientsDo() {
+    void eachNodeCountsOnlyItsOwnClients() {
         SessionId elsewhere = new SessionId(7, 1);
         apply(SessionCommands.open(elsewhere, nowMicros));
         meters.onNode(0);
@@ -83,7 +83,7 @@ class LockTableMetersTest {
     }
 
     @Test
-    void followsAWaiterToItsGrantAndRelease() {
+    void recordsWaitTimeAndHoldTimeOfQueuedRequest() {
         acquire(ANNE, "a", LockMode.EX, true);
         acquire(BERT, "a", LockMode.PW, true);
         assertThat(requests("simple", "PW", "enqueued")).isEqualTo(1);
@@ -104,7 +104,7 @@ class LockTableMetersTest {
     }
 
     @Test
-    void aClientThatLeavesTheLineAbandonsItsWait() {
+    void countsWaitAsAbandonedWhenClientDisconnects() {
         acquire(ANNE, "a", LockMode.EX, true);
         acquire(BERT, "a", LockMode.EX, true);
         apply(commands.close(BERT, nowMicros));
@@ -115,7 +115,7 @@ class LockTableMetersTest {
     }
 
     @Test
-    void aHoldIsLostThatEndsWithoutItsRelease() {
+    void countsLockAsLostWhenItEndsWithoutRelease() {
         acquire(ANNE, "a", LockMode.EX, true);
         apply(commands.release(ANNE, nowMicros, ResourceName.of("a"), false));
         assertThat(holdsLost("simple")).isZero();
@@ -129,7 +129,7 @@ class LockTableMetersTest {
     }
 
     @Test
-    void aWaitForCreationIsAWaitUntilItsGrantOrRefusal() {
+    void countsRequestThatAwaitsCreationAsWaiter() {
         acquire(ANNE, "n[2]", LockMode.EX, 2, true, false);
         acquire(BERT, "a", LockMode.PR, 0, true, false);
         assertThat(requests("numeric", "EX", "awaits-creation")).isEqualTo(1);
@@ -147,7 +147,7 @@ class LockTableMetersTest {
     }
 
     @Test
-    void countsWhatEachLimitRefuses() {
+    void countsRefusalsPerLimit() {
         acquire(ANNE, "a", LockMode.EX, true);
         acquire(BERT, "a", LockMode.EX, true);
         acquire(CARL, "a", LockMode.EX, true);
@@ -173,7 +173,7 @@ class LockTableMetersTest {
     }
 
     @Test
-    void everyGaugeIsZeroAfterTheLastSessionAndItsResources() {
+    void allGaugesReturnToZeroWhenTableIsEmpty() {
         acquire(ANNE, "/x/y", LockMode.PW, true);
         acquire(BERT, "/x", LockMode.EX, true);
         acquire(CARL, "_s_q[1]", LockMode.EX, true);
@@ -194,7 +194,7 @@ class LockTableMetersTest {
     }
 
     @Test
-    void resourceNamesAreNoLabelsAndNamesAreThoseOfPrometheus() {
+    void prometheusScrapeHasExpectedNamesAndNoResourceLabels() {
         PrometheusMeterRegistry prometheus = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         LockTableMeters shown = metersIn(prometheus);
         AtomicInteger asked = new AtomicInteger();
@@ -222,7 +222,7 @@ class LockTableMetersTest {
     }
 
     @Test
-    void gaugesAreRightAfterARestore() {
+    void gaugesAreCorrectAfterSnapshotRestore() {
         acquire(ANNE, "a", LockMode.EX, true);
         acquire(BERT, "a", LockMode.EX, true);
         SimpleMeterRegistry after = new SimpleMeterRegistry();
@@ -242,7 +242,7 @@ class LockTableMetersTest {
     }
 
     @Test
-    void aMeterThatFailsIsLeftAloneAndNothingElseNotices() {
+    void disablesFailingMeterWithoutAffectingOthers() {
         MeterRegistry failing = new FailingMeters();
         LockTableMeters shown = metersIn(failing);
         for (String name : List.of("a", "b")) {

@@ -78,7 +78,7 @@ class LockTracesTest {
     }
 
     @AfterEach
-    void nothingIsKept() {
+    void checkThatAllTracesEnded() {
         client.close();
         if (!failing) {
             await().atMost(Duration.ofSeconds(60)).until(() -> traces.traced() == 0);
@@ -89,7 +89,7 @@ class LockTracesTest {
     }
 
     @Test
-    void aWaitInTheTraceOfTheClientHasTheHoldAsItsChild() throws InterruptedException {
+    void waitSpanJoinsClientTraceAndHasHoldSpanAsChild() throws InterruptedException {
         HeldLock lock = client.acquire(LockRequest.of("invoices").withMode(LockMode.PW));
         long token = lock.token().orElseThrow();
         lock.release();
@@ -117,7 +117,7 @@ class LockTracesTest {
     }
 
     @Test
-    void aClientWithoutATraceBeginsOne() throws InterruptedException {
+    void startsNewTraceWhenClientSendsNoTraceparent() throws InterruptedException {
         traceparent = null;
         acquire("a").release();
         awaitStopped(2);
@@ -125,7 +125,7 @@ class LockTracesTest {
     }
 
     @Test
-    void eachEndHasItsWord() throws InterruptedException {
+    void recordsOutcomeOfEachWaitAndHold() throws InterruptedException {
         HeldLock lock = acquire("a");
         assertThatThrownBy(() -> client.acquire(LockRequest.of("a").notWaiting()))
                 .isInstanceOf(LockNotAcquiredException.class);
@@ -144,7 +144,7 @@ class LockTracesTest {
     }
 
     @Test
-    void aLockOfALeaseIsOneTraceHoweverOftenItIsAskedFor() throws InterruptedException {
+    void repeatedLeaseRequestsShareOneTrace() throws InterruptedException {
         int port = server.address().getPort();
         try (FlomClient leased = new FlomClient(ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", port))
                 .traceparent(() -> traceparent)
@@ -165,7 +165,7 @@ class LockTracesTest {
     }
 
     @Test
-    void whatIsBeyondTheLimitIsNotTracedAndCounted() throws InterruptedException {
+    void skipsAndCountsLocksAboveTracingLimit() throws InterruptedException {
         List<HeldLock> locks = List.of(acquire("a"), acquire("b"));
         assertThat(limited()).isZero();
         HeldLock more = acquire("c");
@@ -180,7 +180,7 @@ class LockTracesTest {
     }
 
     @Test
-    void aSessionThatOnlyItsConversationSeesEndingLeavesNothing() throws InterruptedException {
+    void endsTracesWhenSessionEndsWithoutEngineNotification() throws InterruptedException {
         HeldLock lock = acquire("a");
         awaitStopped(1);
         traces.onSessionEnded(holder());
@@ -190,7 +190,7 @@ class LockTracesTest {
     }
 
     @Test
-    void aHandlerThatFailsCostsTheTracesAndNothingElse() throws InterruptedException {
+    void failingHandlerDisablesTracingButNotLocking() throws InterruptedException {
         failing = true;
         acquire("a").release();
         await().until(() -> meterRegistry.get("flom.meters.failed").counter().count() == 1);

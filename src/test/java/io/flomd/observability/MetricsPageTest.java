@@ -32,7 +32,7 @@ public class MetricsPageTest {
             """;
 
     @Test
-    void thePageIsMadeOfTheMeters() throws IOException {
+    void metricsPageMatchesDeclaredMeters() throws IOException {
         String page = HEAD
                 + Arrays.stream(LockMeters.values())
                         .sorted(Comparator.comparing(LockMeters::getName))
@@ -42,7 +42,7 @@ public class MetricsPageTest {
     }
 
     @Test
-    void thePageAboutTracesNamesEachObservationAndKeyAndTheVersionOfTheLibraries() throws IOException {
+    void operatingPageNamesEveryObservationKeyAndSpringBootVersion() throws IOException {
         String page = Files.readString(Path.of("src", "docs", "operating.md"));
         assertThat(page)
                 .contains("`" + LockTrace.WAIT + "`", "`" + LockTrace.HOLD + "`")

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class AcceptFailuresTest {
     @Test
-    void aConnectionThatCannotBeAcceptedIsCountedAndNettyContinues() {
+    void countsFailedAcceptAndPassesExceptionToNetty() {
         List<String> seen = new ArrayList<>();
         EmbeddedChannel listening = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
         listening.pipeline().addFirst(new FlomServer.AcceptFailures("tcp", new RecordingListener(seen)));
@@ -33,7 +33,7 @@ class AcceptFailuresTest {
     }
 
     @Test
-    void theyAreReportedForTcpAndForTheUnixDomainSocket(@TempDir Path directory) throws IOException {
+    void reportsAcceptFailuresForTcpAndUnixSocket(@TempDir Path directory) throws IOException {
         assumeTrue(Epoll.isAvailable(), "the native transport is not available: " + Epoll.unavailabilityCause());
         Path path = directory.resolve("flom.sock");
         ServerSettings settings = TestServer.with(TestServer.settings("127.0.0.1"), "socketPath", path.toString());

@@ -55,13 +55,13 @@ class BrokenInputTest {
     }
 
     @TestFactory
-    Stream<DynamicTest> asFirstMessage() {
+    Stream<DynamicTest> disconnectsClientWhoseFirstMessageIsMalformed() {
         return inputs().entrySet().stream()
                 .map(input -> DynamicTest.dynamicTest(input.getKey(), () -> offend(input.getValue(), false)));
     }
 
     @TestFactory
-    Stream<DynamicTest> onAConnectionThatHoldsALock() {
+    Stream<DynamicTest> disconnectsLockHolderThatSendsMalformedMessage() {
         Map<String, String> inputs = inputs();
         inputs.put("discover_8", message(4, 8, ""));
         inputs.put("mngmnt_8", message(5, 8, "<session peerid=\"x\"/><shutdown immediate=\"1\"/>"));
@@ -71,7 +71,7 @@ class BrokenInputTest {
     }
 
     @TestFactory
-    Stream<DynamicTest> namesThatAreRefused() {
+    Stream<DynamicTest> refusesInvalidResourceNames() {
         return probes().filter(probe -> probe.get("received").get(0).asString().contains("rc=\"-14\""))
                 .map(probe -> DynamicTest.dynamicTest(
                         probe.get("name").asString(),

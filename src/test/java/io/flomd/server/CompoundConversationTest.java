@@ -60,7 +60,7 @@ class CompoundConversationTest {
     }
 
     @Test
-    void oneAnswerHasAllLocksAndOneUnlockReleasesThem() {
+    void grantsAllLocksInOneAnswerAndReleasesThemWithOneUnlock() {
         other.lock("b");
         client.send(compound(part("x.y", 5) + " " + part("a", 5) + " " + part("b", 5), ""));
         assertThat(client.receive()).contains("step=\"16\"", "rc=\"1\"", "name=\"" + base64("b") + "\"");
@@ -85,7 +85,7 @@ class CompoundConversationTest {
                 "YQ==,5,1,1,0,YQ==, | element is for sets only",
                 "YQ==,5,1,1,0,,0 | neither a fencing token nor the secret"
             })
-    void aWrongPartIsRefusedWithTheCauseAndTheConnectionStays(String parts, String cause) {
+    void refusesInvalidPartWithReasonAndKeepsConnectionOpen(String parts, String cause) {
         client.lock("first");
 
         assertThat(client.send(compound(parts, "")).receive()).contains("rc=\"-14\"", "state=\"bad-value\"", cause);
@@ -95,12 +95,12 @@ class CompoundConversationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "YQ==", "YQ==,five,1,1,0,,", "YQ==,5,4294967296,1,0,,"})
-    void aListThatCannotBeReadEndsTheConnection(String parts) {
+    void closesConnectionWhenPartListIsMalformed(String parts) {
         assertThat(client.send(compound(parts, "")).isClosedByPeer()).isTrue();
     }
 
     @Test
-    void aRevokedPartIsReportedAndTheConnectionKeepsTheOthers() {
+    void notifiesClientOfRevokedPartAndKeepsItsOtherLocks() {
         client.send(compound(part("a", 5) + " " + part("b", 5), "")).receive();
 
         revoke("a");
@@ -112,7 +112,7 @@ class CompoundConversationTest {
 
     @Test
     @Rule("LK-378")
-    void onlyAClientThatUsesExtensionsGetsTheReasonBeforeItsConnectionEnds() {
+    void sendsRevocationReasonOnlyToClientsThatUseExtensions() {
         client.send(request("a", "mode=\"5\" create=\"1\" token=\"1\"")).receive();
         other.lock("b");
 
@@ -125,7 +125,7 @@ class CompoundConversationTest {
     }
 
     @Test
-    void aConnectionDowngradesOnlyItsOwnLockAndOnlyToAWeakerMode() {
+    void allowsDowngradeOnlyOfOwnLockAndToWeakerMode() {
         client.lock("a");
         other.lock("b");
         String toReader = compound(part("a", 3), "downgrade=\"1\"");
@@ -139,7 +139,7 @@ class CompoundConversationTest {
 
     @Test
     @Rule("LK-379")
-    void aMessageAboutDetachedLocksShortensTheLeaseAndReportsTheirLoss() {
+    void detachMessageShortensLeaseAndReportsLostLocks() {
         String none = "name=\"" + base64("are-you-there") + "\"";
         String lease = "lease=\"" + SECRET + "\" ";
         client.send(message(lease + "ttl=\"3600000\"", none)).receive();

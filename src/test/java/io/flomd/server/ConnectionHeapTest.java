@@ -18,7 +18,7 @@ class ConnectionHeapTest {
     private static final int MAX_BYTES_KEPT_OF_WHAT_WAS_SENT = 1024;
 
     @Test
-    void aClientThatSentMuchAtOnceKeepsNoMemory() {
+    void retainsNoBuffersAfterClientSendsLargeBurst() {
         byte[] blanks = new byte[SENT_BYTES];
         Arrays.fill(blanks, (byte) ' ');
         try (TestServer server = new TestServer()) {

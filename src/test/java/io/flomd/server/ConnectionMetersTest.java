@@ -44,7 +44,7 @@ class ConnectionMetersTest {
         "FIRST_MESSAGE_TIMEOUT, first-message-timeout",
         "UNREAD_ANSWERS, max-pending-answer-bytes"
     })
-    void countsEachOffenceAndTheLimitBehindIt(Violation violation, String limit) {
+    void countsEachViolationAndTheLimitThatItExceeds(Violation violation, String limit) {
         listener.onViolation(violation);
         assertThat(errors(violation.name())).isEqualTo(1);
         for (String name : LIMITS) {
@@ -78,7 +78,7 @@ class ConnectionMetersTest {
 
     @ParameterizedTest
     @EnumSource(Loss.class)
-    void countsConnectionsThatAreLostByWhy(Loss why) {
+    void countsLostConnectionsByReason(Loss why) {
         listener.onLost(why);
         assertThat(registry.get("flom.connections.lost").counters())
                 .hasSize(Loss.values().length)

@@ -55,7 +55,7 @@ class ConversationTest {
     private final Client client = new Client("client");
 
     @Test
-    void whatFollowsTheFirstRequestWaitsUntilThatIsAnswered() {
+    void defersLaterMessagesUntilFirstRequestIsAnswered() {
         client.say(lock("a") + lock("b"));
         assertThat(engine.requests).isEqualTo(1);
         assertThat(client.wantsBytes()).isFalse();
@@ -65,7 +65,7 @@ class ConversationTest {
     }
 
     @Test
-    void answersWaitAsLongAsTheEngineHasToAskTheOtherNodes() {
+    void defersAnswersWhileClusterMembershipIsUnconfirmed() {
         client.say(lock("a"));
         engine.validity = Validity.UNCONFIRMED;
         deliverAll();
@@ -81,7 +81,7 @@ class ConversationTest {
     }
 
     @Test
-    void messagesAfterALastRefusalAreIgnoredHoweverLateTheyCome() {
+    void ignoresMessagesAfterRefusalThatEndsTheConnection() {
         client.say(lock("missing", 0) + lock("b") + "<nonsense></msg>");
         deliverAll();
         assertThat(client.answers()).containsExactly(CANNOT_WAIT, "half close");
@@ -90,7 +90,7 @@ class ConversationTest {
     }
 
     @Test
-    void theEndIsShownWhenTheSessionHasEndedAndNotBefore() {
+    void closesConnectionOnlyAfterSessionHasEnded() {
         client.say(lock("a"));
         deliverAll();
         client.answers();
@@ -102,7 +102,7 @@ class ConversationTest {
     }
 
     @Test
-    void anUnlockThatWaitsForTheEngineCountsAlsoIfTheClientHasLeft() {
+    void appliesDeferredUnlockEvenIfClientHasDisconnected() {
         client.say(number());
         deliverAll();
         assertThat(client.sent.get(0)).contains("element=\"1\"");
@@ -121,7 +121,7 @@ class ConversationTest {
     }
 
     @Test
-    void aClientThatHasLeftGetsItsAnswersBeforeTheEnd() {
+    void sendsAllAnswersBeforeClosingHalfClosedConnection() {
         client.say(lock("a") + lock("b") + lock("no-name") + lock("c") + lock("missing", 0));
         client.conversation.onInputEnd();
         assertThat(client.answers()).isEmpty();
@@ -130,7 +130,7 @@ class ConversationTest {
     }
 
     @Test
-    void aClientThatHasLeftIsNotAwaitedAfterALastRefusal() {
+    void closesFullyAfterFinalRefusalIfClientHasHalfClosed() {
         client.say(lock("missing", 0) + lock("b"));
         client.conversation.onInputEnd();
         deliverAll();
@@ -138,7 +138,7 @@ class ConversationTest {
     }
 
     @Test
-    void answersToWhatCameBeforeABadMessageAreSentBeforeTheEnd() {
+    void answersEarlierRequestsBeforeClosingOnMalformedMessage() {
         client.say(lock("a"));
         deliverAll();
         client.say(lock("b") + lock("c") + "<nonsense></msg>");
@@ -148,7 +148,7 @@ class ConversationTest {
     }
 
     @Test
-    void aRefusalThatNeedsNoEngineDoesNotOvertakeTheAnswersBeforeIt() {
+    void localRefusalDoesNotOvertakeEarlierAnswers() {
         client.say(lock("a"));
         deliverAll();
         client.say(lock("b") + lock("no-name") + lock("c"));
@@ -159,7 +159,7 @@ class ConversationTest {
 
     @Test
     @Rule("LK-226")
-    void nothingMoreIsReadWithAsManyUnansweredRequestsAsTheLimitAndOneLessIsNone() {
+    void pausesReadingWhenUnansweredRequestsReachTheLimit() {
         client.say(lock("a"));
         deliverAll();
         client.say(lock("b") + lock("c"));
@@ -177,7 +177,7 @@ class ConversationTest {
     }
 
     @Test
-    void aTokenIsGivenFromTheRequestOnThatAskedForOne() {
+    void sendsFencingTokensStartingWithFirstRequestThatAsksForOne() {
         client.say(lock("a"));
         deliverAll();
         client.say(lock("b") + lock("c").replace("lifespan", "token=\"1\" lifespan") + lock("d"));
@@ -189,7 +189,7 @@ class ConversationTest {
     }
 
     @Test
-    void anAdministratorsEndIsShownToTheClient() {
+    void closesConnectionWhenOperatorRevokesSession() {
         client.say(lock("a"));
         deliverAll();
         engine.revoke(client.session.id(), "because");
@@ -200,7 +200,7 @@ class ConversationTest {
 
     @Test
     @Rule("LK-227")
-    void aClientThatLosesALockLosesItsConnection() {
+    void closesConnectionWhenOperatorRevokesOneLock() {
         client.say(lock("a"));
         deliverAll();
         engine.revoke(client.session.id(), ResourceName.of("a"), engine.lastNumber, "because");
@@ -211,7 +211,7 @@ class ConversationTest {
     }
 
     @Test
-    void aClientThatLeavesTooMuchUnreadIsCutWhenItsSessionHasEnded() {
+    void abortsClientWithTooManyUnreadAnswersAfterItsSessionEnds() {
         client.say(lock("a"));
         client.conversation.onUnreadAnswers(ServerListener.Violation.UNREAD_ANSWERS);
         client.conversation.onUnreadAnswers(ServerListener.Violation.UNREAD_ANSWERS);
@@ -222,7 +222,7 @@ class ConversationTest {
     }
 
     @Test
-    void theTimeLimitEndsAConversationWithoutARequestOnce() {
+    void firstMessageTimeoutClosesConnectionAndIsReportedOnce() {
         client.conversation.onTimeout();
         client.conversation.onTimeout();
         deliverAll();
@@ -231,7 +231,7 @@ class ConversationTest {
     }
 
     @Test
-    void aStepThatItsStateDoesNotAllowIsNotMade() {
+    void rejectsIllegalStateTransition() {
         client.conversation.onSessionEnded();
         assertThat(client.answers()).containsExactly("close");
         assertThatThrownBy(() -> client.conversation.transitionTo(Conversation.State.SERVING))
@@ -324,7 +324,7 @@ class ConversationTest {
                             new RecordingListener(seen),
                             RequestTraces.NONE,
                             AccessControl.OPEN,
-                            new ClosedGate(),
+                            new UnexpectedShutdown(),
                             "",
                             () -> 1,
                             EngineClock.WALL,

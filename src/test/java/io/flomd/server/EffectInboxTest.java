@@ -22,7 +22,7 @@ class EffectInboxTest {
 
     /** Several threads add effects one after another, as the engine does under its lock. */
     @Test
-    void effectsOfAnyThreadComeOutInOrderOnOneThread() throws Exception {
+    void deliversEffectsFromManyThreadsInOrderOnOneThread() throws Exception {
         ExecutorService loop = Executors.newSingleThreadExecutor();
         ExecutorService engines = Executors.newFixedThreadPool(3);
         try {
@@ -58,7 +58,7 @@ class EffectInboxTest {
     }
 
     @Test
-    void aConversationIsCalledOnceAndOnlyIfItDoesNotAttend() {
+    void wakesConversationOnceAndOnlyIfItIsNotPolling() {
         List<Runnable> tasks = new ArrayList<>();
         EffectInbox inbox = new EffectInbox(tasks::add, () -> true, () -> {});
         inbox.setPolling(true);
@@ -78,7 +78,7 @@ class EffectInboxTest {
     }
 
     @Test
-    void anEffectForALoopThatHasEndedIsIgnored() {
+    void acceptsEffectWithoutErrorAfterEventLoopHasStopped() {
         EffectInbox inbox = new EffectInbox(
                 task -> {
                     throw new RejectedExecutionException("ended");

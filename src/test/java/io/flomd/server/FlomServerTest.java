@@ -31,7 +31,7 @@ class FlomServerTest {
     private static final ServerSettings.Keepalive KEEPALIVE = new ServerSettings.Keepalive(60, 10, 6);
 
     @Test
-    void grantsALockAndHandsItOnWhenTheHolderGoes() {
+    void grantsLockToWaiterWhenHolderDisconnects() {
         try (TestServer server = new TestServer();
                 TestClient first = server.connect();
                 TestClient second = server.connect()) {
@@ -44,7 +44,7 @@ class FlomServerTest {
     }
 
     @Test
-    void givesATokenToClientsThatWantOne() {
+    void sendsFencingTokensOnlyToClientsThatRequestThem() {
         try (TestServer server = new TestServer();
                 TestClient client = server.connect();
                 TestClient other = server.connect()) {
@@ -60,7 +60,7 @@ class FlomServerTest {
 
     @Test
     @Rule("LK-223")
-    void letsInAsManyConnectionsAsTheLimitAndNotOneMore() {
+    void rejectsConnectionsAboveTheLimit() {
         ServerSettings settings = TestServer.settings("127.0.0.1", "", KEEPALIVE, 2, Duration.ofSeconds(10));
         try (TestServer server = new TestServer(settings, EngineClock.WALL);
                 TestClient first = server.connect();
@@ -81,7 +81,7 @@ class FlomServerTest {
 
     @Test
     @Rule("LK-224")
-    void closesAConnectionThatSendsNoWholeMessageInTime() {
+    void closesConnectionThatSendsNoCompleteMessageInTime() {
         ServerSettings settings = TestServer.settings("127.0.0.1", "", KEEPALIVE, 10, Duration.ofMillis(200));
         try (TestServer server = new TestServer(settings, EngineClock.WALL);
                 TestClient silent = server.connect();
@@ -97,7 +97,7 @@ class FlomServerTest {
     }
 
     @Test
-    void closesAConnectionThatHasOnlyAskedForTheAddress() {
+    void timesOutConnectionThatOnlySendsDiscoveryRequest() {
         ServerSettings settings = TestServer.settings("127.0.0.1", "", KEEPALIVE, 10, Duration.ofMillis(200));
         try (TestServer server = new TestServer(settings, EngineClock.WALL);
                 TestClient client = server.connect()) {
@@ -110,13 +110,13 @@ class FlomServerTest {
 
     @Test
     @Rule("LK-225")
-    void disconnectsAPeerThatLeavesItsAnswersUnread() {
+    void disconnectsClientThatDoesNotReadItsAnswers() {
         requireUnreadAnswersDisconnect(TestServer.settings("127.0.0.1").maxPendingAnswerBytes());
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1024, 4_194_304})
-    void disconnectsAPeerThatLeavesItsAnswersUnreadAtOtherLimits(int maxPendingAnswerBytes) {
+    void disconnectsNonReadingClientAtSmallAndLargeBufferLimits(int maxPendingAnswerBytes) {
         requireUnreadAnswersDisconnect(maxPendingAnswerBytes);
     }
 
@@ -153,7 +153,7 @@ class FlomServerTest {
     }
 
     @Test
-    void disconnectsTheGreediestWhenAllLeaveTooMuchUnread() {
+    void disconnectsWorstNonReadingClientWhenTotalBufferLimitIsExceeded() {
         ServerSettings base = TestServer.settings("127.0.0.1");
         ServerSettings settings = withMaxPendingAnswerBytes(base, 1 << 30, 100_000);
         try (TestServer server = new TestServer(settings, EngineClock.WALL);
@@ -167,7 +167,7 @@ class FlomServerTest {
     }
 
     @Test
-    void honoursAShutdownMessageOnlyAsTheFirstOfAConnection() {
+    void acceptsShutdownOnlyAsFirstMessageOfConnection() {
         String message = TestClient.HEADER
                 + "<msg level=\"3\" verb=\"5\" step=\"8\"><session peerid=\"x\"/><shutdown immediate=\"0\"/></msg>";
         try (TestServer server = new TestServer();
@@ -182,7 +182,7 @@ class FlomServerTest {
     }
 
     @Test
-    void grantsNothingWhileItStops() {
+    void grantsNoLocksWhileStopping() {
         for (int i = 0; i < 20; i++) {
             try (TestServer server = new TestServer();
                     TestClient holder = server.connect();
@@ -229,7 +229,7 @@ class FlomServerTest {
     }
 
     @Test
-    void saysInOneLineWhyItCannotListen() throws Exception {
+    void explainsBindFailureInOneLine() throws Exception {
         try (ServerSocket taken = new ServerSocket()) {
             taken.bind(new InetSocketAddress("127.0.0.1", 0));
             ServerSettings base = TestServer.settings("127.0.0.1");
@@ -246,7 +246,7 @@ class FlomServerTest {
         "bind(..) failed with error(-99): Die angeforderte Adresse kann nicht zugewiesen werden, this host has no such",
         "Permission denied, no permission"
     })
-    void knowsTheReasonInEveryLanguageOfTheSystem(String text, String reason) {
+    void recognizesBindFailureInAnySystemLanguage(String text, String reason) {
         assertThat(ListenException.reason(new IOException(text), "address", "port"))
                 .startsWith(reason);
     }

@@ -12,7 +12,7 @@ class HandshakeTasksTest {
     private final HandshakeTasks tasks = new HandshakeTasks(waiting::add, Runnable::run);
 
     @Test
-    void theTimeOfTheServerIsNotThatOfTheClient() {
+    void serverProcessingTimeDoesNotCountTowardsHandshakeTimeout() {
         await().until(() -> tasks.clientMillis() >= 20);
         tasks.execute(() -> assertThat(tasks.clientMillis()).isZero());
         tasks.execute(() -> {});

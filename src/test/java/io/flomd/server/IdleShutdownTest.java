@@ -16,7 +16,7 @@ class IdleShutdownTest {
     private final AtomicReference<String> broken = new AtomicReference<>();
 
     @Test
-    void endsTheServerOnceWhenItIsIdleAndNotBefore() throws InterruptedException {
+    void shutsDownOnceWhenServerBecomesIdle() throws InterruptedException {
         AtomicInteger checks = new AtomicInteger();
         try (IdleShutdown shutdown =
                 new IdleShutdown(() -> checks.incrementAndGet() == 3, over::countDown, this::onBroken)) {
@@ -28,7 +28,7 @@ class IdleShutdownTest {
     }
 
     @Test
-    void whoAsksForTheEndWhileItIsUnderWayIsNoFault() throws InterruptedException {
+    void ignoresNewLifespanDuringShutdown() throws InterruptedException {
         try (IdleShutdown shutdown = new IdleShutdown(() -> true, over::countDown, this::onBroken)) {
             shutdown.after(1);
             assertThat(over.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
@@ -38,7 +38,7 @@ class IdleShutdownTest {
     }
 
     @Test
-    void aFailedCheckIsAFatalError() throws InterruptedException {
+    void failedIdleCheckIsFatalError() throws InterruptedException {
         requireBroken(
                 () -> {
                     throw new IllegalStateException("planted");
@@ -47,7 +47,7 @@ class IdleShutdownTest {
     }
 
     @Test
-    void anEndThatFailsBreaksTheServer() throws InterruptedException {
+    void failedShutdownIsFatalError() throws InterruptedException {
         requireBroken(() -> true, () -> {
             throw new IllegalStateException("planted");
         });

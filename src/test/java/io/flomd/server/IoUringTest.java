@@ -17,12 +17,12 @@ class IoUringTest {
     private static final int MIN_TESTS = 150;
 
     @Test
-    void everythingIsAsPromisedWithIoUring() {
+    void socketTestsAlsoPassWithIoUring() {
         SystemRequirements.requireIoUring();
         TestsAgain again = new TestsAgain(
                 "io_uring",
                 "TranscriptReplayTest|FlomServerTest|TlsServerTest|ServerAccessTest|DrainTest"
-                        + "|ShutdownOnlyConnectionTest|AcceptFailuresTest|EngineBehindServerTest|UnixSocketFileTest");
+                        + "|ShutdownOnlyConnectionTest|AcceptFailuresTest|ServerWithFaultyEngineTest|SocketFileTest");
         again.run("true");
         assertThat(again.failures()).isEmpty();
         assertThat(again.tests()).isGreaterThanOrEqualTo(MIN_TESTS);

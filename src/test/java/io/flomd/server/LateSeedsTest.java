@@ -22,7 +22,7 @@ class LateSeedsTest {
     private static final int MIN_TESTS = 200;
 
     @Test
-    void everythingIsAsPromisedHoweverLateTheEngineAnswers() {
+    void protocolTestsAlsoPassWithRandomlyDelayedEngine() {
         String alone = System.getProperty(SEED);
         long first = alone == null ? Long.getLong("late.first", 0) : Long.parseLong(alone);
         long seeds = alone == null ? Long.getLong("late.seeds", SEEDS) : 1;

@@ -111,7 +111,7 @@ class OpensslClientIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"-tls1_2", "-tls1_3"})
-    void aLockIsGrantedAndFreeWhenTheClientIsKilled(String version) throws Exception {
+    void grantsLockAndReleasesItWhenClientIsKilled(String version) throws Exception {
         Process client = connectWithCertificate(good, version);
         assertThat(lock(client)).contains("rc=\"0\"");
         client.destroyForcibly().waitFor();
@@ -119,7 +119,7 @@ class OpensslClientIT {
     }
 
     @Test
-    void certificatesThatAreNotBelievedAndOldVersionsAreRefused() throws Exception {
+    void rejectsUntrustedCertificatesAndOldTlsVersions() throws Exception {
         Instant now = Instant.now();
         requireRefused(connect(good));
         requireRefused(connectWithCertificate(

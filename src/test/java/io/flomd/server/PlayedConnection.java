@@ -67,7 +67,7 @@ public final class PlayedConnection implements ClientLink {
                 new RecordingListener(new ArrayList<>()),
                 RequestTraces.NONE,
                 AccessControl.OPEN,
-                new ClosedGate(),
+                new UnexpectedShutdown(),
                 "",
                 () -> 1,
                 info::sinceMicros,

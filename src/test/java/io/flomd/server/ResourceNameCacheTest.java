@@ -9,20 +9,20 @@ class ResourceNameCacheTest {
     private final ResourceNameCache names = new ResourceNameCache();
 
     @Test
-    void aNameThatComesAgainIsTheSame() {
+    void returnsSameInstanceForRepeatedName() {
         ResourceName first = names.of(bytes("/a/b"));
         assertThat(first).isEqualTo(ResourceName.of("/a/b"));
         assertThat(names.of(bytes("/a/b"))).isSameAs(first);
     }
 
     @Test
-    void whatIsNoNameIsNoneEachTime() {
+    void returnsNullForInvalidNameEveryTime() {
         assertThat(names.of(bytes("no name"))).isNull();
         assertThat(names.of(bytes("no name"))).isNull();
     }
 
     @Test
-    void moreNamesThanSlotsAreAllReturned() {
+    void returnsCorrectNamesWhenCacheOverflows() {
         for (int round = 0; round < 2; round++) {
             for (int i = 0; i < 5_000; i++) {
                 assertThat(names.of(bytes("name" + i))).isEqualTo(ResourceName.of("name" + i));
@@ -31,7 +31,7 @@ class ResourceNameCacheTest {
     }
 
     @Test
-    void longNamesAreNotKept() {
+    void doesNotCacheLongNames() {
         assertThat(names.of(bytes("a".repeat(ResourceNameCache.MAX_BYTES))))
                 .isSameAs(names.of(bytes("a".repeat(ResourceNameCache.MAX_BYTES))));
         String longer = "a".repeat(ResourceNameCache.MAX_BYTES + 1);

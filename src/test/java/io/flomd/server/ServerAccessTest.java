@@ -26,7 +26,7 @@ class ServerAccessTest {
 
     @Test
     @Rule("LK-229")
-    void aFirstRequestThatIsDeniedIsTheLastOfItsConnection() {
+    void closesConnectionWhenFirstRequestIsDenied() {
         server = server("deny resource=secret");
         try (TestClient client = server.connect()) {
             assertThat(client.lock("secret")).contains("step=\"16\"").contains("rc=\"-14\"");
@@ -37,7 +37,7 @@ class ServerAccessTest {
     }
 
     @Test
-    void aLaterRequestThatIsDeniedLeavesTheLocksBefore() {
+    void keepsEarlierLocksWhenLaterRequestIsDenied() {
         server = server("deny resource=secret");
         try (TestClient client = server.connect();
                 TestClient other = server.connect()) {
@@ -67,7 +67,7 @@ class ServerAccessTest {
         "deny principal=*,         1, 1, 0",
         "deny types=simple,        1, 1, -14",
     })
-    void aRequestNeedsAllThatItAsksFor(String rule, int wait, int create, int code) {
+    void requestNeedsPermissionForEachActionThatItImplies(String rule, int wait, int create, int code) {
         server = server(rule);
         try (TestClient client = server.connect()) {
             String request =
@@ -77,7 +77,7 @@ class ServerAccessTest {
     }
 
     @Test
-    void aClientLearnsNothingOfAPoolThatItMayNotLock() {
+    void warningDoesNotRevealPoolThatClientMayNotLock() {
         server = server("deny from=127.0.0.1 resource=secret*");
         try (TestClient client = server.connect()) {
             LockSession other = server.engine.open(new SessionInfo("test", "other", null, 0), effect -> {});
@@ -92,7 +92,7 @@ class ServerAccessTest {
 
     @ParameterizedTest
     @CsvSource({"deny what=priority, 9, -14", "deny what=priority, 0, 0", "allow;deny, 1, -14", "allow, 1, 0"})
-    void aPriorityNeedsAPermissionThatNamesIt(String rules, int priority, int code) {
+    void priorityRequiresExplicitPermission(String rules, int priority, int code) {
         server = server(rules.split(";"));
         try (TestClient client = server.connect()) {
             String request =
@@ -102,7 +102,7 @@ class ServerAccessTest {
     }
 
     @Test
-    void aClientThatMayNotDiscoverIsDisconnectedWithoutAnAnswer() {
+    void disconnectsClientWithoutAnswerWhenDiscoveryIsDenied() {
         server = server("deny what=discover");
         String discover = TestClient.HEADER + "<msg level=\"3\" verb=\"4\" step=\"8\"></msg>";
         try (TestClient client = server.connect()) {
@@ -112,7 +112,7 @@ class ServerAccessTest {
     }
 
     @Test
-    void whoIsDeniedByARuleDoesNotEndTheServer() {
+    void ignoresShutdownMessageThatRuleDenies() {
         server = server("deny what=shutdown");
         String shutdown = TestClient.HEADER + "<msg level=\"3\" verb=\"5\" step=\"8\"><session peerid=\"x\"/>"
                 + "<shutdown immediate=\"1\"/></msg>";

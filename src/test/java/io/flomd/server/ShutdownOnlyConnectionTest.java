@@ -36,7 +36,7 @@ class ShutdownOnlyConnectionTest {
     }
 
     @Test
-    void theMessageMayArriveInParts() {
+    void acceptsShutdownMessageThatArrivesInFragments() {
         drain();
         try (TestClient late = server.connect()) {
             for (String piece : SHUTDOWN.split("(?<= )")) {
@@ -49,7 +49,7 @@ class ShutdownOnlyConnectionTest {
     }
 
     @Test
-    void aClientWithoutPermissionDoesNotShutTheServerDown() {
+    void ignoresShutdownMessageFromClientWithoutPermission() {
         server.close();
         server = new TestServer(TestServer.settings("127.0.0.1"), AccessRules.of(List.of("deny what=shutdown")));
         drain();
@@ -62,7 +62,7 @@ class ShutdownOnlyConnectionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"lock", "unlock", "discover", "garbage"})
-    void anyOtherMessageOnlyClosesTheConnection(String what) {
+    void closesConnectionOnAnyMessageOtherThanShutdown(String what) {
         drain();
         try (TestClient late = server.connect()) {
             late.send(

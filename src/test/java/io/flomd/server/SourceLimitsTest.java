@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class SourceLimitsTest {
     @Test
-    void oneConnectionMoreThanASourceMayHaveIsTurnedAwayAndOtherSourcesAreNot() throws Exception {
+    void rejectsConnectionAboveLimitOfItsSourceOnly() throws Exception {
         SourceLimits limits = new SourceLimits(new ServerSettings.PerSource(2, 0, 0), System::nanoTime);
         SourceLimits.Permit first = limits.enter(address("192.0.2.7"));
         assertThat(first.rejection).isNull();
@@ -32,7 +32,7 @@ class SourceLimitsTest {
     }
 
     @Test
-    void aClientThatHasSentAMessageIsNoHandshakeAnyMore() throws Exception {
+    void connectionStopsCountingAsHandshakeAfterFirstMessage() throws Exception {
         SourceLimits limits = new SourceLimits(new ServerSettings.PerSource(0, 1, 0), System::nanoTime);
         SourceLimits.Permit first = limits.enter(address("192.0.2.7"));
         SourceLimits.Permit second = limits.enter(address("192.0.2.7"));
@@ -45,7 +45,7 @@ class SourceLimitsTest {
     }
 
     @Test
-    void sourcesOfIpv6AreNetworksOf64BitsAndMappedAddressesThoseOfIpv4() throws Exception {
+    void groupsIpv6AddressesBy64BitPrefixAndTreatsMappedOnesAsIpv4() throws Exception {
         SourceLimits limits = new SourceLimits(new ServerSettings.PerSource(1, 0, 0), System::nanoTime);
         limits.enter(address("2001:db8:0:1::1"));
         assertThat(limits.enter(address("2001:db8:0:1:ffff::2")).rejection).isNotNull();
@@ -57,7 +57,7 @@ class SourceLimitsTest {
     }
 
     @Test
-    void noMoreSourcesAreRememberedThanHaveConnections() throws Exception {
+    void forgetsSourceAfterItsLastConnectionCloses() throws Exception {
         SourceLimits limits = new SourceLimits(new ServerSettings.PerSource(1, 1, 0), System::nanoTime);
         SourceLimits.Permit permit = limits.enter(address("192.0.2.7"));
         limits.enter(address("192.0.2.8")).leave();
@@ -104,7 +104,7 @@ class SourceLimitsTest {
     }
 
     @Test
-    void asManyRequestsAsAllowedAreTakenInASecondAndOneMoreWaits() throws Exception {
+    void delaysRequestsAboveTheRateLimit() throws Exception {
         AtomicLong nanos = new AtomicLong(-5);
         SourceLimits limits = new SourceLimits(new ServerSettings.PerSource(0, 0, 4), nanos::get);
         SourceLimits.Permit one = limits.enter(address("192.0.2.7"));
@@ -128,7 +128,7 @@ class SourceLimitsTest {
     }
 
     @Test
-    void aNewConnectionDoesNotResetTheLimitAndAPauseDoes() throws Exception {
+    void rateLimitSurvivesReconnectButResetsAfterIdleTime() throws Exception {
         AtomicLong nanos = new AtomicLong();
         SourceLimits limits = new SourceLimits(new ServerSettings.PerSource(0, 0, 1), nanos::get);
         SourceLimits.Permit first = limits.enter(address("192.0.2.7"));
@@ -143,7 +143,7 @@ class SourceLimitsTest {
     }
 
     @Test
-    void aBusySourceKeepsNoOtherInMemory() throws Exception {
+    void busySourceDoesNotPreventEvictionOfIdleSources() throws Exception {
         AtomicLong nanos = new AtomicLong();
         SourceLimits limits = new SourceLimits(new ServerSettings.PerSource(0, 0, 10), nanos::get);
         SourceLimits.Permit busy = limits.enter(address("192.0.2.7"));
@@ -168,7 +168,7 @@ class SourceLimitsTest {
     }
 
     @Test
-    void theServerLetsWaitWhatIsTooMuchAndRefusesNothing() {
+    void serverDelaysExcessRequestsInsteadOfRefusingThem() {
         ServerSettings settings =
                 TestServer.with(TestServer.settings("127.0.0.1"), "perSource", new ServerSettings.PerSource(0, 0, 10));
         try (TestServer server = new TestServer(settings, AccessRules.of(List.of()));
@@ -186,7 +186,7 @@ class SourceLimitsTest {
     }
 
     @Test
-    void aFirstMessageThatWaitsForTheLimitHasArrivedInTime() {
+    void rateLimitedFirstMessageDoesNotTriggerFirstMessageTimeout() {
         ServerSettings settings = TestServer.settings(
                 "127.0.0.1", "", new ServerSettings.Keepalive(60, 10, 6), 1000, Duration.ofMillis(200));
         settings = TestServer.with(settings, "perSource", new ServerSettings.PerSource(0, 1, 1));

@@ -83,7 +83,7 @@ class TlsServerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.3", "TLSv1.2"})
-    void locksAreServedInTheVersionsThatAreSafe(String version) throws Exception {
+    void servesLocksOverTls12AndTls13(String version) throws Exception {
         try (TlsClient client = connect(good, version)) {
             assertThat(client.send(lockMessage("r", 5, true)).receive()).contains("rc=\"0\"");
             assertThat(client.socket.getSession().getProtocol()).isEqualTo(version);
@@ -95,7 +95,7 @@ class TlsServerTest {
     }
 
     @Test
-    void answersNameTheCertificateThatTheirConnectionWasMadeWith() throws Exception {
+    void answersUseCommonNameOfCertificateFromTheirHandshake() throws Exception {
         server.close();
         server = new TestServer(
                 TestServer.withTls(TestServer.settings("127.0.0.1"), new ServerSettings.Tls(context::get, false, true)),
@@ -116,7 +116,7 @@ class TlsServerTest {
     }
 
     @Test
-    void theSessionKnowsWhoTheClientIs() throws Exception {
+    void sessionRecordsPrincipalOfClientCertificate() throws Exception {
         try (TlsClient client = connect(good)) {
             client.send(lockMessage("r", 5, true)).receive();
             assertThat(server.engine
@@ -129,7 +129,7 @@ class TlsServerTest {
     }
 
     @Test
-    void severalMessagesInOneRecordAreAllSeen() throws Exception {
+    void handlesSeveralMessagesInOneTlsRecord() throws Exception {
         try (TlsClient client = connect(good)) {
             client.send(lockMessage("a", 5, true) + lockMessage("b", 5, true) + lockMessage("c", 5, true));
             for (int i = 0; i < 3; i++) {
@@ -139,7 +139,7 @@ class TlsServerTest {
     }
 
     @Test
-    void aMessageInManyRecordsIsOneMessage() throws Exception {
+    void reassemblesMessageSplitOverManyTlsRecords() throws Exception {
         try (TlsClient client = connect(good)) {
             for (char part : lockMessage("r", 5, true).toCharArray()) {
                 client.send(String.valueOf(part));
@@ -149,7 +149,7 @@ class TlsServerTest {
     }
 
     @Test
-    void anEndWithoutCloseNotifyIsAnEnd() throws Exception {
+    void releasesLocksWhenClientHalfClosesWithoutCloseNotify() throws Exception {
         // FLoM's clients half-close the TCP connection and then read.
         try (TlsClient client = connect(good)) {
             client.send(lockMessage("r", 5, true)).receive();
@@ -160,7 +160,7 @@ class TlsServerTest {
     }
 
     @Test
-    void aMessageCountsAlsoIfItsClientLeavesWhileTheServerCompletesTheHandshake() throws Exception {
+    void handlesMessageOfClientThatHalfClosesDuringHandshake() throws Exception {
         server.close();
         server = new TestServer(
                 TestServer.withTls(
@@ -179,7 +179,7 @@ class TlsServerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.3", "TLSv1.2"})
-    void aCloseNotifyIsAnEndAsWell(String version) throws Exception {
+    void releasesLocksWhenClientSendsCloseNotify(String version) throws Exception {
         try (TlsClient client = connect(good, version)) {
             client.send(lockMessage("r", 5, true)).receive();
             client.socket.shutdownOutput();
@@ -190,7 +190,7 @@ class TlsServerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.3", "TLSv1.2"})
-    void aLastRefusalIsReadInFullAndEndsWithACloseNotify(String version) throws Exception {
+    void sendsFinalRefusalCompletelyBeforeCloseNotify(String version) throws Exception {
         try (TlsClient client = connect(good, version)) {
             assertThat(client.send(lockMessage("_", 5, true)).receive()).contains("rc=\"-14\"");
             assertThat(client.receive()).isEqualTo("<EOF>");
@@ -198,7 +198,7 @@ class TlsServerTest {
     }
 
     @Test
-    void certificatesThatAreNotBelievedAreRefusedAndCounted() throws Exception {
+    void rejectsAndCountsUntrustedCertificates() throws Exception {
         Instant now = Instant.now();
         TlsFiles stranger = TestAuthority.believing(new TestAuthority(otherFolder).files("machine-7"), good);
         TlsFiles expired = authority.files(
@@ -222,7 +222,7 @@ class TlsServerTest {
     }
 
     @Test
-    void withoutClientAuthNoClientNeedsACertificate() throws Exception {
+    void acceptsClientWithoutCertificateWhenClientAuthIsOff() throws Exception {
         use(authority.files("server"), false);
         try (TlsClient client = new TlsClient(server.address(), good, false)) {
             assertThat(client.send(lockMessage("r", 5, true)).receive()).contains("rc=\"0\"");
@@ -242,7 +242,7 @@ class TlsServerTest {
     }
 
     @Test
-    void oldVersionsAreRefused() throws Exception {
+    void rejectsOldTlsVersions() throws Exception {
         try (TlsClient client = connect(good)) {
             client.socket.setEnabledProtocols(new String[] {"TLSv1.1"});
             assertThatThrownBy(client::shakeHands).isInstanceOf(IOException.class);
@@ -251,7 +251,7 @@ class TlsServerTest {
     }
 
     @Test
-    void plainClientsGetAnAlertAndAreClosedAtOnce() throws Exception {
+    void sendsAlertToPlaintextClientAndClosesConnection() throws Exception {
         try (TestClient client = server.connect()) {
             client.send(lockMessage("r", 5, true));
             // Fatal alert (2) of TLS 1.2, "unexpected message" (10).
@@ -262,7 +262,7 @@ class TlsServerTest {
     }
 
     @Test
-    void aPlainServerClosesTlsClientsAtOnce() throws Exception {
+    void plaintextServerDisconnectsTlsClient() throws Exception {
         try (TestServer plain = new TestServer();
                 TlsClient client = new TlsClient(plain.address(), good, true)) {
             assertThatThrownBy(client::shakeHands).isInstanceOf(IOException.class);
@@ -271,7 +271,7 @@ class TlsServerTest {
     }
 
     @Test
-    void aHandshakeThatIsNotMadeInTimeIsTheEnd() throws Exception {
+    void closesConnectionWhenHandshakeTimesOut() throws Exception {
         restart(false, Duration.ofMillis(200));
         try (TestClient silent = server.connect();
                 TestClient half = server.connect()) {
@@ -284,7 +284,7 @@ class TlsServerTest {
 
     /** Tries again if the handshake itself exceeds the limit, as on a busy machine. */
     @Test
-    void silenceAfterTheHandshakeIsTheEndAsWell() {
+    void closesConnectionWhenNoMessageFollowsHandshakeInTime() {
         await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(() -> {
             restart(false, Duration.ofMillis(500));
             try (TlsClient client = connect(good)) {
@@ -296,7 +296,7 @@ class TlsServerTest {
     }
 
     @Test
-    void theMachineIdMustBeThatOfTheCertificateIfRequired() throws Exception {
+    void requiresMachineIdToMatchCertificateWhenConfigured() throws Exception {
         restart(true, Duration.ofSeconds(10));
         try (TlsClient client = connect(authority.files("x"))) {
             assertThat(client.send(lockMessage("r", 5, true)).receive()).contains("rc=\"0\"");
@@ -320,7 +320,7 @@ class TlsServerTest {
     }
 
     @Test
-    void aNewCertificateIsForNewConnections() throws Exception {
+    void replacedCertificateAppliesOnlyToNewConnections() throws Exception {
         try (TlsClient old = connect(good)) {
             old.send(lockMessage("r", 5, true)).receive();
             TestAuthority other = new TestAuthority(otherFolder);
@@ -336,7 +336,7 @@ class TlsServerTest {
     }
 
     @Test
-    void garbageAfterTheHandshakeEndsItsConnectionAlone() throws Exception {
+    void garbageAfterHandshakeClosesOnlyThatConnection() throws Exception {
         try (TlsClient client = connect(good);
                 TlsClient other = connect(good)) {
             other.send(lockMessage("s", 5, true)).receive();
@@ -349,7 +349,7 @@ class TlsServerTest {
     }
 
     @Test
-    void handshakesThatClientsAbortLeaveNothing() throws Exception {
+    void abortedHandshakesLeakNoConnections() throws Exception {
         byte[] hello = Files.readAllBytes(good.certificate());
         for (int i = 0; i < 200; i++) {
             try (TestClient client = server.connect()) {

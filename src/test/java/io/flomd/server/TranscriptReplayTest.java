@@ -47,7 +47,7 @@ class TranscriptReplayTest {
             "timestamp_busy_o0", Map.of(0L, 23.0));
 
     @TestFactory
-    Stream<DynamicTest> theSameBytesComeBack() {
+    Stream<DynamicTest> sendsSameBytesAsOriginalServer() {
         return Transcript.all().stream()
                 .filter(transcript -> !NOT_REPLAYED.contains(transcript.name()))
                 .map(transcript -> DynamicTest.dynamicTest(transcript.name(), () -> replay(transcript)));

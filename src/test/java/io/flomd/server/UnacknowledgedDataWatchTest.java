@@ -43,7 +43,7 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
 
     @ParameterizedTest
     @CsvSource({"0", "1", "4999", "5000", "7999", "8000", "9000"})
-    void countsFromTheLastPacketOfThePeerAndNotFromTheLastSend(long sentAfterMillis) {
+    void measuresSilenceFromLastPacketOfPeerNotFromLastSend(long sentAfterMillis) {
         pass(sentAfterMillis);
         send();
         pass(Math.max(0, 7999 - sentAfterMillis));
@@ -55,7 +55,7 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
     }
 
     @Test
-    void aPeerThatAcknowledgesIsLeftAloneHoweverLongItIsSilentThen() {
+    void doesNotReportSilentPeerThatAcknowledgedAllData() {
         pass(5000);
         send();
         pass(2999);
@@ -65,7 +65,7 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
     }
 
     @Test
-    void aPeerThatAnsweredGetsTheWholeTimeAgain() {
+    void restartsDetectionTimeWhenPeerSendsPacket() {
         pass(5000);
         send();
         pass(2999);
@@ -78,7 +78,7 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
     }
 
     @Test
-    void whatIsSentAfterAnAcknowledgementIsWatchedAgain() {
+    void resumesWatchingWhenDataIsSentAfterAcknowledgement() {
         send();
         acknowledge();
         pass(8000);
@@ -94,13 +94,13 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
 
     @ParameterizedTest
     @CsvSource({"0, true", "5999, true", "6000, false", "8000, false"})
-    void aPeerThatAnsweredInTheFirstPartOfTheTimeIsAlive(long silentMillis, boolean there) {
+    void peerCountsAsAliveIfSilentForLessThanThreeQuartersOfDetectionTime(long silentMillis, boolean there) {
         pass(silentMillis);
         assertThat(watch.isPeerAlive()).isEqualTo(there);
     }
 
     @Test
-    void aClosedConnectionIsNotReported() {
+    void doesNotReportClosedConnection() {
         send();
         watch.cancel();
         pass(8000);
@@ -111,14 +111,14 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
     }
 
     @Test
-    void onlyTcpOverEpollIsWatched() {
+    void doesNotWatchChannelWithoutTcpInfo() {
         assertThat(UnacknowledgedDataWatch.of(channel, Duration.ofSeconds(8), () -> {}))
                 .isNull();
     }
 
     @ParameterizedTest
     @CsvSource({"-110, true", "-113, true", "-101, true", "-104, false", "-32, false"})
-    void aTimeoutIsAPeerTimeoutAResetOrABrokenPipeIsNot(int errno, boolean tooLong) {
+    void distinguishesPeerTimeoutFromResetAndBrokenPipe(int errno, boolean tooLong) {
         assumeTrue(Epoll.isAvailable(), "the native transport is not available: " + Epoll.unavailabilityCause());
         assertThat(SocketTransport.isPeerTimeout(new Errors.NativeIoException("read", errno)))
                 .isEqualTo(tooLong);

@@ -53,7 +53,7 @@ class UnreadAnswersTest {
     }
 
     @Test
-    void aClientWhoseSystemHasNoRoomIsNotReportedAsVanished() {
+    void reportsClientWithFullReceiveBufferAsNotReadingRatherThanVanished() {
         try (TestServer server = server();
                 TestClient client = holder(server)) {
             client.send(TestClient.lockMessage("r", 0, false).repeat(200));
@@ -64,7 +64,7 @@ class UnreadAnswersTest {
     }
 
     @Test
-    void itIsReportedOnceHoweverManyAnswersWait() {
+    void reportsNonReadingClientOnceDespiteManyPendingAnswers() {
         try (TestServer server = server();
                 TestClient client = holder(server)) {
             fill(server, client);
@@ -74,7 +74,7 @@ class UnreadAnswersTest {
     }
 
     @Test
-    void aResetIsReportedOnceHoweverManyAnswersWait() {
+    void reportsResetOnceDespiteManyPendingAnswers() {
         try (TestServer server = server();
                 TestClient client = holder(server)) {
             fill(server, client);

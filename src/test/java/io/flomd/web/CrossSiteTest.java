@@ -30,7 +30,7 @@ class CrossSiteTest {
         "GET, /api/v1/sessions, Sec-Fetch-Site, cross-site",
         "GET, /api/v1/events, Sec-Fetch-Site, same-site",
     })
-    void aPageOfAnotherSiteGetsNothing(String method, String path, String header, String value) {
+    void rejectsRequestFromPageOfAnotherSite(String method, String path, String header, String value) {
         Answer answer = server.ask(ApiServer.LOOPBACK, method, path, header, value);
         assertThat(answer.status()).isEqualTo(403);
         assertThat(answer.body().get("type").asString()).isEqualTo("urn:flomd:problem:cross-site");
@@ -38,7 +38,7 @@ class CrossSiteTest {
     }
 
     @Test
-    void programsAndTheConsoleAreAnswered() {
+    void acceptsRequestsFromProgramsAndConsole() {
         assertThat(post()).isEqualTo(201);
         assertThat(post("Origin", server.origin())).isEqualTo(201);
         assertThat(post("Origin", "https://locks.example", "Sec-Fetch-Site", "same-origin"))
@@ -50,7 +50,7 @@ class CrossSiteTest {
     }
 
     @Test
-    void aLinkOnAnotherSiteWorks() {
+    void allowsNavigationFromLinkOnAnotherSite() {
         Answer answer = server.ask(
                 ApiServer.LOOPBACK,
                 "GET",

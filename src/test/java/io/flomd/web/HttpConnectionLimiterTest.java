@@ -50,7 +50,7 @@ class HttpConnectionLimiterTest {
     }
 
     @Test
-    void aConnectionThatIsClosedWhileItsClientBeginsToWaitMakesNoRoom() {
+    void longPollOnClosedConnectionDoesNotRaiseConnectionLimit() {
         EmbeddedChannel gone = connect();
         Channel seen = seenBefore(gone.pipeline().get("flomd-http-connections"));
         gone.close();
@@ -63,7 +63,7 @@ class HttpConnectionLimiterTest {
 
     /** The answer comes in pieces that fit into the system's buffer, so the idle check never sees unsent bytes. */
     @Test
-    void aConnectionThatTheSystemGivesUpIsCountedAsUnread() throws Exception {
+    void countsTcpTimeoutAsUnreadResponse() throws Exception {
         assumeTrue(Epoll.isAvailable(), "only epoll can set the system's timeout");
         AtomicInteger unread = new AtomicInteger();
         HttpConnectionLimiter limiter =

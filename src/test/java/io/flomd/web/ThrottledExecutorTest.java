@@ -42,7 +42,7 @@ class ThrottledExecutorTest {
     }
 
     @Test
-    void doesOneThingAfterTheOtherOnItsThread() throws Exception {
+    void runsAllTasksOnOneNamedDaemonThread() throws Exception {
         ThrottledExecutor worker = new ThrottledExecutor("looking");
         try {
             Callable<Thread> who = Thread::currentThread;

@@ -64,7 +64,7 @@ class ApiAccessTest {
             GET    | /actuator/metrics/flom.holders    | 404       | 401            | 404    | 403    | 404
             GET    | /                                 | 404       | 404            | 404    | 404    | 404
             """, useHeadersInDisplayName = true)
-    void eachRouteAnswersWhomItMay(
+    void eachRouteAdmitsOnlyItsRoles(
             String method, String path, int noneHere, int noneElsewhere, int reader, int client, int operator) {
         ApiServer.lock(api.session("192.0.2.1:1"), "a", LockMode.EX);
         assertThat(List.of(
@@ -82,10 +82,10 @@ class ApiAccessTest {
     }
 
     @Test
-    void everyRouteIsInTheTable() throws Exception {
+    void accessTableCoversEveryRoute() throws Exception {
         String table = ApiAccessTest.class
                 .getDeclaredMethod(
-                        "eachRouteAnswersWhomItMay",
+                        "eachRouteAdmitsOnlyItsRoles",
                         String.class,
                         String.class,
                         int.class,
@@ -103,7 +103,7 @@ class ApiAccessTest {
     }
 
     @Test
-    void aProxyOnThisHostAsksForOthers() {
+    void doesNotTrustLoopbackRequestWithForwardingHeader() {
         for (String header : List.of("Forwarded", "X-Forwarded-For", "X-Real-IP", "Via")) {
             assertThat(api.ask(ApiServer.LOOPBACK, "GET", "/api/v1/resources", header, "x")
                             .status())
@@ -112,7 +112,7 @@ class ApiAccessTest {
     }
 
     @Test
-    void withoutATokenChangesAreRefusedWithTheReason() {
+    void explainsRefusalOfChangesWhenNoOperatorTokenIsConfigured() {
         try (ApiServer open = new ApiServer(new Tokens(List.of(Tokens.Source.ofText(Role.OPERATOR, ""))))) {
             JsonNode access =
                     open.ask(ApiServer.LOOPBACK, "GET", "/api/v1/info").body().get("access");
@@ -126,7 +126,7 @@ class ApiAccessTest {
     }
 
     @Test
-    void clientsThatGuessTooOftenAreRefusedButTheRightTokenIsAccepted() {
+    void throttlesTokenGuessesButStillAcceptsValidToken() {
         for (int i = 0; i < ApiServer.MAX_WRONG; i++) {
             assertThat(statusOf("GET", "/api/v1/info", "guess" + i)).isEqualTo(401);
         }
@@ -138,7 +138,7 @@ class ApiAccessTest {
     }
 
     @Test
-    void answersSayWhatAPageMayDoAndThatTheyAreNotCached() {
+    void responsesHaveSecurityHeadersAndAreNotCached() {
         ApiServer.Answer answer = api.ask(ApiServer.LOOPBACK, "GET", "/api/v1/resources");
         assertThat(answer.header("Cache-Control")).isEqualTo("no-store");
         assertThat(answer.header("X-Frame-Options")).isEqualTo("DENY");

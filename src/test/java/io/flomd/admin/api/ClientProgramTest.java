@@ -17,7 +17,7 @@ class ClientProgramTest {
             anna@web1 me@here.sh[2]           | anna      | web1 | me@here.sh    | 2
             anna@web1 a[3].sh[999999999999999999] | anna  | web1 | a[3].sh       | 999999999999999999
             """)
-    void aProcessHasParts(String process, String user, String host, String command, long pid) {
+    void parsesUserHostCommandAndPid(String process, String user, String host, String command, long pid) {
         assertThat(ClientProgram.of(process)).isEqualTo(new ClientProgram(user, host, command, pid));
     }
 
@@ -37,13 +37,13 @@ class ClientProgramTest {
                 "anna@web1 sh[-1]",
                 "anna@web1 sh[9999999999999999999]"
             })
-    void aTextOfAnotherFormHasNone(String process) {
+    void returnsNullForTextInAnotherFormat(String process) {
         assertThat(ClientProgram.of(process)).isNull();
         assertThat(ClientProgram.of(null)).isNull();
     }
 
     @Test
-    void aTextThatWasCutLacksItsEndOnly() {
+    void parsesTruncatedTextWithoutPid() {
         String command = "x".repeat(SessionInfo.MAX_PROCESS_LENGTH);
         String process = new SessionInfo("tcp", "192.0.2.1:1", null, null, "anna@web1 " + command + "[1]", 0).process();
         assertThat(ClientProgram.of(process))

@@ -35,7 +35,7 @@ class ClusterHandlersTest {
     }
 
     @Test
-    void aChangeIsAnEventWithItsOperatorAndReason() {
+    void recordsChangeAsEventWithOperatorAndReason() {
         ApiServer.Answer answer =
                 api.askAsOperator("PUT", "/api/v1/cluster/members/n2?address=host2:28016&reason=new+disk");
         assertThat(answer.status()).isEqualTo(200);
@@ -56,7 +56,7 @@ class ClusterHandlersTest {
     }
 
     @Test
-    void aChangeContinuesWithoutItsOperator() throws Exception {
+    void changeContinuesAfterOperatorDisconnects() throws Exception {
         CountDownLatch others = new CountDownLatch(1);
         log.others = others;
         try (Socket socket =
@@ -90,7 +90,7 @@ class ClusterHandlersTest {
     }
 
     @Test
-    void readersSeeTheIdsAndTheLastEntryOfTheDisk() {
+    void showsMemberIdClusterIdAndLastLogEntry() {
         JsonNode cluster = api.ask(ApiServer.LOOPBACK, "GET", "/api/v1/cluster").body();
         assertThat(cluster.path("id").asString()).isEqualTo("n1@01");
         assertThat(cluster.path("clusterId").asString()).isEqualTo(new UUID(1, 2).toString());
@@ -99,7 +99,7 @@ class ClusterHandlersTest {
     }
 
     @Test
-    void aChangeThatIsRefusedIsNoEvent() {
+    void recordsNoEventForRefusedChange() {
         ApiServer.Answer answer = api.askAsOperator("DELETE", "/api/v1/cluster/members/n9?reason=gone");
         assertThat(answer.status()).isEqualTo(409);
         assertThat(answer.body().path("detail").asString()).isEqualTo("there is no node n9");
@@ -108,7 +108,7 @@ class ClusterHandlersTest {
     }
 
     @Test
-    void aChangeNeedsAReason() {
+    void rejectsChangeWithoutReason() {
         ApiServer.Answer answer = api.askAsOperator("DELETE", "/api/v1/cluster/members/n1");
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.body().path("detail").asString()).contains("reason");

@@ -64,7 +64,7 @@ class EventStreamsTest {
     /** The client's last event is from before a restart, or from another node. */
     @ParameterizedTest
     @ValueSource(longs = {0, ApiServer.FIRST_EVENT - 2, ApiServer.FIRST_EVENT + 1_000, Long.MAX_VALUE})
-    void clientsOfAnotherNodeGetAGap(long last) {
+    void sendsGapEventWhenLastEventIdIsUnknown(long last) {
         lock("a");
         String text = open(null, last).blockFirst(LONG);
         assertThat(text)
@@ -74,7 +74,7 @@ class EventStreamsTest {
     }
 
     @Test
-    void newClientsBeginWithTheLastEvents() {
+    void newClientReceivesMostRecentEventsFirst() {
         while (api.journal.nextEventId() <= first + EventStreams.BACKLOG) {
             lock("a");
         }
@@ -85,7 +85,7 @@ class EventStreamsTest {
     }
 
     @Test
-    void whatIsLeftOutIsSaid() {
+    void sendsGapEventWithNumberOfSkippedEvents() {
         while (api.journal.nextEventId() <= first + 1_000) {
             lock("a");
         }
@@ -98,7 +98,7 @@ class EventStreamsTest {
     }
 
     @Test
-    void oneMoreThanAllowedIsRefusedUntilOneEnds() {
+    void refusesStreamAboveLimitUntilAnotherCloses() {
         Disposable one = open(null, null).subscribe();
         Disposable other = open(null, null).subscribe();
         assertThatThrownBy(() -> open(null, null).blockFirst(LONG))
@@ -111,7 +111,7 @@ class EventStreamsTest {
     }
 
     @Test
-    void aClientThatDisconnectsBeforeTheStreamBeginsDoesNotCount() {
+    void streamThatNeverStartsDoesNotCountTowardsLimit() {
         for (int i = 0; i < 3; i++) {
             open(null, null);
         }
@@ -120,7 +120,7 @@ class EventStreamsTest {
     }
 
     @Test
-    void clientsThatDoNotReadLoseTheirStream() {
+    void closesStreamOfClientThatDoesNotRead() {
         lock("a");
         BaseSubscriber<String> slow = new BaseSubscriber<>() {
             @Override
@@ -139,7 +139,7 @@ class EventStreamsTest {
     }
 
     @Test
-    void eventsOfAPathAreThoseAboveAndBelow() {
+    void pathFilterIncludesEventsOfAncestorsAndDescendants() {
         assertThat(EventStreams.wanted("set", null, null)).isNotNull();
         ResourceName path = ResourceName.of("/a/b");
         lock("/a");

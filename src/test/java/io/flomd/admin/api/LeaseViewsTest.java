@@ -28,7 +28,7 @@ class LeaseViewsTest {
     }
 
     @Test
-    void aLeaseHasItsNameAndWhatIsLeftOfIt() {
+    void showsNameAndExpiryTimeOfLease() {
         take("/seen", "ttl=1h&name=nightly");
         server.askLease(
                 UUID.randomUUID().toString(), "PUT", "/locks/1", "ttl=2h&name=late&resource=/seen&wait=1h&poll=1ms");
@@ -52,7 +52,7 @@ class LeaseViewsTest {
     }
 
     @Test
-    void aKeptLockShowsItsEndAndItsClient() {
+    void showsEndTimeAndFormerClientOfKeptLock() {
         String secret = take("/kept", "ttl=1m&name=hourly&keep=1h");
         server.askLease(secret, "DELETE", "/locks/1", "");
         JsonNode holder = get("resources/%2Fkept").get("holders").get(0);
@@ -72,7 +72,7 @@ class LeaseViewsTest {
     }
 
     @Test
-    void operatorsEndALockOfALeaseOrAllOfIt() {
+    void operatorCanRevokeOneLockOrWholeLease() {
         String secret = take("/one", "ttl=1h");
         server.askLease(secret, "PUT", "/locks/2", "resource=/two");
         String session =
@@ -93,7 +93,7 @@ class LeaseViewsTest {
     }
 
     @Test
-    void theEndOfALeaseThatIsNotRenewedIsAnEvent() {
+    void recordsLeaseExpiryAsEvent() {
         take("/vanished", "ttl=100ms&name=gone");
         awaitFree("/vanished");
         JsonNode lost = lastEvent("/vanished", "expired");

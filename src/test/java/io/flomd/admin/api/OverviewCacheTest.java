@@ -104,7 +104,7 @@ class OverviewCacheTest implements Scheduler {
     }
 
     @Test
-    void theWholeTableIsScannedOnceAndThenItsChanges() {
+    void scansWholeTableOnceAndThenOnlyChanges() {
         for (int i = 0; i < 5; i++) {
             assertThat(overview.get().isComplete()).isTrue();
         }
@@ -124,7 +124,7 @@ class OverviewCacheTest implements Scheduler {
     }
 
     @Test
-    void theFirstCallerGetsAnIncompleteOverviewInTime() {
+    void returnsPartialOverviewWhenFirstScanIsSlow() {
         size = 1_000;
         stepNanos = 1_000_000;
         Overview<Integer> first = overview.get();
@@ -144,7 +144,7 @@ class OverviewCacheTest implements Scheduler {
     }
 
     @Test
-    void aScanThatFailsBeginsAgain() {
+    void restartsWithFullScanAfterFailure() {
         overview.get();
         for (Throwable one : List.of(new IllegalStateException("a mistake"), new OutOfMemoryError("too large"))) {
             failure = one;
@@ -157,7 +157,7 @@ class OverviewCacheTest implements Scheduler {
     }
 
     @Test
-    void anUnusedOverviewIsReleased() {
+    void evictsOverviewThatIsNoLongerUsed() {
         overview.get();
         pass(Duration.ofSeconds(9));
         later.remove().run();

@@ -94,7 +94,7 @@ class ReleaseOutcomeTest {
             r.g.b        | r.g.b; r.g.b&quantity=2; r.g.b&element=g; r.g.b&element=r | granted d, holders b, waiters c
             /a           | /a&resource=/b; /b; /a                    | granted c
             """)
-    void theOutcomeNamesEveryClientConcerned(String resource, String requests, String expected) {
+    void previewNamesEveryAffectedClient(String resource, String requests, String expected) {
         char name = 'a';
         for (String request : requests.split("; ", -1)) {
             ask(String.valueOf(name++), "resource=" + request);
@@ -103,7 +103,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void anAwaitedPathCountsItsBlockersAndHasItsLongestWait() {
+    void awaitedPathShowsBlockerCountAndLongestWait() {
         ask("a", "resource=/t/a&mode=PR");
         ask("b", "resource=/t/a/1&mode=PR");
         ask("c", "resource=/t/b");
@@ -116,14 +116,14 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void aKeptLockEndsAtOnce() {
+    void previewOfKeptLockGrantsNextWaiter() {
         api.askLease(ask("a", "resource=x&keep=1h"), "DELETE", "", "");
         ask("b", "resource=x");
         assertThat(outcome(tokenOf("x"))).isEqualTo("granted b");
     }
 
     @Test
-    void aRequestForSeveralLocksIsShownAndEndsAsAWhole() {
+    void previewCancelsWholeRequestForSeveralLocks() {
         ask("a", "resource=/c");
         ask("b", "resource=/a&resource=/b&resource=/c");
         JsonNode holder = get("/resource?name=/a").at("/holders/0");
@@ -146,7 +146,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void jobsEndWithTheirReservationAndTheLastOneFreesAnEndedReservation() {
+    void previewShowsHowParentAndChildLocksEndTogether() {
         String key = ask("a", "resource=/prod&reason=maintenance");
         ask("b", "resource=/prod/db&under=" + key);
         ask("c", "resource=/prod");
@@ -164,7 +164,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void aJobThatStillWaitsForAnotherLockIsCancelledWithItsReservation() {
+    void previewCancelsWaitingChildRequestWithItsParentLock() {
         ask("a", "resource=/prod");
         ask("b", "resource=/archive");
         Parent parent = new Parent(Long.parseLong(tokenOf("/prod")), null, false);
@@ -178,7 +178,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void theEndOfAConnectionIsAnnouncedExactlyIfItHappens() throws InterruptedException {
+    void previewPredictsWhetherHolderIsDisconnected() throws InterruptedException {
         try (FlomClient client = api.client()) {
             HeldLock plain = client.acquire(LockRequest.of("/plain"));
             assertThat(get("/locks/" + tokenOf("/plain"))

@@ -51,7 +51,7 @@ class ReleasePreviewTest {
 
     @ParameterizedTest
     @EnumSource
-    void thePreviewIsWhatTheRevocationDoes(Kind kind) {
+    void previewMatchesRealRevocation(Kind kind) {
         AtomicInteger withGrants = new AtomicInteger();
         Seeds.check(kind == Kind.COMPOUND ? 3 * TRACES : TRACES, kind.traces, trace -> {
             LockTable table = trace.newTable();
@@ -150,7 +150,7 @@ class ReleasePreviewTest {
     }
 
     @Test
-    void noMoreThanTheLimitIsCopiedWhateverElseTheTableHas() {
+    void copyLimitCountsOnlyLocksThatRevocationCanAffect() {
         LockTable table = new LockTable(LockLimits.INITIAL, TableZone.UTC, 1);
         // The resource counts, too.
         for (int i = 1; i < ReleasePreview.MAX_COPIED; i++) {

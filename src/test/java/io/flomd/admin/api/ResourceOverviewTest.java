@@ -91,7 +91,7 @@ class ResourceOverviewTest {
 
     @ParameterizedTest
     @EnumSource
-    void updatesGiveTheSameAsAScanOfTheWholeTable(Kind kind) {
+    void incrementalUpdatesMatchFullScan(Kind kind) {
         Seeds.check(kind == Kind.MANY || kind == Kind.COMPOUND ? TRACES / 50 : TRACES, kind.traces, trace -> {
             Locks locks = new Locks(trace);
             Overview<ResourceRow> known = locks.whole(locks.journal);
@@ -113,7 +113,7 @@ class ResourceOverviewTest {
     }
 
     @Test
-    void whereTheTableMayBeAnotherOneChangesAreNotKnown() {
+    void requiresFullScanAfterTableMayHaveBeenReplaced() {
         Locks locks = new Locks(Traces.mixed(new Random(1)));
         Overview<ResourceRow> known = locks.whole(locks.journal);
         assertThat(known.changes()).isNotNull();

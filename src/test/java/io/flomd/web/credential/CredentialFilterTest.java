@@ -49,7 +49,7 @@ class CredentialFilterTest {
     }
 
     @Test
-    void aTokenMayHaveEveryVisibleCharacter() {
+    void acceptsEveryVisibleAsciiCharacterInToken() {
         for (char character = '!'; character <= '~'; character++) {
             String token = character + "0123456789" + character + "abcdef" + character;
             assertThat(Tokens.Source.TOKEN.matcher(token).matches()).isTrue();
@@ -60,7 +60,7 @@ class CredentialFilterTest {
     }
 
     @Test
-    void aHeaderWithoutATokenIsRefusedAndAnotherSchemeIsNone() {
+    void rejectsEmptyBearerTokenAndIgnoresOtherSchemes() {
         CredentialFilter filter = filter("", null);
         for (String header : List.of("Bearer", "bearer ", "Bearer\t", "Bearer0123456789abcdef")) {
             assertThat(status(ask(filter, header))).as(header).hasToString("401 UNAUTHORIZED");
@@ -84,7 +84,7 @@ class CredentialFilterTest {
     }
 
     @Test
-    void anIdentityProviderThatIsSilentDelaysNobodyForLong() {
+    void returns503WhenIdentityProviderTimesOut() {
         ReactiveAuthenticationManager silent = given -> Mono.never();
         MockServerWebExchange exchange =
                 ask(filter("", CredentialFilter.withTimeout(silent, Duration.ofMillis(1))), "Bearer a.good.token");
@@ -92,7 +92,7 @@ class CredentialFilterTest {
     }
 
     @Test
-    void noTokenIsWrongWhileTheIdentityProviderIsAway() {
+    void doesNotCountTokensAsWrongWhileIdentityProviderIsDown() {
         CredentialFilter filter = filter(
                 "operator-token-of-tests",
                 given -> Mono.error(new AuthenticationServiceException("connection refused")));

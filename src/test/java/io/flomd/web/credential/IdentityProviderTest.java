@@ -33,7 +33,7 @@ class IdentityProviderTest {
         "operator admin, 60, NONE",
         "flomd.operator, -600, "
     })
-    void theScopeSaysTheRoleWhileTheTokenIsValid(String scope, int seconds, Role expected) throws Exception {
+    void scopeDeterminesRoleUntilTokenExpires(String scope, int seconds, Role expected) throws Exception {
         Caller caller = ask("alice", scope, seconds);
         assertThat(caller == null ? null : caller.role()).isEqualTo(expected);
         assertThat(caller == null ? "alice" : caller.name()).isEqualTo("alice");
@@ -43,7 +43,7 @@ class IdentityProviderTest {
     @CsvSource(
             value = {"-, somebody without a name", "nobody, nobody"},
             nullValues = "-")
-    void clientsWithATokenAreKnownWhateverTheirName(String subject, String name) throws Exception {
+    void authenticatesTokenRegardlessOfItsSubject(String subject, String name) throws Exception {
         Caller caller = ask(subject, "flomd.reader", 60);
         assertThat(caller).isNotNull();
         assertThat(caller.name()).isEqualTo(name);

@@ -18,7 +18,7 @@ class LocalOperatorTokenTest {
     private Path directory;
 
     @Test
-    void onlyItsUserCanReadTheFile() throws IOException {
+    void onlyOwnerCanReadTokenFile() throws IOException {
         Path folder = directory.resolve("new");
         LocalOperatorToken token = new LocalOperatorToken(List.of(folder));
         assertThat(new Tokens(List.of(Tokens.Source.ofHost(token))).has(Role.OPERATOR))
@@ -34,7 +34,7 @@ class LocalOperatorTokenTest {
     }
 
     @Test
-    void itIsTheTokenOfAnOperatorWhileThereIsAFile() throws IOException {
+    void tokenGrantsOperatorRoleFromWriteUntilDelete() throws IOException {
         LocalOperatorToken token = new LocalOperatorToken(List.of(directory));
         Tokens tokens = new Tokens(List.of(Tokens.Source.ofHost(token)));
         assertThat(tokens.rolesOf("").join()).isEmpty();
@@ -49,7 +49,7 @@ class LocalOperatorTokenTest {
     }
 
     @Test
-    void servicesOfOneUserDoNotDisturbEachOther() throws IOException {
+    void servicesOnDifferentPortsUseSeparateFiles() throws IOException {
         LocalOperatorToken one = new LocalOperatorToken(List.of(directory));
         LocalOperatorToken other = new LocalOperatorToken(List.of(directory));
         one.write(1);
@@ -60,7 +60,7 @@ class LocalOperatorTokenTest {
     }
 
     @Test
-    void theFileOfALaterProcessStays() throws IOException {
+    void doesNotDeleteFileWrittenByLaterProcess() throws IOException {
         LocalOperatorToken before = new LocalOperatorToken(List.of(directory));
         LocalOperatorToken after = new LocalOperatorToken(List.of(directory));
         before.write(1);
@@ -70,7 +70,7 @@ class LocalOperatorTokenTest {
     }
 
     @Test
-    void aDeletedFileComesBack() throws IOException {
+    void renewRecreatesDeletedFile() throws IOException {
         LocalOperatorToken token = new LocalOperatorToken(List.of(directory.resolve("new")));
         token.renew();
         assertThat(names(directory)).isEmpty();
@@ -99,7 +99,7 @@ class LocalOperatorTokenTest {
     }
 
     @Test
-    void theFirstFolderThatCanBeWrittenToIsUsed() throws IOException {
+    void usesFirstWritableDirectory() throws IOException {
         Path none = Files.writeString(directory.resolve("none"), "");
         Path folder = directory.resolve("folder");
         // Not even root can write to the second folder.
@@ -113,7 +113,7 @@ class LocalOperatorTokenTest {
 
     /** A process that may not write to files behaves as on a full disk. */
     @Test
-    void aFullDiskLeavesNothingBehind() throws IOException {
+    void leavesNoPartialFileWhenDiskIsFull() throws IOException {
         Process process = new ProcessBuilder(
                         "sh",
                         "-c",

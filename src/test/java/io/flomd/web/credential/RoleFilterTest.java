@@ -22,7 +22,7 @@ class RoleFilterTest {
         "/, /health/liveness, false",
         "/, /prometheus, false"
     })
-    void settingsAreForReadersWhereverTheManagementIs(String managementPath, String path, boolean refused) {
+    void managementEndpointsRequireReaderRoleUnderAnyBasePath(String managementPath, String path, boolean refused) {
         MockServerWebExchange exchange = MockServerWebExchange.from(
                 MockServerHttpRequest.get(path).remoteAddress(new InetSocketAddress("192.0.2.1", 4711)));
         new RoleFilter(new ManagementPath(managementPath), event -> {})

@@ -30,7 +30,7 @@ class TokenGuessLimiterTest {
     }
 
     @Test
-    void theDifferentOnesOfANetworkAreCountedTogetherForAMinute() {
+    void countsDistinctWrongTokensPerNetworkForOneMinute() {
         assertThat(guesses.recordFailure(one, "a")).isFalse();
         assertThat(pause(neighbour)).isZero();
         assertThat(guesses.recordFailure(neighbour, "b")).isFalse();
@@ -45,7 +45,7 @@ class TokenGuessLimiterTest {
     }
 
     @Test
-    void repeatedTokensAreNoGuesses() {
+    void countsRepeatedWrongTokenOnlyOnce() {
         for (int i = 0; i < 10; i++) {
             assertThat(guesses.recordFailure(one, "replaced")).isFalse();
         }
@@ -56,7 +56,7 @@ class TokenGuessLimiterTest {
     }
 
     @Test
-    void guessesThatComeAtOnceAreNoFaster() {
+    void concurrentGuessesGetLongerDelays() {
         guesses.recordFailure(one, "a");
         guesses.recordFailure(one, "b");
         for (int i = 1; i <= TokenGuessLimiter.MAX_PER_PAUSE; i++) {
@@ -74,7 +74,7 @@ class TokenGuessLimiterTest {
 
     /** Tokens above the maximum count each time they are sent. */
     @Test
-    void soManyTokensOfASourceAreRemembered() {
+    void remembersLimitedNumberOfWrongTokensPerSource() {
         TokenGuessLimiter many = new TokenGuessLimiter(TokenGuessLimiter.MAX_TOKENS + 2, PAUSE, nanos::get);
         for (int i = 0; i < TokenGuessLimiter.MAX_TOKENS; i++) {
             many.recordFailure(one, "guess" + i);

@@ -28,7 +28,7 @@ class TokensTest {
     private Path directory;
 
     @Test
-    void aTokenStandsForItsRoleAndNothingElseDoes() {
+    void onlyExactTokenGrantsItsRole() {
         Tokens tokens = new Tokens(List.of(
                 Tokens.Source.ofText(Role.OPERATOR, FIRST),
                 Tokens.Source.ofText(Role.READER, SECOND),
@@ -41,7 +41,7 @@ class TokensTest {
     }
 
     @Test
-    void oneTokenForSeveralRolesHasThemAll() {
+    void tokenSharedBySeveralRolesGrantsThemAll() {
         Tokens tokens = new Tokens(Stream.of(Role.CLIENT, Role.READER)
                 .map(role -> Tokens.Source.ofText(role, FIRST))
                 .toList());
@@ -49,7 +49,7 @@ class TokensTest {
     }
 
     @Test
-    void neitherReadersNorClientsMayDoWhatTheOthersMay() {
+    void readerAndClientRolesDoNotIncludeEachOther() {
         assertThat(allowed(Role.READER)).containsExactly(Role.NONE, Role.READER);
         assertThat(allowed(Role.CLIENT)).containsExactly(Role.NONE, Role.CLIENT);
         assertThat(allowed(Role.OPERATOR)).containsExactly(Role.values());
@@ -79,7 +79,7 @@ class TokensTest {
     }
 
     @Test
-    void aFileThatKeepsItsTimeIsReadAgainToo() throws Exception {
+    void rereadsFileEvenIfModificationTimeIsUnchanged() throws Exception {
         Path file = directory.resolve("token");
         Tokens tokens = new Tokens(List.of(Tokens.Source.ofFile(Role.OPERATOR, file)));
         write(file, "", 1);
@@ -92,7 +92,7 @@ class TokensTest {
     }
 
     @Test
-    void aFileThatIsLongerThanATokenCanBeHasNone() throws Exception {
+    void ignoresTokenFileThatIsTooLarge() throws Exception {
         Path file = directory.resolve("token");
         Tokens tokens = new Tokens(List.of(Tokens.Source.ofFile(Role.OPERATOR, file)));
         write(file, FIRST + " ".repeat(4_096 - FIRST.length()), 1);
@@ -104,7 +104,7 @@ class TokensTest {
     /** Editors and PowerShell save files in these encodings. */
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void aByteOrderMarkIsNoPartOfAToken(String charset) throws Exception {
+    void stripsByteOrderMarkFromTokenFile(String charset) throws Exception {
         Path file = directory.resolve("token");
         Files.write(file, ("\uFEFF" + FIRST + "\r\n").getBytes(Charset.forName(charset)));
         assertThat(new Tokens(List.of(Tokens.Source.ofFile(Role.READER, file)))
@@ -114,7 +114,7 @@ class TokensTest {
     }
 
     @Test
-    void quotesAroundATokenAreAPartOfItAndNamed(CapturedOutput output) throws Exception {
+    void keepsQuotesAroundTokenAndLogsWarning(CapturedOutput output) throws Exception {
         String quoted = '"' + FIRST + '"';
         Path file = Files.writeString(directory.resolve("token"), quoted);
         assertThat(new Tokens(List.of(Tokens.Source.ofFile(Role.READER, file)))
@@ -138,7 +138,7 @@ class TokensTest {
     }
 
     @Test
-    void authoritiesOfAProviderAreRolesByTheirWholeName() {
+    void mapsProviderAuthorityToRoleOnlyOnExactMatch() {
         assertThat(Role.ofAuthority("SCOPE_flomd.operator")).isEqualTo(Role.OPERATOR);
         assertThat(Role.ofAuthority("SCOPE_flomd.client")).isEqualTo(Role.CLIENT);
         assertThat(Role.ofAuthority("flomd.reader")).isEqualTo(Role.READER);
@@ -156,7 +156,7 @@ class TokensTest {
 
     /** A pipe without a writer behaves like a disk that does not answer. */
     @Test
-    void whileADiskDoesNotAnswerTheLastTokenAppliesAtOnce(CapturedOutput output) throws Exception {
+    void usesLastTokenWhileDiskIsUnresponsive(CapturedOutput output) throws Exception {
         Path file = directory.resolve("token");
         Tokens.TokenFile token = new Tokens.TokenFile(
                 Role.READER, file, task -> new Thread(task, "disk").start(), Duration.ofMillis(100));

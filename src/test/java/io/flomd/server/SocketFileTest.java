@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which server gets the file of a Unix domain socket, and who removes it. */
-class UnixSocketFileTest {
+class SocketFileTest {
     private static final int RACES = 20;
 
     @TempDir
@@ -74,7 +74,7 @@ class UnixSocketFileTest {
 
     @ParameterizedTest
     @ValueSource(ints = {77, 78, 106, 107})
-    void aPathMayBeAsLongAsTheSystemTakes(int bytes) throws IOException {
+    void supportsLongestPathThatSystemAllows(int bytes) throws IOException {
         StringBuilder name = new StringBuilder(folder.resolve("s").toString());
         assertThat(name.length()).isLessThan(77);
         while (name.toString().getBytes(StandardCharsets.UTF_8).length < bytes) {
@@ -90,7 +90,7 @@ class UnixSocketFileTest {
     }
 
     @Test
-    void aShortPathNeedsNoOtherFolderToWriteTo() throws IOException {
+    void shortPathNeedsNoWritableTemporaryDirectory() throws IOException {
         Path socket = folder.resolve("s");
         leaveBehind(socket);
         SocketFile file = new SocketFile(socket, folder.resolve("none"));
@@ -103,7 +103,7 @@ class UnixSocketFileTest {
     }
 
     @Test
-    void aDeepFolderIsNoHindrance() throws IOException {
+    void bindsSocketInDirectoryWithLongPath() throws IOException {
         Path deep = folder.resolve("d".repeat(104 - folder.toString().length()));
         Files.createDirectory(deep);
         Path socket = deep.resolve("s");
@@ -117,7 +117,7 @@ class UnixSocketFileTest {
     }
 
     @Test
-    void aSocketWithAListenerIsNotReplaced() throws IOException {
+    void doesNotReplaceSocketOfRunningServer() throws IOException {
         Path socket = folder.resolve("s");
         try (TestServer first = start(socket)) {
             assertThatThrownBy(() -> start(socket))
@@ -131,7 +131,7 @@ class UnixSocketFileTest {
     }
 
     @Test
-    void aServerThatIsTooBusyToAcceptIsNoneThatIsGone() throws IOException {
+    void doesNotReplaceSocketOfServerWithFullBacklog() throws IOException {
         Path socket = folder.resolve("s");
         List<SocketChannel> line = new ArrayList<>();
         try (ServerSocketChannel busy = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
@@ -158,7 +158,7 @@ class UnixSocketFileTest {
     }
 
     @Test
-    void aServerThatEndsLeavesTheSocketOfAnother() throws IOException {
+    void stoppingServerDoesNotDeleteSocketOfAnotherServer() throws IOException {
         Path socket = folder.resolve("s");
         TestServer first = start(socket);
         Files.delete(socket);
@@ -173,7 +173,7 @@ class UnixSocketFileTest {
     }
 
     @Test
-    void aFileThatIsNoSocketIsLeftAlone() throws IOException {
+    void doesNotReplaceRegularFile() throws IOException {
         Path file = Files.writeString(folder.resolve("s"), "precious");
         assertThatThrownBy(() -> start(file))
                 .isInstanceOf(ListenException.class)
@@ -183,7 +183,7 @@ class UnixSocketFileTest {
     }
 
     @Test
-    void ofTwoThatReplaceAStaleSocketAtOnceOneWins() throws Exception {
+    void onlyOneOfTwoConcurrentServersReplacesStaleSocket() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(2);
         for (int round = 0; round < RACES; round++) {
             Path socket = folder.resolve("s" + round);

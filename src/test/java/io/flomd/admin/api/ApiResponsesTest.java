@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
-class ApiAnswersTest {
+class ApiResponsesTest {
     private final ApiServer api = new ApiServer();
 
     @AfterEach
@@ -89,7 +89,7 @@ class ApiAnswersTest {
     }
 
     @Test
-    void theBlockerOfAPathIsShown() {
+    void showsHolderThatBlocksAwaitedPath() {
         for (int i = 1; i <= 6; i++) {
             ApiServer.lock(api.session("192.0.2." + i + ":1"), "/shop/" + i, LockMode.EX);
         }
@@ -124,7 +124,7 @@ class ApiAnswersTest {
 
     /** Some proxies decode slashes in a path, but none changes a query. */
     @Test
-    void aPathIsFoundByItsNameInTheQuery() {
+    void findsPathByNameInQueryParameter() {
         ApiServer.lock(api.session("192.0.2.1:1"), "/shop/a", LockMode.EX);
         JsonNode found = get("/resource?name=/shop/a");
         assertThat(found.get("holders")).hasSize(1);
@@ -132,7 +132,7 @@ class ApiAnswersTest {
     }
 
     @Test
-    void pagesInEachOrderHaveEverythingOnce() {
+    void pagingReturnsEachResourceOnceInEverySortOrder() {
         for (int i = 0; i < 25; i++) {
             for (int j = 0; j <= i % 4; j++) {
                 ApiServer.lock(api.session("192.0.2.1:1"), "r" + (100 + i), LockMode.EX);
@@ -179,7 +179,7 @@ class ApiAnswersTest {
 
     /** The path may be the last one of a large tree. */
     @Test
-    void aPathHasTheHoldersThatBlockIt() {
+    void pathResponseIncludesHoldersThatBlockThePath() {
         LockSession others = api.session("192.0.2.1:1");
         ApiServer.lock(others, "/prod", LockMode.CR);
         for (int i = 0; i < 200; i++) {
@@ -207,7 +207,7 @@ class ApiAnswersTest {
     }
 
     @Test
-    void aTreeIsFoundByEachPathThatIsHeldOrAwaited() {
+    void searchFindsTreeByAnyHeldOrAwaitedPath() {
         ApiServer.lock(api.session("192.0.2.1:1"), "/prod/orders", LockMode.EX);
         ApiServer.lock(api.session("192.0.2.1:1"), "/prod/customers/1007", LockMode.EX);
         ApiServer.lock(api.session("192.0.2.1:1"), "/prod/customers/1007/name", LockMode.EX);
@@ -224,7 +224,7 @@ class ApiAnswersTest {
     }
 
     @Test
-    void aClientIsShownInParts() {
+    void splitsClientProcessIntoUserHostCommandAndPid() {
         ApiServer.lock(api.sessionOf("anna@web1 backup.sh[4711]"), "a", LockMode.EX);
         JsonNode client = get("/resources/a").at("/holders/0/client");
         assertThat(List.of("process", "user", "host", "command", "pid"))
@@ -233,14 +233,14 @@ class ApiAnswersTest {
     }
 
     @Test
-    void theServiceSaysWhichEnvironmentItBelongsTo() {
+    void infoNamesConfiguredEnvironment() {
         JsonNode info = get("/info");
         assertThat(info.get("environment").toString()).isEqualTo("{\"name\":\"Tests\"}");
         assertThat(info.get("alone").asBoolean()).isTrue();
     }
 
     @Test
-    void sessionsAreSortedByTheTimeOfTheirConnection() {
+    void sortsSessionsByConnectionTime() {
         List<String> ids = new ArrayList<>();
         for (long sinceMicros : new long[] {30, 10, 20, 20}) {
             LockSession session = api.session("192.0.2.1:1", sinceMicros);
@@ -266,7 +266,7 @@ class ApiAnswersTest {
     }
 
     @Test
-    void aLineIsShownInPagesWithItsPlaces() {
+    void queuePositionsContinueAcrossPages() {
         for (int i = 0; i < 12; i++) {
             ApiServer.lock(api.session("192.0.2.1:" + i), "/tree/x", LockMode.EX);
         }
@@ -282,7 +282,7 @@ class ApiAnswersTest {
     }
 
     @Test
-    void oneResourceHasItsHistory() {
+    void resourceResponseIncludesItsHistory() {
         LockSession session = api.session("192.0.2.1:1");
         ApiServer.lock(session, "x", LockMode.EX);
         session.close();
@@ -298,7 +298,7 @@ class ApiAnswersTest {
     }
 
     @Test
-    void sessionsShowWhatTheyHoldAndAwait() {
+    void sessionsListTheirLocksAndWaitingRequests() {
         LockSession one = api.session("192.0.2.1:1");
         LockSession other = api.session("192.0.2.2:2");
         ApiServer.lock(one, "a", LockMode.EX);
@@ -326,7 +326,7 @@ class ApiAnswersTest {
     }
 
     @Test
-    void theGraphShowsWhoWaitsForEachOther() {
+    void waitGraphShowsDeadlockCycle() {
         LockSession one = api.session("192.0.2.1:1");
         LockSession other = api.session("192.0.2.2:2");
         ApiServer.lock(one, "a", LockMode.EX);
@@ -343,7 +343,7 @@ class ApiAnswersTest {
     }
 
     @Test
-    void theGraphOfATreeShowsOnlyBlockers() {
+    void waitGraphOfTreeShowsOnlyBlockingHolders() {
         LockSession above = api.session("192.0.2.1:1");
         ApiServer.lock(above, "/prod/customers", LockMode.PR);
         ApiServer.lock(api.session("192.0.2.2:2"), "/prod/customers", LockMode.CR);
@@ -398,7 +398,7 @@ class ApiAnswersTest {
     }
 
     @Test
-    void aRevocationIsRecordedIfItsOperatorHasGone() throws IOException {
+    void recordsRevocationEvenIfOperatorDisconnects() throws IOException {
         ApiServer.lock(api.session("192.0.2.1:1"), "stuck", LockMode.EX);
         String token =
                 get("/resources/stuck").get("holders").get(0).get("token").asString();
@@ -414,7 +414,7 @@ class ApiAnswersTest {
     }
 
     @Test
-    void aSessionEndsWithAllItsLocks() {
+    void endingSessionReleasesAllItsLocks() {
         LockSession session = api.session("192.0.2.1:1");
         ApiServer.lock(session, "a", LockMode.EX);
         ApiServer.lock(session, "b", LockMode.EX);
@@ -425,7 +425,7 @@ class ApiAnswersTest {
     }
 
     @Test
-    void aDrainIsAnEventWithItsOperatorAndReason() {
+    void recordsDrainAsEventWithOperatorAndReason() {
         ask("POST", "/drain?reason=a%20new%20kernel", 200);
         assertThat(api.seen).contains("changed server", "a new kernel (operator)");
         assertThat(api.journal.eventsFrom(0, 10))
@@ -452,7 +452,7 @@ class ApiAnswersTest {
             /locks/99999999999999999999           | token         | a whole number
             /info?verbose=1                       | verbose       | no parameter
             """)
-    void whatIsWrongIsSaidWithWhatIsAllowed(String path, String parameter, String allowed) {
+    void invalidParameterErrorListsAllowedValues(String path, String parameter, String allowed) {
         JsonNode problem = ask("GET", path, 400);
         assertThat(problem.get("parameter").asString()).isEqualTo(parameter);
         assertThat(problem.get("allowed").asString()).isEqualTo(allowed);
@@ -460,7 +460,7 @@ class ApiAnswersTest {
     }
 
     @Test
-    void aChangeNeedsAReason() {
+    void rejectsChangeWithoutReason() {
         for (String query : List.of("", "?reason=", "?reason=%20", "?reason=" + "x".repeat(201))) {
             JsonNode problem = ask("DELETE", "/locks/1" + query, 400);
             assertThat(problem.get("parameter").asString()).isEqualTo("reason");
@@ -469,7 +469,7 @@ class ApiAnswersTest {
     }
 
     @Test
-    void programsCanBeMadeFromTheDescription() {
+    void openApiDocumentIsValidAndUses64BitDurations() {
         String description = ApiJson.write(OpenApi.of(api.table(), ApiRoutes.BASE, "test"));
         SwaggerParseResult read = new OpenAPIV3Parser().readContents(description);
         assertThat(read.getMessages()).isEmpty();
@@ -489,7 +489,7 @@ class ApiAnswersTest {
 
     /** {@link OpenApiValidator} checks the responses in all tests. */
     @Test
-    void everyRouteIsDescribedWithANameForPrograms() {
+    void everyRouteHasUniqueOperationId() {
         List<String> ids = new ArrayList<>();
         for (JsonNode path : get("/openapi.json").get("paths")) {
             path.forEach(operation -> ids.add(operation.get("operationId").asString()));

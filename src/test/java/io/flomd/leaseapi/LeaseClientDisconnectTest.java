@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Clients of leases that disconnect before they have their response. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
-class LeaseClientsThatGoTest {
+class LeaseClientDisconnectTest {
     private static final int REQUESTS = Integer.getInteger("requests", 1_000);
     private static final int LEASES = 16;
 
@@ -36,7 +36,7 @@ class LeaseClientsThatGoTest {
     }
 
     @Test
-    void aRequestThatIsSentAgainIsTheSameLock() {
+    void repeatingRequestAfterDisconnectReturnsSameLock() {
         Set<String> tokens = ConcurrentHashMap.newKeySet();
         IntStream.range(0, REQUESTS).parallel().forEach(i -> {
             askAndGo(i);
@@ -85,7 +85,7 @@ class LeaseClientsThatGoTest {
     }
 
     @Test
-    void clientsThatAwaitALockLeaveNothingBehind() throws IOException {
+    void disconnectDuringLongPollLeaksNoHandlesOrLeases() throws IOException {
         String holder = secrets.get(0);
         server.askLease(holder, "PUT", "/locks/1", "ttl=1h&resource=/awaited");
         for (int round = 0; round < 2; round++) {
@@ -107,7 +107,7 @@ class LeaseClientsThatGoTest {
     }
 
     @Test
-    void clientsThatReadEventsLeaveNothingBehind() throws IOException {
+    void disconnectFromEventStreamLeaksNoHandlesOrLeases() throws IOException {
         String secret = secrets.get(0);
         server.askLease(secret, "POST", "", "ttl=500ms");
         try (Socket socket = server.beginToAskLease(secret, "GET", "/events", "")) {

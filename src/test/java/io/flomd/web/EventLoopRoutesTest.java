@@ -17,7 +17,7 @@ import org.springframework.http.HttpStatus;
 import reactor.core.publisher.Mono;
 
 /** Routes that respond from the event loop, now or later. */
-class DirectRoutesTest {
+class EventLoopRoutesTest {
     private static ApiRoute route(Function<ApiRequest, Mono<ApiRoute.Reply>> handler) {
         return ApiRoute.post("/wait", "wait", "Waits")
                 .problems(ProblemType.NOT_CHANGED)
@@ -30,7 +30,7 @@ class DirectRoutesTest {
     }
 
     @Test
-    void theHandlerRunsOnTheLoopOfItsConnection() throws IOException, InterruptedException {
+    void handlerRunsOnEventLoopOfItsConnection() throws IOException, InterruptedException {
         ApiRoute direct =
                 route(request -> Mono.just(reply(Thread.currentThread().getName())));
         ApiRoute paced = ApiRoute.get("/look", "look", "Looks")
@@ -44,7 +44,7 @@ class DirectRoutesTest {
     }
 
     @Test
-    void anAnswerMayComeLaterAndFromAnywhere() throws Exception {
+    void handlerMayRespondLaterFromAnyThread() throws Exception {
         CompletableFuture<ApiRoute.Reply> answer = new CompletableFuture<>();
         CompletableFuture<Void> asked = new CompletableFuture<>();
         try (RouteServer server =
@@ -56,7 +56,7 @@ class DirectRoutesTest {
     }
 
     @Test
-    void whatItEndsWithIsAProblem() throws IOException, InterruptedException {
+    void convertsAsynchronousFailureToProblemResponse() throws IOException, InterruptedException {
         ApiProblem problem = ApiProblem.of(ProblemType.NOT_CHANGED, "somebody has it");
         try (RouteServer server = new RouteServer(
                 route(request -> Mono.<ApiRoute.Reply>error(problem).delaySubscription(Duration.ofMillis(1))))) {
@@ -68,7 +68,7 @@ class DirectRoutesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void clientsThatDisconnectAreNotWaitedFor(boolean isNative) throws IOException {
+    void cancelsHandlerWhenClientDisconnects(boolean isNative) throws IOException {
         AtomicInteger waiting = new AtomicInteger();
         HttpConnectionLimiter connections =
                 new HttpConnectionLimiter(100, 100, Duration.ofMinutes(10), () -> {}, () -> {});

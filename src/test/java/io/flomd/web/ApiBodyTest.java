@@ -21,7 +21,7 @@ import reactor.core.publisher.Mono;
 import tools.jackson.databind.JsonNode;
 
 /** Parameters in headers and bodies are read like those of a query, and have the same error messages. */
-class BodyParametersTest {
+class ApiBodyTest {
     private static final String KEY = "Test-Key";
     private static final ApiParameter<String> HEADER =
             ApiParameter.text(KEY, "Who it is", 10).asRequired();
@@ -69,7 +69,7 @@ class BodyParametersTest {
                 "\uFEFF{\"name\":\"a b/cé\",\"count\":2,\"flag\":true}",
                 " {\"flag\":\"true\",\"count\":\"2\",\"name\":\"a b\\/c\\u00e9\"}\n"
             })
-    void aFormAndAnObjectSayTheSame(String body) throws IOException, InterruptedException {
+    void formAndJsonBodiesGiveSameParameters(String body) throws IOException, InterruptedException {
         for (String type :
                 List.of("application/x-www-form-urlencoded", "application/json; charset=utf-8", "Application/JSON")) {
             RouteServer.Answer answer = put(utf8(body), KEY, "k", "Content-Type", type);
@@ -80,7 +80,7 @@ class BodyParametersTest {
     }
 
     @Test
-    void whatIsNullInJsonIsNotThere() throws IOException, InterruptedException {
+    void treatsJsonNullAsAbsent() throws IOException, InterruptedException {
         assertThat(put(utf8("{\"name\":\"a\",\"count\":null}"), KEY, "k").body().has("count"))
                 .isFalse();
         assertWrong("{\"name\":null}", "name", "1 to 12000 characters");
@@ -111,7 +111,7 @@ class BodyParametersTest {
             {"name":"a"                | body  | name=value&name=value, or an object of JSON
             {"name":"a"} x             | body  | name=value&name=value, or an object of JSON
             """)
-    void whatIsWrongIsSaidWithWhatIsAllowed(String body, String parameter, String allowed)
+    void invalidParameterErrorListsAllowedValues(String body, String parameter, String allowed)
             throws IOException, InterruptedException {
         assertWrong(body, parameter, allowed);
     }
@@ -129,7 +129,7 @@ class BodyParametersTest {
     }
 
     @Test
-    void anotherEncodingIsNotGuessed() throws IOException, InterruptedException {
+    void rejectsBodyThatIsNotPlainUtf8() throws IOException, InterruptedException {
         assertProblem(put("name=é".getBytes(StandardCharsets.ISO_8859_1), KEY, "k"), "name", "text in UTF-8");
         assertProblem(put("{\"name\":\"é\"}".getBytes(StandardCharsets.ISO_8859_1), KEY, "k"), "body", "text in UTF-8");
         String types = "application/x-www-form-urlencoded or application/json, in UTF-8";
@@ -144,14 +144,14 @@ class BodyParametersTest {
     }
 
     @Test
-    void aBodyMayBeAsLongAsItsLimit() throws IOException, InterruptedException {
+    void acceptsBodyUpToSizeLimit() throws IOException, InterruptedException {
         String begin = "name=a&count=" + "0".repeat(ApiBody.MAX_BYTES - 14);
         assertThat(put(utf8(begin + "2"), KEY, "k").status()).isEqualTo(201);
         assertProblem(put(utf8(begin + "02"), KEY, "k"), "body", "at most " + ApiBody.MAX_BYTES + " bytes");
     }
 
     @Test
-    void aBodyThatIsCutDelaysNoOtherClient() throws IOException, InterruptedException {
+    void truncatedBodyDoesNotDelayOtherClients() throws IOException, InterruptedException {
         try (Socket socket = server.connect()) {
             socket.getOutputStream()
                     .write(utf8("PUT /api/v1/things HTTP/1.1\r\nHost: localhost\r\n" + KEY
@@ -161,14 +161,14 @@ class BodyParametersTest {
     }
 
     @Test
-    void aHeaderIsAParameter() throws IOException, InterruptedException {
+    void validatesHeadersLikeOtherParameters() throws IOException, InterruptedException {
         assertProblem(put(utf8("name=a")), KEY, "1 to 10 characters");
         assertProblem(put(utf8("name=a"), KEY, "x".repeat(11)), KEY, "1 to 10 characters");
         assertProblem(put(utf8("name=a"), KEY, "k", KEY, "l"), KEY, "one value");
     }
 
     @Test
-    void whatBelongsInTheBodyIsNotTakenFromTheAddress() throws IOException, InterruptedException {
+    void rejectsBodyParameterInQueryString() throws IOException, InterruptedException {
         assertProblem(
                 server.ask("PUT", "/things?name=a", new byte[0], KEY, "k"), "name", "in the body, not in the address");
         assertProblem(server.ask("PUT", "/things?x=a", new byte[0], KEY, "k"), "x", "no parameter");

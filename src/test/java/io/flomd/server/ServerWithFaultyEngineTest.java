@@ -20,12 +20,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real connections to engines that are late, not ready or broken, and administrators who end sessions. */
-class EngineBehindServerTest {
+class ServerWithFaultyEngineTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void locksAreFreeBeforeTheEndIsSeenHoweverLateTheEngineIs(long seed) {
+    void releasesLocksBeforeClosingConnectionEvenIfEngineIsSlow(long seed) {
         try (TestServer server = new TestServer(engine -> new LateEngine(engine, seed));
                 TestClient other = server.connect()) {
             for (int round = 0; round < 30; round++) {
@@ -49,7 +49,7 @@ class EngineBehindServerTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void answersOfALateEngineComeInTheOrderOfTheRequests(long seed) {
+    void answersInRequestOrderEvenIfEngineIsSlow(long seed) {
         int requests = 200;
         try (TestServer server = new TestServer(engine -> new LateEngine(engine, seed));
                 TestClient client = server.connect()) {
@@ -67,7 +67,7 @@ class EngineBehindServerTest {
 
     @Test
     @Rule("LK-228")
-    void aConnectionIsTurnedAwayWhileTheEngineIsNotReady() {
+    void rejectsConnectionsWhileEngineIsNotReady() {
         AtomicBoolean ready = new AtomicBoolean(false);
         try (TestServer server = new TestServer(engine -> new EngineDecorator(engine) {
             @Override
@@ -88,7 +88,7 @@ class EngineBehindServerTest {
     }
 
     @Test
-    void anAdministratorsEndClosesTheConnectionAndFreesItsLocks() {
+    void revokingSessionClosesConnectionAndReleasesItsLocks() {
         try (TestServer server = new TestServer(engine -> engine);
                 TestClient holder = server.connect();
                 TestClient waiter = server.connect()) {
@@ -103,7 +103,7 @@ class EngineBehindServerTest {
     }
 
     @Test
-    void aFaultInOneConversationClosesItsConnectionAndIsCounted() {
+    void exceptionInConversationClosesOnlyItsConnectionAndIsCounted() {
         try (TestServer server = new TestServer(engine -> failing(engine, () -> {
                     throw new IllegalStateException("planted");
                 }));
@@ -119,7 +119,7 @@ class EngineBehindServerTest {
     }
 
     @Test
-    void anErrorInOneConversationIsTheEndOfTheServer() {
+    void errorInConversationIsFatalForTheServer() {
         try (TestServer server = new TestServer(engine -> failing(engine, () -> {
                     throw new StackOverflowError("planted");
                 }));

@@ -12,9 +12,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.mock.env.MockEnvironment;
 
 /** The library for tests never replaces the server of a real application silently. SampleProjectsIT starts one. */
-class OutsideTestsTest {
+class EmbeddedServerAutoConfigurationTest {
     @Test
-    void anApplicationDoesNotStart() {
+    void failsStartupWhenNoTestIsRunning() {
         assertThatIllegalStateException()
                 .isThrownBy(() -> EmbeddedServerAutoConfiguration.guard(new MockEnvironment(), false))
                 .withMessageContaining("no test runs")
@@ -22,7 +22,7 @@ class OutsideTestsTest {
     }
 
     @Test
-    void anApplicationThatAsksForTheServiceIsWarned() {
+    void warnsWhenApplicationEnablesEmbeddedServerOutsideTests() {
         Logger logger = (Logger) LoggerFactory.getLogger(EmbeddedServerAutoConfiguration.class);
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
@@ -37,7 +37,7 @@ class OutsideTestsTest {
     }
 
     @Test
-    void aTestMayStartItsApplicationOnAnotherThread() {
+    void detectsTestThatRunsOnAnotherThread() {
         assertThat(CompletableFuture.supplyAsync(TestThreads::exist, work -> new Thread(work).start())
                         .join())
                 .isTrue();

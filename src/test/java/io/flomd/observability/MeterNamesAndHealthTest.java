@@ -13,12 +13,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 
-class ServiceMetersTest {
+class MeterNamesAndHealthTest {
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
     @ParameterizedTest
     @EnumSource(LockMeters.class)
-    void everyMeterIsDescribedAndNamedAlike(LockMeters meter) {
+    void everyMeterHasUniqueConventionalNameAndDescription(LockMeters meter) {
         assertThat(meter.getName()).matches("flom(\\.[a-z]+)+");
         assertThat(meter.description()).hasSizeGreaterThan(10).doesNotEndWith(".");
         assertThat(Arrays.stream(LockMeters.values())
@@ -28,7 +28,7 @@ class ServiceMetersTest {
     }
 
     @Test
-    void healthFollowsTheListener() {
+    void healthIsUpOnlyWhileServerListens() {
         assertThat(health(new ServiceStatus("127.0.0.1", 28015, true, false, null, null, null))
                         .getStatus())
                 .isEqualTo(Status.UP);
@@ -38,7 +38,7 @@ class ServiceMetersTest {
     }
 
     @Test
-    void healthSaysWhoseCertificateIsShownAndUntilWhen() {
+    void healthShowsCertificateNameAndExpiry() {
         Instant expiry = Instant.parse("2031-02-03T04:05:06Z");
         Health with = health(
                 new ServiceStatus("127.0.0.1", 28015, true, false, new ServiceStatus.Tls("host", expiry), null, null));
@@ -52,7 +52,7 @@ class ServiceMetersTest {
     }
 
     @Test
-    void healthFollowsTheMulticastGroupWhereDiscoveryIsOn() {
+    void healthIsDownWhenDiscoveryHasNotJoinedItsGroup() {
         Health up = health(status(List.of("lo", "eth0"), true));
         assertThat(up.getStatus()).isEqualTo(Status.UP);
         assertThat(up.getDetails())

@@ -18,7 +18,7 @@ import org.springframework.http.HttpStatus;
 import reactor.core.publisher.Sinks;
 
 /** A client that awaits an event sends nothing meanwhile, but keeps its connection. */
-class AwaitedAnswersTest {
+class LongPollConnectionsTest {
     private static final int MOST = 2;
     private static final int MAX_AWAITING = 20;
 
@@ -83,7 +83,7 @@ class AwaitedAnswersTest {
     }
 
     @Test
-    void itIsNotIdle() throws IOException {
+    void longPollIsExemptFromIdleTimeout() throws IOException {
         try (RouteServer server = start(Duration.ofMillis(200))) {
             Socket waits = ask(server);
             for (int i = 0; i < 3; i++) {
@@ -100,7 +100,7 @@ class AwaitedAnswersTest {
     }
 
     @Test
-    void itIsNotIdleEitherWhileTheServiceWorksOnTheAnswer() throws IOException {
+    void slowRequestIsExemptFromIdleTimeout() throws IOException {
         try (RouteServer server = start(Duration.ofMillis(200))) {
             Socket waits = ask(server, "/api/v1/work");
             for (int i = 0; i < 3; i++) {
@@ -114,7 +114,7 @@ class AwaitedAnswersTest {
     }
 
     @Test
-    void itIsNotOneOfThoseThatAreCounted() throws IOException {
+    void longPollsDoNotCountTowardsConnectionLimit() throws IOException {
         try (RouteServer server = start(Duration.ofMinutes(10))) {
             List<Socket> waits = List.of(ask(server), ask(server), ask(server));
             List<Socket> others = List.of(connect(server), connect(server));
@@ -136,7 +136,7 @@ class AwaitedAnswersTest {
     }
 
     @Test
-    void manyThatComeAtOneMomentAreAllAnswered() throws IOException {
+    void answersEveryConnectionOfSimultaneousBurst() throws IOException {
         try (RouteServer server = start(Duration.ofMinutes(10))) {
             List<Socket> all = new ArrayList<>();
             for (int i = 0; i < 5 * MOST; i++) {
@@ -152,7 +152,7 @@ class AwaitedAnswersTest {
     }
 
     @Test
-    void aRequestInWorkIsFinishedAndOneTooManyIsRefused() throws IOException {
+    void finishesRunningRequestsAndRefusesOneAboveLimit() throws IOException {
         try (RouteServer server = start(Duration.ofMinutes(10))) {
             List<Socket> asking = List.of(ask(server, "/api/v1/work"), ask(server, "/api/v1/work"));
             Socket oneMore = connect(server);
@@ -169,7 +169,7 @@ class AwaitedAnswersTest {
     }
 
     @Test
-    void itIsCountedAgainWhenItHasItsAnswerOrIsGone() throws IOException {
+    void connectionCountsAgainAfterItsLongPollEnds() throws IOException {
         try (RouteServer server = start(Duration.ofMinutes(10))) {
             ask(server).close();
             List<Socket> waits = List.of(ask(server), ask(server));

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** A line between a browser and the service that can stand still, as if the server was frozen, or be cut. */
-final class Line implements Closeable {
+final class FaultyProxy implements Closeable {
     private enum State {
         OPEN,
         FROZEN,
@@ -24,7 +24,7 @@ final class Line implements Closeable {
     private State state = State.OPEN;
 
     /** @param target port of this host to which it leads */
-    Line(int target) throws IOException {
+    FaultyProxy(int target) throws IOException {
         this.target = target;
         this.listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         start(this::accept);
@@ -42,11 +42,11 @@ final class Line implements Closeable {
     /** Ends all connections, and each that comes. */
     void cut() {
         change(State.CUT);
-        sockets.forEach(Line::end);
+        sockets.forEach(FaultyProxy::end);
     }
 
     /** Everything is as before. */
-    void mend() {
+    void restore() {
         change(State.OPEN);
     }
 

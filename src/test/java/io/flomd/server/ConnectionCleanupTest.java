@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * {@code -Dseed=7} repeats a run.
  */
 @Tag("slow")
-class EndedConnectionsTest {
+class ConnectionCleanupTest {
     private static final int CLIENTS = Integer.getInteger("clients", 100);
     private static final long SEED = Long.getLong("seed", System.nanoTime());
 
@@ -49,7 +49,7 @@ class EndedConnectionsTest {
         "IO_URING, false, true",
         "IO_URING, true, false"
     })
-    void nothingOfThemStaysInTheServer(
+    void retainsNoStateAfterClientsDisconnectAtAnyStage(
             SocketTransport transport, boolean withTls, boolean isLate, @TempDir Path folder) {
         assumeTrue(transport != SocketTransport.EPOLL || Epoll.isAvailable());
         assumeTrue(transport != SocketTransport.IO_URING || IoUring.isAvailable());

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A wrong request is refused with the name of the parameter. It has no effect, and does not disturb other clients. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
-class LeaseMistakesTest {
+class InvalidLeaseRequestsTest {
     private static final String LOCK = "/locks/1";
 
     private final ApiServer server = new ApiServer();
@@ -33,12 +33,12 @@ class LeaseMistakesTest {
     private Answer held = new Answer(0, null, null);
 
     @BeforeAll
-    void anotherClientHasALock() {
+    void lockForOtherClient() {
         held = server.askLease(other, "PUT", LOCK, "ttl=1h&resource=/other");
     }
 
     @AfterEach
-    void otherClientsNoticeNothing() {
+    void checkThatOtherClientIsUnaffected() {
         assertThat(server.askLease(other, "PUT", LOCK, "resource=/other").body())
                 .isEqualTo(held.body());
         assertThat(server.server.engine.counts().leases()).isEqualTo(1);
@@ -75,7 +75,7 @@ class LeaseMistakesTest {
                 "under",
                 "kind"
             })
-    void eachParameterIsHeldToWhatItCanBe(String parameter) {
+    void rejectsInvalidValuesOfEachParameter(String parameter) {
         String others = parameter.equals("resource") ? "" : "resource=/a&";
         others += parameter.equals("ttl") ? "" : "ttl=1m&";
         for (String wrong : new String[] {
@@ -97,13 +97,13 @@ class LeaseMistakesTest {
     }
 
     @Test
-    void theParametersOfTheTestAreAllThatThereAre() throws NoSuchMethodException {
+    void testCoversEveryParameterOfAcquireRoute() throws NoSuchMethodException {
         assertThat(server.table().stream()
                         .filter(route -> route.id.equals("acquireLeaseLock"))
                         .flatMap(route -> route.parameters(ApiRoute.Location.BODY).stream())
                         .map(ApiParameter::name))
-                .containsExactly(LeaseMistakesTest.class
-                        .getDeclaredMethod("eachParameterIsHeldToWhatItCanBe", String.class)
+                .containsExactly(InvalidLeaseRequestsTest.class
+                        .getDeclaredMethod("rejectsInvalidValuesOfEachParameter", String.class)
                         .getAnnotation(ValueSource.class)
                         .strings());
     }
@@ -129,14 +129,14 @@ class LeaseMistakesTest {
 
     @ParameterizedTest
     @CsvSource({"POST, /locks/1", "GET, /locks/1", "PATCH, ''", "PUT, /events"})
-    void anotherMethodIsAnsweredWithThoseThatThereAre(String method, String path) {
+    void unsupportedMethodReturns405WithAllowHeader(String method, String path) {
         Answer answer = server.askLease(secret, method, path, "");
         assertThat(answer.status()).isEqualTo(405);
         assertThat(answer.header("Allow")).isNotEmpty().doesNotContain(method);
     }
 
     @Test
-    void aBodyThatIsCutTakesNoLock() throws IOException {
+    void truncatedBodyAcquiresNoLock() throws IOException {
         String form = "ttl=1h&resource=/cut";
         try (Socket socket = server.beginToAskLease(secret, "PUT", LOCK, form, form.length() + 1)) {
             socket.shutdownOutput();

@@ -9,7 +9,7 @@ import org.springframework.mock.http.server.reactive.MockServerHttpRequest;
 import org.springframework.mock.web.server.MockServerWebExchange;
 import org.springframework.web.server.adapter.ForwardedHeaderTransformer;
 
-class CallerTest {
+class LoopbackTrustTest {
     /** Simulates {@code server.forward-headers-strategy=framework}. */
     @ParameterizedTest
     @CsvSource({
@@ -21,7 +21,7 @@ class CallerTest {
         "[2001:db8::1], 2001:db8:0:0:0:0:0:1",
         "[2001:db8::1]:4711, 2001:db8:0:0:0:0:0:1"
     })
-    void clientsNamedByAProxyAreNotOnThisHost(String header, String address) {
+    void doesNotTrustAddressFromForwardedHeader(String header, String address) {
         MockServerHttpRequest request = MockServerHttpRequest.get("/")
                 .remoteAddress(new InetSocketAddress("127.0.0.1", 4711))
                 .header("X-Forwarded-For", header)
