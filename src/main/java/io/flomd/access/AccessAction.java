@@ -2,13 +2,14 @@ package io.flomd.access;
 
 import java.util.Locale;
 
+/** An action that an access rule can allow or deny. */
 public enum AccessAction {
     LOCK,
-    /** Request a lock in a way that may wait for other clients, or for the resource to be created. */
+    /** Wait for a lock, or for its resource to be created. */
     WAIT,
-    /** Request a lock in a way that creates a missing resource, and keeps it for the requested lifespan. */
+    /** Create a missing resource with a lock request, and set the resource's lifespan. */
     CREATE,
-    /** Request a lock with a priority above 0, which is granted before others that wait. */
+    /** Request a lock with a priority above 0, which overtakes other waiters. */
     PRIORITY,
     /** Request a lock with a group, which replaces the waiting requests of that group. */
     REPLACE,
@@ -20,7 +21,10 @@ public enum AccessAction {
         return this != SHUTDOWN && this != DISCOVER;
     }
 
-    /** Whether a permission includes this action only if it names it, because the action affects other clients. */
+    /**
+     * Whether an allow rule covers this action only if it names it explicitly. This applies to actions that affect
+     * other clients.
+     */
     boolean mustBeNamed() {
         return this == SHUTDOWN || this == PRIORITY || this == REPLACE;
     }

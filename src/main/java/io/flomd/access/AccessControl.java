@@ -11,7 +11,7 @@ import java.util.List;
  * Checks requests against the access rules, and reports denied ones. Thread-safe if its listener is.
  *
  * @param rules rules that are checked first
- * @param fallback rules that decide if the others do not, also in a dry run
+ * @param fallback rules that apply if none of {@code rules} matches; they are enforced even in a dry run
  * @param isDryRun whether {@code rules} only report what they would deny
  */
 public record AccessControl(AccessRules rules, AccessRules fallback, boolean isDryRun, Listener listener) {
@@ -52,7 +52,7 @@ public record AccessControl(AccessRules rules, AccessRules fallback, boolean isD
     }
 
     private boolean allows(AccessSubject subject, AccessAction action, ResourceName resource, LockMode mode) {
-        // Most servers have no such rules, which saves creating a request.
+        // Skip the allocation of a request if no rule concerns this action, which is the usual case.
         return !(rules.hasRuleFor(action) || fallback.hasRuleFor(action))
                 || allows(new AccessRequest(subject, action, resource, mode));
     }
@@ -70,7 +70,10 @@ public record AccessControl(AccessRules rules, AccessRules fallback, boolean isD
         return decision.allowed();
     }
 
-    /** Whether a client may lock the resource, and so may know that others use it. Reports nothing. */
+    /**
+     * Whether the client may learn that others use the resource, which is the case if it may lock it. A denial is not
+     * reported.
+     */
     public boolean maySee(AccessSubject subject, ResourceName resource) {
         AccessRequest request = new AccessRequest(subject, AccessAction.LOCK, resource, LockMode.EX);
         return decision(request, rules.decide(request)).allowed();

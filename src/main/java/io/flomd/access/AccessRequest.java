@@ -15,7 +15,10 @@ public record AccessRequest(
         AccessAction action,
         @Nullable ResourceName resource,
         @Nullable LockMode mode) {
-    /** @throws IllegalArgumentException unless the action fits the resource */
+    /**
+     * @throws IllegalArgumentException if resource and mode are missing for an action that needs them, or present for
+     *     one that does not
+     */
     public AccessRequest {
         if (action.hasResource() != (resource != null) || action.hasResource() != (mode != null)) {
             throw new IllegalArgumentException(action + " of resource " + resource + " in mode " + mode);

@@ -10,16 +10,16 @@ import java.util.Set;
 /**
  * A rule that allows or denies requests.
  *
- * <p>A denial also covers requests that would include the denied resource: sets with a denied element, and paths above
- * a denied path. A permission covers a set only if it covers all elements.
+ * <p>A deny rule also matches requests that would lock the denied resource indirectly: sets that contain a denied
+ * element, and paths above a denied path. An allow rule matches a set only if it matches every element.
  *
  * @param name name in logs and meters
  * @param networks addresses of clients; if empty and {@code unix} is false, all clients
  * @param unix whether the rule applies to clients of the Unix domain socket
  * @param principals patterns for names in the client's certificate; empty for all clients
- * @param resources empty for all
- * @param types empty for all
- * @param modes empty for all
+ * @param resources patterns for resource names; empty for all resources
+ * @param types resource types; empty for all types
+ * @param modes lock modes; empty for all modes
  */
 record AccessRule(
         String name,

@@ -11,7 +11,10 @@ public final class AccessRuleException extends RuntimeException {
         this.index = index;
     }
 
-    /** Index of the rule, from 0; the first surplus one if there are too many. */
+    /**
+     * Returns the zero-based index of the invalid rule. If there are too many rules, it is the index of the first rule
+     * above the limit.
+     */
     public int index() {
         return index;
     }

@@ -18,15 +18,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses a rule: {@code allow} or {@code deny}, then conditions such as {@code what=lock|wait}, in any order, each
- * once.
+ * Parses a rule: {@code allow} or {@code deny}, then conditions such as {@code what=lock|wait}, in any order. Each
+ * condition may appear only once.
  */
 final class AccessRuleReader {
     private static final Set<AccessAction> RESOURCE_ACTIONS = Arrays.stream(AccessAction.values())
             .filter(AccessAction::hasResource)
             .collect(Collectors.toCollection(() -> EnumSet.noneOf(AccessAction.class)));
 
-    /** Includes no-break spaces, which rules copied from web pages may have. */
+    /** Matches whitespace, including the no-break spaces that rules copied from web pages may contain. */
     private static final Pattern BLANKS = Pattern.compile("[\\s\\p{Z}]+");
 
     private final int index;
@@ -137,7 +137,7 @@ final class AccessRuleReader {
         }
     }
 
-    /** @param validator returns what to write instead of a pattern that matches nothing; null for other patterns */
+    /** @param validator returns a correction hint for a pattern that can never match, and null for a valid pattern */
     private <T> T pattern(
             Function<String, T> parser, Function<String, @Nullable String> validator, String word, String value) {
         try {

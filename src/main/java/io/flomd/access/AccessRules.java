@@ -7,7 +7,7 @@ import java.util.Set;
 
 /** A list of rules. The first one that applies to a request decides. Immutable. */
 public final class AccessRules {
-    /** Limits the time of a decision and the number of meters. */
+    /** Maximum number of rules. It bounds the time of a check and the number of meters. */
     public static final int MAX_RULES = 100;
 
     private final List<AccessRule> rules;
@@ -68,7 +68,7 @@ public final class AccessRules {
                 .toList();
     }
 
-    /** In order, without duplicates. */
+    /** Returns the names of the deny rules, in order and without duplicates. */
     public List<String> denying() {
         return rules.stream()
                 .filter(rule -> !rule.allows())

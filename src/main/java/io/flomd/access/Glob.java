@@ -3,20 +3,26 @@ package io.flomd.access;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A pattern in which {@code *} matches any bytes, also none, and {@code ?} matches one byte.
+ * A wildcard pattern over bytes: {@code *} matches any sequence of bytes, including an empty one, and {@code ?} matches
+ * exactly one byte.
  *
- * <p>Runs a state machine with one bit for each state. So the time is at most the length of the text times that of the
- * pattern in words of 64 bits.
+ * <p>Clients choose the names that are matched, so matching must not backtrack. The pattern is compiled to a
+ * nondeterministic finite automaton, which is simulated with the bit-parallel Shift-And algorithm. State {@code n}
+ * means that the first {@code n} bytes of the pattern, not counting stars, have matched. A bit set holds all active
+ * states. For each input byte, the states that accept the byte move up by one bit, and the states at a star stay
+ * active.
+ *
+ * <p>Matching takes time linear in the length of the text, with at most four 64-bit words per byte. Immutable.
  */
 final class Glob {
     static final int MAX_BYTES = 255;
 
     private final String pattern;
-    /** Final state. A state is the number of matched bytes of the pattern, without stars. */
+    /** The state in which the whole pattern has matched. It equals the length of the pattern without stars. */
     private final int acceptState;
-    /** For each byte, the states that it advances. */
+    /** For each byte value, the bit set of the states from which that byte leads to the next state. */
     private final long[][] transitions = new long[256][];
-    /** States before a star, which every byte keeps. */
+    /** Bit set of the states at a star. They stay active on every byte. */
     private final long[] selfLoops;
 
     /**
@@ -55,7 +61,7 @@ final class Glob {
         return ((states[acceptState / 64] >>> (acceptState % 64)) & 1) != 0;
     }
 
-    /** Whether the pattern matches a text with this prefix. */
+    /** Whether some text that starts with these bytes would match the pattern. */
     boolean matchesAnyWithPrefix(byte[] text) {
         return hasActiveState(run(text));
     }

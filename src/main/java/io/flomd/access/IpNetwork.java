@@ -7,11 +7,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A range of IP addresses with a common prefix: {@code 192.0.2.0/24}, {@code fd00::/8}, or a single address. Never asks
- * a name server.
+ * A range of IP addresses with a common prefix: {@code 192.0.2.0/24}, {@code fd00::/8}, or a single address. It never
+ * performs a DNS lookup.
  *
- * <p>An IPv4-mapped IPv6 address ({@code ::ffff:192.0.2.7}) counts as the IPv4 address. Zones of addresses are ignored,
- * and a network has none.
+ * <p>An IPv4-mapped IPv6 address ({@code ::ffff:192.0.2.7}) counts as the IPv4 address. The zone id of an address is
+ * ignored, and a network must not have one.
  */
 public final class IpNetwork {
     private static final int IPV4_BYTES = 4;
@@ -110,7 +110,7 @@ public final class IpNetwork {
         if (!isMapped(prefix)) {
             return new IpNetwork(prefix, bits);
         }
-        // With fewer bits the network would mix IPv4 and IPv6, and match nothing.
+        // A mapped network with a shorter prefix would span both IPv4 and IPv6 addresses, so it is invalid.
         return bits < MAPPED_BITS ? null : new IpNetwork(unmapped(prefix), bits - MAPPED_BITS);
     }
 

@@ -8,7 +8,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Detects patterns that match nothing, or not what they seem to. A rule with one would silently protect nothing. */
+/**
+ * Detects patterns that can never match, or that are probably typing mistakes. A rule with such a pattern would
+ * silently protect nothing.
+ */
 final class PatternValidator {
     private static final String SEPARATED =
             "several values are separated by |, and ? stands for a comma or semicolon that is meant";
@@ -23,7 +26,7 @@ final class PatternValidator {
 
     private PatternValidator() {}
 
-    /** Returns what to write instead; null if the pattern can match a resource. */
+    /** Returns a hint on how to correct a resource pattern, or null if the pattern is valid. */
     static @Nullable String ofResource(String pattern) {
         char first = pattern.charAt(0);
         if (isQuote(first)) {
@@ -43,7 +46,7 @@ final class PatternValidator {
         return isPossible ? null : ANY_TEXT;
     }
 
-    /** Returns what to write instead; null if the pattern can match a name in a certificate. */
+    /** Returns a hint on how to correct a principal pattern, or null if the pattern is valid. */
     static @Nullable String ofPrincipal(String pattern) {
         if (isQuote(pattern.charAt(0))) {
             return UNQUOTED;

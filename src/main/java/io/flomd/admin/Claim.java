@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A lock or a waiting request, with its client.
  *
- * @param lock the lock; for a waiting request without element and token, but with the start of the wait
+ * @param lock the lock. For a waiting request, it has no element or token, and its time is the start of the wait
  * @param client null if the session has ended
- * @param request null if the request is for one lock, without a parent or children
+ * @param request null for a simple request, which has one lock and neither a parent nor children
  */
 public record Claim(
         LockView.Holder lock,
@@ -49,7 +49,7 @@ public record Claim(
         return new RequestView.Id(lock.session(), lock.request());
     }
 
-    /** Whether the claim belongs to a request that does not have all its locks. */
+    /** Whether the claim belongs to a compound request that is still waiting for some of its locks. */
     public boolean isProvisional() {
         return request != null && !request.isComplete();
     }
@@ -69,8 +69,8 @@ public record Claim(
         }
 
         /**
-         * Returns the value for {@link #untilMicros()}. Leases use monotonic time, so the result is accurate to the
-         * second, and changes when the wall clock is set.
+         * Computes {@link #untilMicros()} from the remaining time of the lease. Leases run on monotonic time, so the
+         * result is accurate only to about a second, and it shifts when the wall clock is changed.
          */
         public static @Nullable Long untilMicros(LockPage page, SessionId session) {
             Long leftMicros = page.leases().get(session);

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Writes locks as a JSON object, in parts. A resource that spans pages is written once. */
+/** Writes a listing as one JSON object, page by page. A resource that spans several pages appears only once. */
 final class JsonListing implements BiFunction<LockPages.Page, Boolean, String> {
     private final StringWriter written = new StringWriter();
     private final JsonGenerator out = JsonMapper.shared().createGenerator(written);
     /** Resource whose holders or waiters are being written; null between resources. */
     private @Nullable ResourceName open;
 
-    /** Number of waiters of the open resource that are written. */
+    /** Number of waiters already written for the current resource. */
     private long position;
 
     private boolean inWaiters;
@@ -108,7 +108,7 @@ final class JsonListing implements BiFunction<LockPages.Page, Boolean, String> {
             out.writeStringProperty("element", lock.element());
             out.writeNumberProperty("token", lock.token());
         }
-        // A filter leaves out waiters.
+        // Positions would be wrong if a filter omits some of the waiters.
         if (inWaiters && page.wanted() == null) {
             out.writeNumberProperty("position", ++position);
         }

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import org.springframework.http.MediaType;
 import org.springframework.web.reactive.function.server.ServerRequest;
 
+/** The formats of a lock listing, and the content negotiation that chooses between them. */
 enum ListingFormat {
     JSON(MediaType.APPLICATION_JSON, JsonListing::new),
     TEXT(new MediaType(MediaType.TEXT_PLAIN, StandardCharsets.UTF_8), TextListing::new);
@@ -16,10 +17,12 @@ enum ListingFormat {
     @SuppressWarnings("ImmutableEnumChecker") // media types are immutable
     private final MediaType type;
 
-    @SuppressWarnings("ImmutableEnumChecker") // a function without state
+    @SuppressWarnings("ImmutableEnumChecker") // a stateless function
     private final Supplier<BiFunction<LockPages.Page, Boolean, String>> writers;
 
-    /** @param writers make a function that writes the pages of one listing, and is told which is the last */
+    /**
+     * @param writers creates the writer for one listing; the writer receives each page and whether it is the last one
+     */
     ListingFormat(MediaType type, Supplier<BiFunction<LockPages.Page, Boolean, String>> writers) {
         this.type = type;
         this.writers = writers;
@@ -57,8 +60,8 @@ enum ListingFormat {
     }
 
     /**
-     * Returns the client's preference: the quality value, then how specific the media range is; 0 if this format is not
-     * accepted.
+     * Returns how strongly the client prefers this format, or 0 if it does not accept it. The quality value decides,
+     * and a more specific media range breaks ties.
      */
     private double weight(List<MediaType> accepted) {
         return accepted.stream()

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pages of a view, each read on request: first the resources, then requests that await the creation of one. There is at
- * least one page, which may be empty.
+ * Iterates lazily over the pages of a listing: first the resources, then the requests that wait for a resource to be
+ * created. There is always at least one page, which may be empty.
  */
 final class LockPages implements Iterator<LockPages.Page> {
     private final LockEngine engine;
@@ -44,18 +44,18 @@ final class LockPages implements Iterator<LockPages.Page> {
     public Page next() {
         LockPage page = ready == null ? pages.next() : ready;
         ready = null;
-        // The page has the time of the table's last command.
+        // The page carries the time of the table's last command, which is old if the table is idle.
         long atMicros = Math.max(page.view().atMicros(), clock.nowMicros());
         return new Page(page, atMicros, engine.cutOffMicros(), engine.nodeNames(), wanted);
     }
 
-    /** Shows only locks and requests of these clients from now on. */
+    /** Restricts all following pages to the locks and requests of the matching clients. */
     LockPages only(Predicate<SessionInfo> clients) {
         wanted = clients;
         return this;
     }
 
-    /** Skips empty pages, before {@link #next}. Returns whether any page has content. */
+    /** Skips leading empty pages, and returns whether any page has content. Call it before {@link #next}. */
     boolean skipEmpty() {
         while (pages.hasNext()) {
             LockPage page = pages.next();
@@ -72,7 +72,7 @@ final class LockPages implements Iterator<LockPages.Page> {
      * One page of holders and waiters, for a listing.
      *
      * @param atMicros in microseconds since the epoch
-     * @param cutOffMicros time since the node was cut off from its cluster; 0 if it is connected
+     * @param cutOffMicros time since the node was partitioned from its cluster; 0 if it is connected
      * @param nodeNames names of the cluster's nodes by node id; empty outside a cluster
      * @param wanted selects the clients whose locks are shown; null for all
      */

@@ -32,15 +32,15 @@ import reactor.core.scheduler.Schedulers;
  * <p>Reads locks page by page, as fast as the client reads the response, so that lock requests are not delayed.
  * Concurrent changes may or may not appear. A worker reads the pages, so that event loops can answer health probes.
  *
- * @param clock time of the listings; the table knows only the time of its last command
- * @param worker reads the locks
+ * @param clock provides the timestamp of a listing; the table knows only the time of its last command
+ * @param worker scheduler on which the lock table is read
  */
 public record LockRoutes(LockEngine engine, EngineClock clock, Scheduler worker) {
-    /** {@link ViewQuery#limit() Limit} of a page; larger pages would delay lock requests. */
+    /** Maximum number of items that one query reads from the lock table. Larger pages would delay lock requests. */
     static final int PAGE = 100;
 
     static final int CHUNK_BYTES = 8192;
-    /** Number of chunks that the worker makes before it pauses for other threads. */
+    /** Number of chunks that the worker produces in one task, after which it pauses. */
     private static final int CHUNKS_PER_TASK = 16;
 
     public RouterFunction<ServerResponse> functions() {
@@ -83,16 +83,20 @@ public record LockRoutes(LockEngine engine, EngineClock clock, Scheduler worker)
         }
         String process = request.queryParam("process").orElse("");
         LockPages shown = process.isEmpty() ? pages : pages.only(client -> client.hasProcess(process));
-        // The next text is made when all chunks of the previous one are taken.
+        // The next page is rendered only after the client has consumed all chunks of the previous one.
         Flux<DataBuffer> body = Flux.fromIterable(() -> format.listing(shown))
                 .concatMapIterable(LockRoutes::chunks, 1)
                 .subscribeOn(worker)
-                // Another thread requests the chunks, so each batch is a separate task, after which the worker pauses.
+                // Requesting the chunks from another thread splits the work into separate worker tasks, and the worker
+                // pauses after each task.
                 .publishOn(Schedulers.parallel(), CHUNKS_PER_TASK);
         return ServerResponse.ok().contentType(format.type()).body(BodyInserters.fromDataBuffers(body));
     }
 
-    /** Splits the text into small chunks, because their number limits the memory that a slow reader uses. */
+    /**
+     * Splits the text into small chunks. Backpressure counts chunks, so their size bounds the memory that a slow reader
+     * uses.
+     */
     static List<DataBuffer> chunks(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         return IntStream.iterate(0, from -> from < bytes.length, from -> from + CHUNK_BYTES)

@@ -12,10 +12,10 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
-/** Actuator endpoint {@code locks}: holders and waiters in the same JSON. */
+/** The actuator endpoint {@code locks}, which returns the same JSON as {@link LockRoutes}. */
 @Endpoint(id = "locks")
 public record LocksEndpoint(LockEngine engine, EngineClock clock) {
-    /** Maximum length of an answer, which is in memory as a whole. */
+    /** Maximum length of a response, in characters. The whole response is built in memory. */
     static final int MAX_LENGTH = 4_000_000;
 
     /** Returns all locks, or status 400 if the answer is too long. */

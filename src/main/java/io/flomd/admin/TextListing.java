@@ -1,10 +1,10 @@
 package io.flomd.admin;
 
 import io.flomd.admin.Claim.SessionClient;
-import io.flomd.text.EscapedText;
 import io.flomd.table.AcquireOptions;
 import io.flomd.table.LockView;
 import io.flomd.table.SessionInfo;
+import io.flomd.text.EscapedText;
 import io.flomd.web.ApiJson;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes locks as a table, in parts. The first part has the header, and columns never get narrower. Only the rows of
- * one page are in memory.
+ * Writes a listing as a text table, page by page, so that only one page is in memory. The first page includes the
+ * header. Columns can grow on later pages, but they never shrink.
  */
 final class TextListing implements BiFunction<LockPages.Page, Boolean, String> {
     private static final List<String> HEAD =
@@ -29,7 +29,10 @@ final class TextListing implements BiFunction<LockPages.Page, Boolean, String> {
     private static final int HOUR = 3_600;
 
     private static final int GAP = 2;
-    /** Maximum width of a column; longer values shift only their own line. Addresses, peer ids and times fit. */
+    /**
+     * Maximum width of a column, which is enough for addresses, peer ids and times. A longer value shifts the rest of
+     * its own row only.
+     */
     static final int MAX_WIDTH = 48;
 
     private final List<List<String>> rows = new ArrayList<>();
@@ -73,7 +76,7 @@ final class TextListing implements BiFunction<LockPages.Page, Boolean, String> {
         if (namesNodes) {
             row.add(visible(node));
         }
-        // Scripts can split lines at blanks, because only the last column can contain them.
+        // The process comes last because it may contain spaces. Scripts can then split the other columns at spaces.
         row.add(visible(process));
         rows.add(row);
     }

@@ -1,6 +1,6 @@
 package io.flomd.discovery;
 
-/** Observes datagrams. The responder's thread calls it, so it must not block. */
+/** Receives the outcome of each datagram. It is called on the responder's thread and must not block. */
 @FunctionalInterface
 public interface DiscoveryListener {
     void datagram(Outcome outcome);
@@ -13,7 +13,7 @@ public interface DiscoveryListener {
 
     enum Outcome {
         ANSWERED,
-        /** The datagram was no query. */
+        /** The datagram was not a valid query. */
         MALFORMED,
         /** The sender has no permission for discovery. */
         REFUSED,
@@ -23,7 +23,7 @@ public interface DiscoveryListener {
         UNREACHABLE,
         /** No lock listener accepts connections. */
         NOT_LISTENING,
-        /** The network of this host did not accept the reply. */
+        /** The reply could not be sent. */
         SEND_FAILED,
         /** The server failed; its log gives the reason. */
         FAILED

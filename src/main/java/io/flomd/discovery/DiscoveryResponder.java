@@ -30,7 +30,10 @@ import org.springframework.context.SmartLifecycle;
  * <p>Has its own thread, so that queries do not delay lock clients. Runs only while the lock listener does.
  */
 public final class DiscoveryResponder implements SmartLifecycle {
-    /** Stops after a drain, during which a standalone server must still be found, and before the lock listener. */
+    /**
+     * Lifecycle phase of the responder. It stops after the drain, because clients must still find a draining standalone
+     * server, and before the lock listener.
+     */
     public static final int PHASE = WebServerApplicationContext.GRACEFUL_SHUTDOWN_PHASE + 640;
 
     private static final Logger log = LoggerFactory.getLogger(DiscoveryResponder.class);
@@ -96,7 +99,7 @@ public final class DiscoveryResponder implements SmartLifecycle {
         try {
             int port = opened.channel().localAddress().getPort();
             GroupMembership membership = new GroupMembership(opened.channel(), new InetSocketAddress(group, port));
-            // On the event loop, joining has finished when the call returns.
+            // Join on the event loop, where Netty completes the operation synchronously.
             opened.channel()
                     .eventLoop()
                     .submit(() -> updateInterfaces(group, membership, port))
@@ -126,7 +129,10 @@ public final class DiscoveryResponder implements SmartLifecycle {
         return address;
     }
 
-    /** Logs failures, because an exception would silently end the schedule. */
+    /**
+     * Updates the interfaces and logs any failure, because an uncaught exception would silently cancel the periodic
+     * task.
+     */
     private void poll(InetAddress group, GroupMembership membership, int port) {
         try {
             updateInterfaces(group, membership, port);
@@ -209,7 +215,8 @@ public final class DiscoveryResponder implements SmartLifecycle {
      * @param unicastAddress configured address of the lock listener, sent to clients
      * @param advertisedAddress address sent to clients instead; empty for none
      * @param maxDatagramBytes longest accepted query
-     * @param repliesPerSecond maximum number of replies per second; also limits the remembered sources
+     * @param repliesPerSecond maximum number of replies per second; it also bounds the number of remembered source
+     *     addresses
      * @param interfacePoll time between two checks of this host's interfaces
      */
     public record Settings(
@@ -234,14 +241,14 @@ public final class DiscoveryResponder implements SmartLifecycle {
         }
 
         /**
-         * Returns the address to which clients should connect. If empty, they use the source of the reply, which the
-         * system's routing chose for them.
+         * Returns the address to which clients should connect. If it is empty, a client uses the source address of the
+         * reply.
          */
         private String hostFor(InetSocketAddress accepting) {
             if (!advertisedAddress.isEmpty()) {
                 return advertisedAddress;
             }
-            // A scope such as %eth0 is valid only on this host. The client adds its own.
+            // Remove an IPv6 zone id such as %eth0, because it is valid only on this host.
             return accepting.getAddress().isAnyLocalAddress()
                     ? ""
                     : unicastAddress.split("%", 2)[0];

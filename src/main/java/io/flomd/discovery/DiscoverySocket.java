@@ -18,7 +18,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 
-/** UDP socket of the responder, with its only thread. */
+/** The responder's UDP socket and the single thread that serves it. */
 record DiscoverySocket(EventLoopGroup loop, DatagramChannel channel) {
     /** Number of datagrams read with one system call, where that is supported. */
     static final int DATAGRAMS_PER_CALL = 16;
@@ -26,8 +26,7 @@ record DiscoverySocket(EventLoopGroup loop, DatagramChannel channel) {
     private static final int STOP_LIMIT_SECONDS = 5;
 
     /**
-     * Binds to the wildcard address, because a socket bound to the group's address would miss queries sent to this host
-     * alone.
+     * Opens a socket on the wildcard address. A socket bound to the group's address would miss unicast queries.
      *
      * @param epoll whether to use Linux' native transport, which reads many datagrams with one call
      * @param datagramBytes buffer for one datagram; longer ones are truncated
@@ -75,7 +74,10 @@ record DiscoverySocket(EventLoopGroup loop, DatagramChannel channel) {
         loop.shutdownGracefully(0, STOP_LIMIT_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
-    /** Returns an IO error without the name and number of the system call that the native transport puts first. */
+    /**
+     * Returns the message of an I/O error without the system call name and error number that the native transport
+     * prepends.
+     */
     static String textOf(Throwable cause) {
         String message = cause.getMessage();
         return message == null

@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Interfaces on which a socket has joined the group. Used on the socket's event loop only. */
+/**
+ * Tracks the network interfaces on which a socket has joined the multicast group. Use on the socket's event loop only.
+ */
 final class GroupMembership {
     private static final Logger log = LoggerFactory.getLogger(GroupMembership.class);
 
@@ -23,13 +25,13 @@ final class GroupMembership {
     private final InetSocketAddress group;
 
     /**
-     * Joined interfaces by index, because an interface that was removed and created again has a new index but its old
-     * name.
+     * The joined interfaces, keyed by index. Names are not used as keys, because a recreated interface has its old name
+     * but needs a new membership.
      */
     private final TreeMap<Integer, NetworkInterface> joined = new TreeMap<>();
 
     private final Set<Integer> refused = new HashSet<>();
-    /** Why the last join failed, beginning with the interface; null if none failed. */
+    /** The interface name and error message of the last failed join; null if no join has failed. */
     @Nullable
     String lastRefusal;
 
@@ -39,8 +41,8 @@ final class GroupMembership {
     }
 
     /**
-     * Leaves interfaces that are gone or have new addresses, then joins new ones. An interface that is only down keeps
-     * its membership, which the system resumes.
+     * Leaves the group on interfaces that were removed or have new addresses, then joins it on new ones. An interface
+     * that is merely down stays a member, because the kernel restores the membership when it comes up.
      *
      * @param existing indexes of all interfaces, up or down
      */
@@ -79,8 +81,8 @@ final class GroupMembership {
     }
 
     /**
-     * Returns the failure of a call on the event loop, or null. The native transport throws some errors and returns
-     * others.
+     * Runs the call on the event loop, and returns its failure or null. The native transport throws some errors and
+     * reports others through the future.
      */
     private static @Nullable Throwable failure(Supplier<ChannelFuture> call) {
         try {

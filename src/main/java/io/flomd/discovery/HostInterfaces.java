@@ -26,8 +26,8 @@ record HostInterfaces(
         Set<Integer> existing = new HashSet<>();
         Set<InetAddress> addresses = new HashSet<>();
         List<String> names = new ArrayList<>();
-        // Linux allows 20 memberships per socket. Loopback and network cards have the lowest indexes, so they come
-        // before the many interfaces of containers.
+        // Linux allows only 20 memberships per socket. Sorting by index puts loopback and physical interfaces before
+        // the many interfaces of containers.
         List<NetworkInterface> inOrder = NetworkInterface.networkInterfaces()
                 .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
                 .toList();
@@ -39,7 +39,7 @@ record HostInterfaces(
             try {
                 if (candidate.isUp()) {
                     names.add(candidate.getName());
-                    // Linux delivers multicast on loopback, although it lacks the flag.
+                    // Linux delivers multicast on loopback, although that interface lacks the multicast flag.
                     boolean isWanted = only == null
                             ? candidate.supportsMulticast() || candidate.isLoopback()
                             : only.equals(candidate.getName());
@@ -55,13 +55,13 @@ record HostInterfaces(
                 List.copyOf(joinable), Set.copyOf(existing), Set.copyOf(addresses), List.copyOf(names));
     }
 
-    /** Whether no interface has an address of this family, except for loopback, which every host has. */
+    /** Whether the host has no address of this family other than the loopback address. */
     boolean lacks(boolean ipv6) {
         return addresses.stream()
                 .noneMatch(address -> !address.isLoopbackAddress() && address instanceof Inet6Address == ipv6);
     }
 
-    /** Whether a program on this host sent a datagram with this source. */
+    /** Whether this source address belongs to the local host. */
     boolean isOwn(InetAddress source) {
         return source.isLoopbackAddress() || addresses.contains(source);
     }

@@ -25,18 +25,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers each query independently; only the counts of the limits are kept.
+ * Answers discovery queries. It keeps no state except for its rate limits.
  *
- * <p>Above the limit for datagrams, reading pauses. The system then drops what its buffer cannot hold, at almost no
- * cost, so a flood uses little processor time.
+ * <p>When datagrams arrive faster than the limit, the handler pauses reading. The kernel then drops the excess cheaply,
+ * so a flood uses little CPU time.
  */
 final class QueryHandler extends SimpleChannelInboundHandler<DatagramPacket> {
     private static final Logger log = LoggerFactory.getLogger(QueryHandler.class);
 
-    /** A burst may use the limit of a tenth of a second at once, because many clients may start together. */
+    /** A burst may use a tenth of the per-second limit at once, because many clients may start together. */
     private static final int BURSTS_PER_SECOND = 10;
 
-    /** Limits the datagrams between two pauses to a tenth of a burst. This matters only for low limits. */
+    /** At most a tenth of a burst is read between two pauses. This matters only for low limits. */
     private static final int PAUSES_PER_BURST = 10;
 
     private final DiscoveryResponder.Settings settings;
@@ -49,7 +49,8 @@ final class QueryHandler extends SimpleChannelInboundHandler<DatagramPacket> {
     private final TokenBucket reads;
 
     /**
-     * Number of datagrams between two pauses. More would delay lock clients, and fewer would wake the thread too often.
+     * Number of datagrams to read between two pauses. Larger batches would delay lock clients, and smaller ones would
+     * wake the thread too often.
      */
     private final int readsAtOnce;
 
@@ -82,8 +83,8 @@ final class QueryHandler extends SimpleChannelInboundHandler<DatagramPacket> {
     }
 
     /**
-     * Sends one query to its own socket at startup. The first reply takes tenths of a second to load classes; without
-     * this warm-up the first client would time out.
+     * Sends a warm-up query to the responder's own socket. The first reply needs several hundred milliseconds for class
+     * loading, which would make the first real client time out.
      */
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
@@ -158,7 +159,7 @@ final class QueryHandler extends SimpleChannelInboundHandler<DatagramPacket> {
     private boolean isQuery(ByteBuf content) {
         int length = content.readableBytes();
         if (length > settings.maxDatagramBytes()) {
-            return false; // it was truncated
+            return false; // the datagram was too long for the buffer
         }
         content.getBytes(content.readerIndex(), datagram, 0, length);
         try {
@@ -191,8 +192,8 @@ final class QueryHandler extends SimpleChannelInboundHandler<DatagramPacket> {
     }
 
     /**
-     * Ignores network errors, such as the report that an earlier reply did not arrive. No datagram may end the
-     * responder.
+     * Keeps the socket open after any failure, so that no datagram can stop the responder. Network errors, such as an
+     * undeliverable reply, are logged at debug level only.
      */
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {

@@ -6,18 +6,18 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Limits replies, so that queries with a forged source cannot flood that source. After a second of silence a source
- * gets a second's worth of replies at once, then one at a time. Bursts in every second would delay the threads that
- * serve locks.
+ * Limits the reply rate, per source and in total, so that queries with a forged source address cannot be used to flood
+ * that address. An idle source may get one second's worth of replies at once; after that, replies are evenly spaced. A
+ * new burst in every second would delay the threads that serve locks.
  *
- * <p>Remembers only sources that got a reply in the last second, at most twice {@code repliesPerSecond}. Not
- * thread-safe.
+ * <p>Only sources that got a reply in the last second are remembered, which is at most twice {@code repliesPerSecond}.
+ * Not thread-safe.
  */
 final class ReplyLimiter {
     private final int repliesPerSecondPerSource;
     private final TokenBucket all;
 
-    /** In order of the last reply. */
+    /** The bucket of each source, ordered by the time of its last reply. */
     private final Map<InetAddress, TokenBucket> bySource = new LinkedHashMap<>();
 
     ReplyLimiter(int repliesPerSecond, int repliesPerSecondPerSource, long nowNanos) {
@@ -44,7 +44,10 @@ final class ReplyLimiter {
         return true;
     }
 
-    /** Stops at the first source that is not full, because later ones are more recent. */
+    /**
+     * Forgets the sources whose buckets have refilled. It stops at the first bucket that is not full, because the
+     * following ones were used more recently.
+     */
     private void forgetFull(long nowNanos) {
         Iterator<TokenBucket> oldest = bySource.values().iterator();
         while (oldest.hasNext() && oldest.next().isFull(nowNanos)) {

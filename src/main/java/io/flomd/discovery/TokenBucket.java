@@ -1,7 +1,7 @@
 package io.flomd.discovery;
 
 /**
- * Token bucket: allows {@code burst} events at once, then {@code perSecond} evenly.
+ * Token bucket: allows {@code burst} events at once, and then {@code perSecond} evenly spaced events per second.
  *
  * <p>Times are monotonic nanoseconds, such as {@link System#nanoTime}, and may overflow. Not thread-safe.
  */
@@ -32,7 +32,7 @@ final class TokenBucket {
         fullAtNanos = (isFull(nowNanos) ? nowNanos : fullAtNanos) + eventNanos;
     }
 
-    /** Whether the bucket is full, so that it equals a new one. */
+    /** Whether the bucket has refilled completely, and therefore behaves like a new one. */
     boolean isFull(long nowNanos) {
         return fullAtNanos - nowNanos <= 0;
     }

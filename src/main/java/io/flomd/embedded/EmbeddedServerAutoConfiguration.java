@@ -19,7 +19,8 @@ import org.springframework.core.env.Environment;
 /**
  * Starts a lock service for each application context of a test, so that tests do not share locks.
  *
- * <p>Internal: public only for Spring Boot. Applications may name this class to exclude it or to order their own.
+ * <p>Internal: public only for Spring Boot. Applications may refer to this class to exclude it, or to order their own
+ * auto-configurations relative to it.
  */
 @AutoConfiguration
 @ConditionalOnBooleanProperty(name = "flom.test.embedded", matchIfMissing = true)
@@ -27,14 +28,20 @@ import org.springframework.core.env.Environment;
 public class EmbeddedServerAutoConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedServerAutoConfiguration.class);
 
-    /** Not lazy, so that an application with this library on its class path fails at its start. */
+    /**
+     * Checks that a test is running. The bean is eager, so that a production application that has this library on its
+     * class path fails at startup.
+     */
     @Bean
     @Lazy(false)
     static InitializingBean flomEmbeddedGuard(Environment environment) {
         return () -> guard(environment, TestThreads.exist());
     }
 
-    /** @throws IllegalStateException if no test runs, and the application has not asked for the service */
+    /**
+     * @throws IllegalStateException if no test is running and the application has not enabled the embedded server
+     *     explicitly
+     */
     static void guard(Environment environment, boolean isTest) {
         if (isTest) {
             return;

@@ -7,8 +7,8 @@ import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /**
- * Closes the lock service after the application's clients, because a real server outlives them too. Spring destroys
- * post-processors of the bean factory last.
+ * Closes the embedded server after the application's clients, so that they can release their locks as they would with a
+ * real server. This class is a bean factory post-processor only because Spring destroys those last.
  */
 final class ServerCloser implements BeanFactoryPostProcessor, BeanNameAware, DisposableBean {
     /** The starter's bean that closes the clients. */

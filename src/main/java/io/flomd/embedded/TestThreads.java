@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Recognises a test by the stacks of threads. The class path proves nothing, because it may have test libraries by
- * mistake.
+ * Detects a running test by inspecting the stack traces of all threads. The class path is not evidence, because it may
+ * contain test libraries by mistake.
  */
 final class TestThreads {
     private static final List<String> FRAMEWORKS = List.of(

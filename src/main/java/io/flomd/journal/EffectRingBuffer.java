@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * thread at a time reads. Writes never block: a slow reader loses the oldest commands.
  */
 public final class EffectRingBuffer implements EngineObserver {
-    /** A power of 2. At 300,000 commands per second the reader has 40 ms after it was woken. */
+    /**
+     * Number of slots; must be a power of 2. At 300,000 commands per second, the reader has 40 ms to react after it is
+     * woken.
+     */
     static final int CAPACITY = 16_384;
 
     /** Number of commands after which the reader is woken; a power of 2. */
@@ -38,7 +41,7 @@ public final class EffectRingBuffer implements EngineObserver {
         write(command, effects);
     }
 
-    /** The table may have been replaced. */
+    /** Marks a gap, because the lock table may have been replaced when the node rejoined its cluster. */
     @Override
     public void onNode(int node) {
         write(null, List.of());
@@ -53,7 +56,7 @@ public final class EffectRingBuffer implements EngineObserver {
         }
     }
 
-    /** Waits until there is much to read. Only one thread may call it. */
+    /** Waits until the buffer is filling up or the timeout expires. Only one thread may call it. */
     void await(Duration timeout) {
         reader = Thread.currentThread();
         LockSupport.parkNanos(this, timeout.toNanos());
@@ -67,13 +70,13 @@ public final class EffectRingBuffer implements EngineObserver {
         if (applied == null || applied.number != read) {
             return null;
         }
-        // Frees the memory before the slot is written again.
+        // Clear the slot, so that the command can be garbage-collected before the slot is reused.
         slots.compareAndSet(index, applied, null);
         read++;
         return applied;
     }
 
-    /** Skips overwritten commands and returns their number. */
+    /** Skips the commands that were overwritten before they were read, and returns how many were skipped. */
     long skipLost() {
         long end = written.getAcquire();
         long lost = end - read > CAPACITY ? end - CAPACITY / 2 - read : 0;

@@ -23,21 +23,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps recent events by number, the history and the timeline of each resource, and statistics of the last hour. All of
- * it is bounded.
+ * Records recent lock activity: events by id, a history and a timeline for each resource, and statistics for the last
+ * hour. All of these are bounded.
  *
- * <p>Clients never wait for the journal, because it reads from the engine's {@link EffectRingBuffer}. Each query first
- * reads what is new. Between queries it is enough to call {@link #read} and {@link #awaitWork} in turn. Thread-safe.
+ * <p>The journal reads from an {@link EffectRingBuffer}, so it never delays lock clients. If it falls behind, it loses
+ * commands; it then skips event ids and marks its histories as incomplete, so that readers can see the gap. Every query
+ * first reads all pending commands. Between queries, the {@link JournalReader} does that. Thread-safe.
  */
 public final class Journal {
     /** Maximum time between two calls of {@link #read}, which also updates the statistics. */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
-    /** Time that histories go back. */
+    /** How far back the history of a resource reaches. */
     public static final Duration HISTORY = Duration.ofHours(1);
     /** Maximum number of sessions whose clients are remembered. */
     static final int MAX_CLIENTS = 50_000;
 
-    /** Maximum number of changed resources that are remembered. With more, a scan of the whole table is as fast. */
+    /** Maximum number of changed resources to track. Above this number, scanning the whole table is just as fast. */
     private static final int MAX_CHANGED = 20_000;
 
     private final EffectRingBuffer buffer;
@@ -49,7 +50,7 @@ public final class Journal {
     private final Timelines timelines;
     private final SpanRecorder spans;
     private final StatsAggregator stats;
-    /** Resources that have changed since they were last taken; null if changes were missed. */
+    /** Resources that have changed since the last call of {@link #changedResources}; null if changes were missed. */
     private @Nullable Set<ResourceName> changed;
 
     private final Map<SessionId, SessionInfo> clients = new LinkedHashMap<>(16, 0.75f, true) {
@@ -62,10 +63,10 @@ public final class Journal {
     };
 
     /**
-     * @param counts returns the present counts of the table
-     * @param maxEvents maximum number of events by number, of events by resource, and of spans
-     * @param firstEventId number of the first event. Must be far from those of earlier journals, so that readers do not
-     *     mix up the events
+     * @param counts returns the current counts of the lock table
+     * @param maxEvents capacity of each of the three stores: events by id, events by resource, and spans
+     * @param firstEventId id of the first event. It should be far from the ids of earlier processes, so that a
+     *     reconnecting client does not confuse their events
      * @param onLimit called whenever a limit discards timeline data; must not block
      */
     public Journal(
@@ -86,7 +87,7 @@ public final class Journal {
         this.stats = new StatsAggregator(clock.nowMicros());
     }
 
-    /** Reads what has happened since the last call. */
+    /** Reads all commands that the engine has applied since the last call. */
     public synchronized void read() {
         long lost = buffer.skipLost();
         if (lost > 0) {
@@ -121,7 +122,7 @@ public final class Journal {
         }
         trackClient(command);
         List<LockEffect> effects = applied.effects();
-        // Only a tick expires leases.
+        // Leases expire only in Tick commands.
         Set<SessionId> notRenewed = command instanceof LockCommand.Tick ? notRenewed(effects) : Set.of();
         spans.begin(command, effects);
         for (int i = 0; i < effects.size(); i++) {
@@ -142,7 +143,7 @@ public final class Journal {
         }
     }
 
-    /** Returns the options of the request that the effect answers at once. */
+    /** Returns the options of the request if the effect is its immediate answer, and no options otherwise. */
     private static AcquireOptions options(LockCommand command, LockEffect effect) {
         if (command instanceof LockCommand.Acquire asked && asked.session().equals(effect.session())) {
             return asked.request().options();
@@ -171,7 +172,7 @@ public final class Journal {
             addExpiry(atMicros, session, client, effect);
         }
         OpenRequests.Request request = spans.record(command, effect, client);
-        // Each lock of a compound request has effects of its own.
+        // Skip effects that only summarize others. Each lock of a compound request has its own effects.
         if (effect instanceof LockEffect.LeaseReply
                 || effect instanceof LockEffect.AllGranted
                 || effect instanceof LockEffect.Lost
@@ -199,7 +200,7 @@ public final class Journal {
         }
     }
 
-    /** Records the expiry of the lease, which is the reason for the next event. */
+    /** Records that a lease has expired. This event explains the release that follows it. */
     private void addExpiry(long atMicros, SessionId lease, @Nullable SessionInfo client, LockEffect effect) {
         if (effect instanceof LockEffect.Released lost) {
             add(new JournalEvent.OfLease(recent.end(), atMicros, lease, client, lost.resource(), lost.mode()));
@@ -227,18 +228,18 @@ public final class Journal {
         recent.add(new JournalEvent.OfService(recent.end(), clock.nowMicros(), kind, reason));
     }
 
-    /** Number of the first event. */
+    /** Returns the id of the first event that this journal has recorded or will record. */
     public long firstEventId() {
         return firstEventId;
     }
 
-    /** Number of the next event. */
+    /** Returns the id that the next event will get. */
     public synchronized long nextEventId() {
         read();
         return recent.end();
     }
 
-    /** Returns up to this many events from that number on, without those that are no longer kept. */
+    /** Returns at most {@code max} events, starting at the given id. Events that were already dropped are skipped. */
     public synchronized List<JournalEvent> eventsFrom(long number, int max) {
         read();
         return recent.from(number, max);
@@ -250,15 +251,15 @@ public final class Journal {
         return histories.of(resource, clock.nowMicros() - HISTORY.toMillis() * 1000);
     }
 
-    /** Returns up to this many ended waits and holds of this name, and of the paths above and below it. */
+    /** Returns at most {@code max} finished waits and holds of this name, and of the paths above and below it. */
     public synchronized Timeline timeline(ResourceName name, int max) {
         read();
         return timelines.of(name, max);
     }
 
     /**
-     * Returns the resources that have changed since the last call. Null means that the caller must scan the whole
-     * table. Only one caller may use this.
+     * Returns the resources that have changed since the last call, or null if the caller must scan the whole table.
+     * Each call resets the set, so only one component may use this method.
      */
     public synchronized @Nullable Set<ResourceName> changedResources() {
         read();
@@ -267,13 +268,13 @@ public final class Journal {
         return taken;
     }
 
-    /** Null before the first second is over. */
+    /** Returns the statistics of the last second, or null during the first second. */
     public synchronized @Nullable LockStats latestStats() {
         read();
         return stats.latest();
     }
 
-    /** In steps of {@link #statsStep()}, oldest first. */
+    /** Returns the statistics of the last hour in steps of {@link #statsStep()}, oldest first. */
     public synchronized List<LockStats> statsOfLastHour() {
         read();
         return stats.lastHour();
@@ -305,13 +306,15 @@ public final class Journal {
             begin = Math.max(begin, end - ring.length);
         }
 
-        /** Skips the numbers of missed events. */
+        /** Skips the ids of missed events. */
         void skip(long count) {
             end += count;
             begin = end;
         }
 
-        /** Returns up to this many events from that number on, without those that are no longer kept. */
+        /**
+         * Returns at most {@code max} events, starting at the given id. Events that were already dropped are skipped.
+         */
         List<JournalEvent> from(long number, int max) {
             List<JournalEvent> events = new ArrayList<>();
             for (long next = Math.max(number, begin); next < end && events.size() < max; next++) {

@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Event in the {@link Journal}. */
 public sealed interface JournalEvent {
-    /** Consecutive number. */
+    /** Returns the id of the event. Ids are consecutive, except where the journal has missed commands. */
     long id();
 
-    /** Microseconds since the epoch. */
+    /** Returns the time of the event, in microseconds since the epoch. */
     long atMicros();
 
-    /** Null if the event concerns no resource. */
+    /** Returns the resource that the event concerns, or null if there is none. */
     default @Nullable ResourceName resource() {
         return null;
     }
@@ -25,9 +25,10 @@ public sealed interface JournalEvent {
      * Effect of the lock table.
      *
      * @param client client of the effect's session; null if there is none or it is no longer known
-     * @param options options of the request that the effect answers at once; else {@link AcquireOptions#NONE}
-     * @param origin what is known about the effect's request, whenever it was made
-     * @param requested name that a child has asked for; null for other locks
+     * @param options options of the request if the effect is its immediate answer; otherwise
+     *     {@link AcquireOptions#NONE}
+     * @param origin what is known about the request that the effect belongs to, even if it was made earlier
+     * @param requested for a child lock, the name that the client requested; null for other locks
      */
     record OfTable(
             long id,
@@ -45,7 +46,7 @@ public sealed interface JournalEvent {
     }
 
     /**
-     * The expiry of a lease that was not renewed, or of its lock.
+     * The expiry of a lease that was not renewed, or the loss of one of its locks for that reason.
      *
      * @param client null if no longer known
      * @param resource null for the lease itself
@@ -63,7 +64,7 @@ public sealed interface JournalEvent {
     /**
      * An operator's action on the service.
      *
-     * @param kind one word
+     * @param kind type of the event, such as {@code draining}
      * @param reason who acted, and why
      */
     record OfService(long id, long atMicros, String kind, String reason) implements JournalEvent {}

@@ -15,13 +15,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What later effects do not repeat about requests that wait or hold locks, such as their reasons. At the limit, the
- * requests of the session that has been quiet for longest are forgotten. Not thread-safe.
+ * Remembers details of open requests that later effects do not carry, such as the client's reason. At the limit, all
+ * requests of the least recently active session are evicted. Not thread-safe.
  */
 final class OpenRequests {
     static final int MAX = 50_000;
 
-    /** What {@link ResourceName#under} inserts into the name of a child. */
+    /** Matches the parent's token, which {@link ResourceName#under} inserts into the name of a child lock. */
     private static final Pattern PARENT_TOKEN = Pattern.compile("~[0-9]+(?=/|$)");
 
     private final Map<SessionId, Map<Long, Request>> bySession = new LinkedHashMap<>(16, 0.75f, true);
@@ -32,7 +32,10 @@ final class OpenRequests {
         this.onEviction = onEviction;
     }
 
-    /** A request that has options, several locks or a parent, or that has waited. */
+    /**
+     * The remembered details of one request. Only requests that have options, several locks or a parent, or that had to
+     * wait, are remembered.
+     */
     static final class Request {
         final AcquireOptions options;
         private final List<ResourceName> names;
@@ -40,11 +43,14 @@ final class OpenRequests {
 
         /** Number of locks that the client has received and not released. */
         int held;
-        /** Whether the request is compound and its client has not received the locks. */
+        /** Whether this is a compound request that has not been granted all its locks yet. */
         boolean isIncomplete;
         /** Start of the latest wait. */
         long waitingSinceMicros;
-        /** Fencing token of the lock for which the request has waited last, and its filed name. */
+        /**
+         * Fencing token of the last lock that the request waited for. {@link #awaited} is the table's name for that
+         * lock.
+         */
         long token;
 
         @Nullable
@@ -67,14 +73,17 @@ final class OpenRequests {
             this.held = locks;
         }
 
-        /** Returns the request of the session that keeps one of this request's locks. */
+        /** Returns a copy for the session that keeps one of this request's locks after its release. */
         Request keeping(ResourceName filed) {
             Request kept = new Request(options, List.of(requested(filed)), locks, waitingSinceMicros);
             kept.held = 1;
             return kept;
         }
 
-        /** Returns the name that the client has asked for, which differs from the filed one for a child. */
+        /**
+         * Returns the name that the client requested. For a child lock, it differs from the name under which the table
+         * stores the lock.
+         */
         ResourceName requested(ResourceName filed) {
             if (names.contains(filed)) {
                 return filed;

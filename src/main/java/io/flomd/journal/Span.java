@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name requested name
  * @param client null if it is no longer known
- * @param token fencing token of the lock; 0 if the request did not wait for it, or did not get it
+ * @param token fencing token, which links a wait to the hold that followed it; 0 if the request did not wait or was not
+ *     granted
  * @param refusal null unless the request was refused
  * @param details the operator's reason for a revocation, or details of a refusal; null if there are none
  */
@@ -34,31 +35,34 @@ public record Span(
     public enum Kind {
         WAIT,
         HOLD,
-        /** A lock without a client. The span begins with the grant, so it covers the client's hold. */
+        /**
+         * A lock that was kept after its client released it. The span starts at the grant, so it includes the client's
+         * hold.
+         */
         KEPT
     }
 
     public enum End {
         GRANTED,
         REFUSED,
-        /** The client stopped waiting, or its request for several locks began again. */
+        /** The client stopped waiting, or its request for several locks was restarted. */
         WITHDRAWN,
         RELEASED,
-        /** The lock was a part of a request that did not have all its locks, so the client never used it. */
+        /** The lock belonged to a compound request that never got all its locks, so the client never used it. */
         UNUSED,
         KEPT,
         REVOKED,
-        /** The lock reached its hold time. */
+        /** The lock reached its maximum hold time. */
         EXPIRED,
         NOT_RENEWED,
         NODE_LOST
     }
 
     /**
-     * What the client has asked for.
+     * Describes the request that a span belongs to.
      *
      * @param locks number of locks of the request
-     * @param isChild whether the lock runs under another one
+     * @param isChild whether the lock was acquired under a parent lock
      */
     public record Origin(AcquireOptions options, int locks, boolean isChild) {
         public static final Origin PLAIN = new Origin(AcquireOptions.NONE, 1, false);

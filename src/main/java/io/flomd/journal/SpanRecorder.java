@@ -22,16 +22,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a {@link Span} of each effect that ends a wait or a hold. For each command, the caller calls {@link #begin},
- * then {@link #record} for each effect, then {@link #end}. Not thread-safe.
+ * Creates a {@link Span} for each effect that ends a wait or a hold. For each command, call {@link #begin}, then
+ * {@link #record} for each effect, then {@link #end}.
+ *
+ * <p>A release effect does not say why the lock ended, so {@code begin} first scans all effects of the command for
+ * revocations and expiries. Not thread-safe.
  */
 final class SpanRecorder {
     private final OpenRequests requests;
     private final Consumer<Span> sink;
 
-    /** Why the present command ends locks, if their clients do not release them: by {@link Lock} or by session. */
+    /**
+     * Why the current command ends locks that their clients did not release. A key is a {@link Lock} or a session id.
+     */
     private Map<Object, Loss> losses = new HashMap<>();
-    /** Changes that must wait until all effects of the present command have been seen. */
+    /** Changes to apply after all effects of the current command have been recorded. */
     private final List<Runnable> afterCommand = new ArrayList<>();
 
     private long nowMicros;
@@ -77,7 +82,10 @@ final class SpanRecorder {
         }
     }
 
-    /** Remembers a new request. A plain one that is granted at once needs no memory, and a repeated one is known. */
+    /**
+     * Remembers a new request. A request without options that is granted immediately is skipped, because its effects
+     * carry all details.
+     */
     private void remember(SessionId session, long number, AcquireRequest request, List<LockEffect> effects) {
         boolean isPlain = request.compound() == null && request.options().equals(AcquireOptions.NONE);
         for (int i = 0; i < effects.size(); i++) {
@@ -120,7 +128,9 @@ final class SpanRecorder {
         return effect instanceof LockEffect.AllGranted all ? all.request() : 0;
     }
 
-    /** Records the effect. Returns its request; null if there is none, or nothing special is known about it. */
+    /**
+     * Records the effect. Returns the request that it belongs to, or null if no details of that request are remembered.
+     */
     @Nullable
     Request record(LockCommand command, LockEffect effect, @Nullable SessionInfo client) {
         SessionId session = effect.session();
@@ -140,7 +150,7 @@ final class SpanRecorder {
     void end() {
         afterCommand.forEach(Runnable::run);
         afterCommand.clear();
-        // A cleared map would keep the capacity of the largest command.
+        // Replace the map instead of clearing it, so that one large command does not leave a large table behind.
         losses = losses.isEmpty() ? losses : new HashMap<>();
     }
 
@@ -149,7 +159,7 @@ final class SpanRecorder {
         return requests.size();
     }
 
-    /** One effect on one lock. */
+    /** Processes one effect that concerns one lock. */
     private final class LockChange {
         private final SessionId session;
         private final long number;
@@ -194,7 +204,8 @@ final class SpanRecorder {
                 forget();
             } else if (effect instanceof LockEffect.WaitEnded ended) {
                 add(Kind.WAIT, End.WITHDRAWN, ended.mode(), ended.waitedMicros());
-                // An incomplete request that its client has not released only steps back.
+                // A compound request may withdraw from one queue to retry later. It stays open unless its client
+                // released it.
                 if (request != null && (!request.isIncomplete || isRelease(command))) {
                     forget();
                 }

@@ -76,7 +76,7 @@ final class StatsAggregator {
         return nowMicros - second.beginMicros >= SECOND_MICROS;
     }
 
-    /** Ends the second, and the step if that is over, too. */
+    /** Closes the current one-second period, and also the current step if it is complete. */
     void end(long nowMicros, TableCounts counts) {
         latest = second.end(nowMicros, counts);
         second = new Period(nowMicros);
@@ -89,19 +89,19 @@ final class StatsAggregator {
         }
     }
 
-    /** Null before the first second is over. */
+    /** Returns the statistics of the last second, or null during the first second. */
     @Nullable
     LockStats latest() {
         return latest;
     }
 
-    /** Oldest first. */
+    /** Returns the steps of the last hour, oldest first. */
     List<LockStats> lastHour() {
         return List.copyOf(steps);
     }
 
     /**
-     * Histogram of wait times. Each power of 2 has four buckets, so a quantile is at most a fifth too high. Not
+     * Histogram of wait times. Each power of 2 has four buckets, so a quantile is at most 25% too high. Not
      * thread-safe.
      */
     static final class WaitTimeHistogram {

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The waits and holds of one resource that have ended. Times are in microseconds since the epoch.
  *
- * @param spans latest end first
+ * @param spans sorted by end time, latest first
  * @param completeSinceMicros no span that ended after this time is missing
  * @param longCompleteSinceMicros the same for spans of a second or longer, which are kept separately
  * @param beginMicros time at which this process began to record

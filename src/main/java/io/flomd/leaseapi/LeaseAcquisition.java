@@ -4,7 +4,6 @@ import io.flomd.engine.EngineClock;
 import io.flomd.engine.LockEngine;
 import io.flomd.engine.OtherPool;
 import io.flomd.leaseapi.TakeOverAudit.TakeOver;
-import io.flomd.text.Traceparent;
 import io.flomd.table.AcquireOptions;
 import io.flomd.table.AcquireRequest;
 import io.flomd.table.LeaseStatus;
@@ -12,6 +11,7 @@ import io.flomd.table.LockEffect.LeaseReply;
 import io.flomd.table.LockTimes;
 import io.flomd.table.Obstacle;
 import io.flomd.table.SessionInfo;
+import io.flomd.text.Traceparent;
 import io.flomd.web.ApiProblem;
 import io.flomd.web.ApiRequest;
 import io.flomd.web.ApiRoute;
@@ -158,7 +158,7 @@ final class LeaseAcquisition {
                     name -> OtherPool.warning(
                             name, engine, other -> settings.access().maySee(call.subject(), other)));
         } else if (last.status() == LeaseStatus.UNKNOWN) {
-            // The client continues at another node.
+            // The client will retry at another node, so its traces on this node end here.
             settings.traces().onSessionEnded(last.session());
         }
         Obstacle obstacle = engine.query(table -> table.obstacle(wanted, last.session()::equals));

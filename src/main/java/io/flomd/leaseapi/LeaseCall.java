@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** An HTTP request about a lease, whose secret identifies the lease. */
+/** Sends commands to a lease on behalf of one HTTP request. The secret in the request's header identifies the lease. */
 record LeaseCall(LockEngine engine, EngineClock clock, ApiRequest request, LeaseKey key) {
     static LeaseCall of(LockEngine engine, EngineClock clock, ApiRequest request) {
         return of(engine, clock, request, request.get(LeaseParameters.SECRET));
@@ -56,7 +56,10 @@ record LeaseCall(LockEngine engine, EngineClock clock, ApiRequest request, Lease
                 caller.isKnown() ? List.of(caller.name()) : List.of());
     }
 
-    /** Fails with an {@link ApiProblem} if the server shuts down and the request, or for 0 the lease, is new. */
+    /**
+     * Throws an {@link ApiProblem} if the server is draining and the request is new. The number 0 checks the lease
+     * itself.
+     */
     void checkNotDraining(long number) {
         if (engine.isRefusedWhileDraining(key, number)) {
             throw LeaseResponses.shuttingDown();
@@ -80,7 +83,10 @@ record LeaseCall(LockEngine engine, EngineClock clock, ApiRequest request, Lease
         return engine.query(table -> table.endReason(key, number));
     }
 
-    /** Requests the lock, or its state. While the request waits, the reply is delayed for at most the poll time. */
+    /**
+     * Requests the lock, or asks for its status if the request is repeated. While the request waits, the reply is
+     * deferred for at most the poll time.
+     */
     Mono<LeaseReply> acquire(long number, AcquireRequest wanted, LockTimes times, Duration poll) {
         return LeaseLongPoll.ask(engine, key, loop(), number, poll, handle -> handle.acquire(number, wanted, times));
     }
@@ -90,7 +96,8 @@ record LeaseCall(LockEngine engine, EngineClock clock, ApiRequest request, Lease
     }
 
     /**
-     * Returns the locks that the lease has lost. Releases what is left of requests that {@link SeveralLocks} serves.
+     * Returns the locks that the lease has lost. If such a lock belongs to a request that {@link SeveralLocks} serves,
+     * the other locks of that request are released.
      */
     Mono<List<LeaseModel.LostLock>> lost() {
         List<LeaseReply> lost = engine.query(table -> table.lostLocks(key));

@@ -26,12 +26,12 @@ import reactor.core.publisher.FluxSink;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Streams the events of one lease. The lease is renewed while the stream is open. That happens on the event loop of the
- * connection, because a long scan on the worker could outlast the lease.
+ * Streams the events of one lease, and renews the lease while the stream is open. Renewals run on the connection's
+ * event loop, because a long table scan on the worker could delay them until the lease expires.
  */
 record LeaseEvents(LockEngine engine, ConcurrencyLimit polls) {
     private static final int RENEWALS_PER_TTL = 3;
-    /** Maximum pause in a stream, because proxies close silent connections. */
+    /** Maximum time between two messages of a stream, because proxies close idle connections. */
     private static final Duration MAX_SILENCE = Duration.ofSeconds(15);
 
     private static final int MAX_UNREAD = 10_000;
@@ -60,7 +60,10 @@ record LeaseEvents(LockEngine engine, ConcurrencyLimit polls) {
                 });
     }
 
-    /** Returns the events from now on. The first text is sent when none can be missed any more. */
+    /**
+     * Returns the lease's future events. The first heartbeat is sent only after the subscription is in place, so a
+     * client that has seen it misses no event.
+     */
     private Flux<String> events(LeaseKey key, EventLoop loop, LeaseReply now) {
         LeaseResponses.requireOpen(now);
         long renewalMillis = Math.max(1, Math.min(now.leftMicros() / 1_000 / RENEWALS_PER_TTL, MAX_SILENCE.toMillis()));
@@ -72,7 +75,10 @@ record LeaseEvents(LockEngine engine, ConcurrencyLimit polls) {
                 .takeUntil(text -> text.startsWith("event: ended"));
     }
 
-    /** Whether this node has lost its cluster. The lease may continue, and its client asks another node. */
+    /**
+     * Whether this node was partitioned from its cluster. The lease may still be alive, so its client should try
+     * another node.
+     */
     private static boolean isUnknown(SessionEffect effect) {
         return effect instanceof LeaseReply reply && reply.status() == LeaseStatus.UNKNOWN;
     }

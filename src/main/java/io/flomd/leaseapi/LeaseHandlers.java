@@ -53,7 +53,7 @@ record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters param
                                 .map(LeaseResponses::ended)));
     }
 
-    /** Completes the route of a lease that must exist. */
+    /** Adds the role, header and errors that all routes for an existing lease share. */
     static ApiRoute ofLease(ApiRoute route) {
         return route.role(Role.CLIENT)
                 .header(LeaseParameters.SECRET)
@@ -76,7 +76,7 @@ record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters param
 
     private Mono<ApiRoute.Reply> content(ApiRequest request) {
         LeaseCall call = LeaseCall.of(engine, clock, request);
-        // Renews the lease first, because the reply says why a lease does not exist.
+        // Renew the lease first, because the reply tells an expired lease from one that never existed.
         return call.ask(LeaseHandle::renew).map(reply -> {
             LeaseResponses.requireOpen(reply);
             LeaseView view = engine.query(table -> table.lease(call.key()));

@@ -80,7 +80,8 @@ record LeaseLockHandlers(
     private Mono<ApiRoute.Reply> release(ApiRequest request) {
         long number = request.get(LeaseParameters.NUMBER);
         LeaseCall call = LeaseCall.of(engine, clock, request);
-        // Ends the number first, so that a request for several locks that is under way takes no more of them.
+        // Release the client's own number first, so that a concurrent request for several locks stops acquiring more
+        // of them.
         return call.ask(handle -> handle.release(number, false))
                 .flatMap(reply -> call.severalLocks(number)
                         .release()

@@ -20,13 +20,28 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
 
 /**
- * Sends one command to a lease and returns the reply. If the request waits, the reply is delayed until the lease
- * changes or the poll ends, and the lease is renewed meanwhile. Runs on the event loop of the client's connection,
- * because effects arrive under the engine's lock.
+ * Sends one command to a lease and delivers the reply, as an HTTP long poll.
+ *
+ * <p>If the reply says that the request is waiting, it is not delivered yet. The poll then listens to the lease's
+ * effects. When an effect ends the wait, the poll repeats the command, which is idempotent, and delivers the new reply.
+ * If the poll time runs out first, it delivers the "waiting" reply; the request keeps its place in the queue, and the
+ * client polls again. A client cannot renew its lease while it is blocked, so the poll renews it three times per time
+ * to live.
+ *
+ * <p>When you change this class, keep in mind:
+ *
+ * <ul>
+ *   <li>Effects arrive under the engine's lock. They are handed to the connection's event loop, and all fields are
+ *       confined to that thread.
+ *   <li>On a cluster node, a reply may be delivered only while the handle is valid. Otherwise a paused node could
+ *       report a lock that the cluster has already given to another client.
+ *   <li>If the client disconnects, the handle and the timers are closed, but the request stays in the queue until its
+ *       wait time is over or its lease expires.
+ * </ul>
  */
 final class LeaseLongPoll {
     private static final int RENEWALS_PER_TTL = 3;
-    /** Pause before the command is repeated, while the engine asks the other nodes. */
+    /** Delay before the command is repeated while the engine confirms that this node still belongs to its cluster. */
     private static final Duration UNCONFIRMED_PAUSE = Duration.ofMillis(10);
 
     private final EventExecutor loop;
@@ -59,7 +74,7 @@ final class LeaseLongPoll {
      *
      * @param loop event loop on which the caller subscribes
      * @param poll maximum delay of the reply while the request waits
-     * @param command asks for the state of the request; may be called several times
+     * @param command sends the command; it must be idempotent, because it may be called several times
      */
     static Mono<LeaseReply> ask(
             LockEngine engine,

@@ -16,7 +16,7 @@ final class LeaseModel {
      *
      * @param ttlMillis time after which the lease expires if it is not renewed
      * @param secret secret for later requests, if the server has chosen it
-     * @param lost locks that the lease has lost lately
+     * @param lost locks that the lease has lost recently
      */
     record Lease(
             String session,
@@ -28,19 +28,20 @@ final class LeaseModel {
      * A lock that the lease has lost.
      *
      * @param reason revoked, expired or parent-ended
-     * @param detail human-readable, such as the operator's reason
+     * @param detail explanation for the user, such as the operator's reason
      */
     record LostLock(long number, String reason, @Nullable String detail) {}
 
     /**
      * A lock that the lease holds.
      *
-     * @param state held
+     * @param state always {@code held}
      * @param token fencing token, as text because it has up to 64 bits
      * @param element granted element of a set, sequence or timestamp; several are separated by spaces
-     * @param endsInMillis time until the lock's own limit; absent if it has none
-     * @param warning human-readable, if the client may have meant another kind of resource, or another pool
-     * @param locks each lock, if the request is for several. The token of the whole is the greatest of theirs
+     * @param endsInMillis remaining hold time; absent if it is unlimited
+     * @param warning present if the client may have meant another kind of resource, or another pool
+     * @param locks the individual locks, if the request is for several. The top-level token is then the greatest of
+     *     their tokens
      */
     record LeasedLock(
             String state,
@@ -53,7 +54,7 @@ final class LeaseModel {
             @Nullable String warning,
             @Nullable List<OneOfSeveral> locks) {}
 
-    /** One of several locks of a request, like {@link LeasedLock}. */
+    /** One lock of a request for several locks. The members mean the same as in {@link LeasedLock}. */
     record OneOfSeveral(
             String resource,
             String token,
@@ -64,8 +65,8 @@ final class LeaseModel {
      * A lock that the lease waits for. The client continues to wait by sending the request again.
      *
      * @param holder absent if only earlier waiters block the request
-     * @param position position in the queue, where 1 is next; absent if it is far back
-     * @param warning human-readable, if the client may have meant another kind of resource, or holds the lock itself
+     * @param position position in the queue, where 1 is next; absent if the request is too far back to count
+     * @param warning present if the client may have meant another kind of resource, or if it holds the lock itself
      */
     record AwaitedLock(
             String state,
@@ -77,7 +78,7 @@ final class LeaseModel {
     /**
      * A lock that the client has released, or no longer waits for.
      *
-     * @param state free, or kept if others get the lock only after some time
+     * @param state {@code free}, or {@code kept} if other clients can get the lock only after its keep time
      * @param lost expired, revoked or parent-ended, if the lock had ended before
      */
     record ReturnedLock(
@@ -86,8 +87,8 @@ final class LeaseModel {
             @Nullable String lost) {}
 
     /**
-     * A request of a lease in a list. Its state is held or waiting, or else revoked or parent-ended until it is
-     * released.
+     * One entry in the list of a lease's requests. Its state is held or waiting. A lost request has the state revoked
+     * or parent-ended until the client releases it.
      */
     record LeaseRequest(
             long number,
@@ -109,7 +110,8 @@ final class LeaseModel {
      * An event of a lease.
      *
      * @param number number of the request; absent if the event concerns the whole lease
-     * @param resource the lock; if the request is for several, send it again to see whether the lease has all
+     * @param resource name of the lock. If the request is for several locks, the client must repeat the request to
+     *     learn whether it has all of them
      * @param reason reason for a refusal or for the loss of a lock or lease
      */
     record LeaseEvent(

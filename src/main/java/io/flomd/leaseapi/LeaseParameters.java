@@ -13,18 +13,22 @@ import io.flomd.web.ApiProblem;
 import java.time.Duration;
 import java.util.List;
 
+/** Declares the parameters of the lease routes. Those whose range depends on the configuration are instance fields. */
 final class LeaseParameters {
-    /** Maximum delay of a response, because proxies close silent connections. */
+    /** Maximum duration of a long poll, because proxies close idle connections. */
     static final Duration MAX_POLL = Duration.ofMinutes(5);
     /** Maximum lifespan of an unused resource; the lock table stores milliseconds in 31 bits. */
     static final Duration MAX_LIFESPAN = Duration.ofDays(24);
 
-    /** Secret that gives access to a lease. Pages of other sites cannot send it. */
+    /**
+     * The secret that gives access to a lease. It is a custom header, which browsers do not let pages of other sites
+     * send.
+     */
     static final ApiParameter<String> SECRET = secret().asRequired();
     /** Secret for a new lease; if it is missing, the server chooses one. */
     static final ApiParameter<String> SECRET_OR_NONE = secret();
 
-    /** Invalid values are ignored, as W3C Trace Context requires. */
+    /** The client's trace context. Invalid values are ignored, as W3C Trace Context requires. */
     static final ApiParameter<String> TRACEPARENT = new ApiParameter<>(
             "traceparent",
             "The trace of the request, in the form of W3C Trace Context",
@@ -40,7 +44,9 @@ final class LeaseParameters {
             Long.MAX_VALUE);
     static final ApiParameter<String> NAME =
             ApiParameter.text("name", "Purpose of the lease, as others see it", SessionInfo.MAX_PROCESS_LENGTH);
-    /** {@link LeaseResources} converts the texts to names, because that depends on {@link #KIND}. */
+    /**
+     * The resource names as text. {@link LeaseResources} parses them, because their meaning depends on {@link #KIND}.
+     */
     static final ApiParameter<String> RESOURCE = new ApiParameter<>(
                     "resource",
                     "Name of the resource; with a slash in front, any text is one lock. Several names are locked together",
@@ -55,7 +61,7 @@ final class LeaseParameters {
             "What each resource is: a lock with any text as its name, a semaphore written as TEXT[PERMITS], or a set."
                     + " By default the form of the name decides",
             List.of(ResourceKind.values()));
-    /** Error messages do not show a wrong value, because it may be almost a secret. */
+    /** The parent lock. Error messages do not echo an invalid value, because it may be a mistyped secret. */
     static final ApiParameter<Parent> UNDER = new ApiParameter<>(
                     "under",
                     "Fencing token of a held lock, or secret of its lease, under which the request runs; once for all"
@@ -97,7 +103,10 @@ final class LeaseParameters {
     final ApiParameter<Duration> ttl;
     final ApiParameter<Duration> wait;
     final ApiParameter<Duration> hold;
-    /** Minimum time before others get the lock, even if it is released or its owner is lost. */
+    /**
+     * Minimum time after the grant before another client can get the lock, even if it is released earlier or its lease
+     * expires.
+     */
     final ApiParameter<Duration> keep;
 
     LeaseParameters(LeaseBounds bounds) {
@@ -118,7 +127,10 @@ final class LeaseParameters {
         return parent;
     }
 
-    /** Error messages do not show a wrong secret, because it may be almost right. */
+    /**
+     * Creates the parameter for a lease's secret. Error messages do not echo an invalid value, because it may be a
+     * mistyped secret.
+     */
     private static ApiParameter<String> secret() {
         String name = "Flom-Lease";
         return ApiParameter.form(

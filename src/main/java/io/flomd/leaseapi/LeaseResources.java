@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Resources that a lock request names.
  *
- * @param warning human-readable, if a name may not mean what the client expects; otherwise null
+ * @param warning warning for the user if a name may not mean what the client expects; otherwise null
  */
 record LeaseResources(List<ResourceName> names, @Nullable String warning) {
     /** @throws ApiProblem if a name is invalid */
@@ -46,7 +46,10 @@ record LeaseResources(List<ResourceName> names, @Nullable String warning) {
         return name;
     }
 
-    /** Rejects names that were probably meant differently, because programs do not read warnings. */
+    /**
+     * Parses a name whose form decides its kind. A name that is probably a mistake is rejected, because programs ignore
+     * warnings.
+     */
     private static ResourceName byForm(String text) {
         String mistake = UserInputName.mistake(text);
         if (mistake == null && AmbiguousSet.elements(UserInputName.of(text)) > 0) {

@@ -70,9 +70,9 @@ record LeaseResponses(EngineClock clock) {
 
     /**
      * @param locks all locks of the request
-     * @param reply state of the request, which holds them
+     * @param reply status of the request
      * @param warning about the whole request, or null
-     * @param warnings returns what the client should know about a lock, or null
+     * @param warnings returns the warning for one lock, or null if there is none
      */
     static ApiRoute.Reply held(
             List<LeasedLock> locks,
@@ -108,7 +108,7 @@ record LeaseResponses(EngineClock clock) {
     }
 
     /**
-     * @param obstacle null if it has just gone
+     * @param obstacle what blocks the request; null if the blocker has just released its lock
      * @param warning about the whole request, or null
      */
     ApiRoute.Reply waiting(LeaseReply reply, @Nullable Obstacle obstacle, @Nullable String warning) {
@@ -148,7 +148,7 @@ record LeaseResponses(EngineClock clock) {
     }
 
     /**
-     * Returns the problem of a request that neither holds its locks nor waits for them.
+     * Returns the error for a request that is neither granted nor waiting.
      *
      * @param obstacle what keeps the request from being granted now, or null
      * @param reason why the request was refused or lost; null if that is unknown
@@ -253,7 +253,7 @@ record LeaseResponses(EngineClock clock) {
         return new ApiRoute.Reply(HttpStatus.OK, body);
     }
 
-    /** Returns at least 1, or null if there is no limit. */
+    /** Converts a remaining time to milliseconds, with a minimum of 1. Returns null for 0, which means unlimited. */
     private static @Nullable Long millisOrNull(long micros) {
         return micros == 0 ? null : Math.max(1, micros / 1_000);
     }
@@ -313,7 +313,7 @@ record LeaseResponses(EngineClock clock) {
         };
     }
 
-    /** @param details human-readable, or null */
+    /** @param details explanation for the user, or null */
     private static ApiProblem refused(Refusal refusal, @Nullable String details) {
         String reason = MeterNames.of(refusal);
         return switch (refusal.kind()) {

@@ -23,25 +23,35 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Serves requests for several locks while a cluster is below table level 4, and those that began there. Nodes of the
- * previous release serve the same requests, so their numbers must not change.
+ * Serves a request for several locks by acquiring them one at a time. This is a fallback for rolling upgrades: it is
+ * used while the cluster is below table level 4, and for requests that started at that time. From level 4 on, the lock
+ * table handles such requests itself.
  *
- * <p>The locks are acquired one after the other, in the order of their names. After a deadlock all are released, and
- * acquired again. In the lock table each has a number of its own, which follows from the client's number. So any node
- * can continue what another one has begun.
+ * <p>The locks are acquired in the order of their names. After a deadlock, all of them are released and acquired again.
+ * Each lock is a separate request in the lock table, called a part. Its number is computed from the client's request
+ * number, the attempt and the lock's index, so any node can continue a request that another node has started. Nodes of
+ * the previous release use the same formula, so it must not change.
  */
 public final class SeveralLocks {
-    /** Maximum number of locks; fits the index in {@link #partNumber}. */
+    /** Maximum number of locks per request; {@link #partNumber} reserves this many indexes. */
     private static final int MAX_LOCKS = 16;
-    /** Maximum number of attempts. The lease remembers how the locks of all of them have ended. */
+    /**
+     * Maximum number of attempts. It is small enough for the lease to remember the outcome of every part of every
+     * attempt.
+     */
     private static final int MAX_ATTEMPTS = 4;
-    /** Maximum number of a request for several locks; milliseconds since the epoch fit. */
+    /**
+     * Highest request number that a client may use for several locks. It is large enough for milliseconds since the
+     * epoch.
+     */
     static final long MAX_NUMBER = (1L << 47) - 2;
-    /** First request number that stands for one of several locks. No client counts so far. */
+    /** Lowest request number of a part. No client counts this high. */
     private static final long FIRST_PART_NUMBER = Long.MAX_VALUE - (1L << 53) + 1;
-    /** Stands for the options of requests, because several locks need the same table level. */
+    /** Dummy options for checking the table level, because this class needs the same level as requests with options. */
     static final AcquireOptions OPTIONS = new AcquireOptions(0, null, null, "several locks", false);
-    /** Minimum time after which the maximum hold time of granted locks is extended, while others are awaited. */
+    /**
+     * Minimum interval at which the hold time of granted locks is extended while the request waits for its other locks.
+     */
     private static final Duration MIN_EXTENSION = Duration.ofMillis(100);
 
     private final LeaseCall lease;
@@ -53,12 +63,14 @@ public final class SeveralLocks {
         this.number = number;
     }
 
-    /** @param request number in the lock table */
+    /** Whether this request number of the lock table belongs to a part. */
     static boolean isPart(long request) {
         return request >= FIRST_PART_NUMBER && (request - FIRST_PART_NUMBER) / (MAX_ATTEMPTS * MAX_LOCKS) <= MAX_NUMBER;
     }
 
-    /** Returns the number that the client has given to a request of the lock table. */
+    /**
+     * Converts a request number of the lock table to the number that the client chose. The two differ only for parts.
+     */
     public static long clientNumber(long request) {
         return isPart(request) ? (request - FIRST_PART_NUMBER) / (MAX_ATTEMPTS * MAX_LOCKS) : request;
     }
@@ -70,7 +82,7 @@ public final class SeveralLocks {
     /**
      * Whether this class must serve the request, because the lock table cannot.
      *
-     * @throws ApiProblem if it must, and the number is too large
+     * @throws ApiProblem if this class must serve the request, but its number exceeds {@link #MAX_NUMBER}
      */
     boolean isResponsibleFor(AcquireRequest request) {
         if (request.compound() == null || request.parts().stream().anyMatch(part -> part.parent() != null)) {
@@ -88,7 +100,7 @@ public final class SeveralLocks {
         return end != null && end.status() != LeaseStatus.FORGOTTEN;
     }
 
-    /** @throws ApiProblem if this class serves a request with the number, so that no other request can have it */
+    /** @throws ApiProblem if the number is already in use by a request for several locks */
     void checkIsUnused() {
         boolean isOfSeveral = number <= MAX_NUMBER
                 && lease.engine()
@@ -102,7 +114,10 @@ public final class SeveralLocks {
         }
     }
 
-    /** Releases the locks that the request has or waits for. Returns how these have ended, and those that were lost. */
+    /**
+     * Releases all parts of the request, held or waiting. Returns their final status, including that of parts that were
+     * lost earlier.
+     */
     Mono<List<LeaseReply>> release() {
         return Flux.fromIterable(openParts())
                 .concatMap(part -> release(part.request()))
@@ -116,7 +131,7 @@ public final class SeveralLocks {
         return lease.ask(handle -> handle.release(part, false));
     }
 
-    /** Returns the locks that the request has or waits for. */
+    /** Returns the parts of the request that are held or waiting. */
     private List<LeaseReply> openParts() {
         return number > MAX_NUMBER ? List.of() : lease.engine().query(table -> openParts(table, lease.key(), number));
     }
@@ -129,7 +144,7 @@ public final class SeveralLocks {
                 .toList();
     }
 
-    /** Revokes the other locks of a request if an operator has revoked this one of several. */
+    /** If the revoked lock is a part, revokes the other parts of its request too. */
     public static void revokeOthers(LockEngine engine, LockView.Holder lost, String reason) {
         if (!isPart(lost.request())) {
             return;
@@ -149,10 +164,11 @@ public final class SeveralLocks {
     /**
      * Acquires all locks or none.
      *
-     * @param requests in the order of their names
+     * @param requests the locks to acquire, sorted by name
      * @param poll maximum delay of the answer
      * @param onRequest called before each request, with its number in the lock table
-     * @return the locks that the lease has. The last one may be awaited; if it has ended, the others were released
+     * @return the status of each part. The last part may still be waiting. If a part has failed, only its status is
+     *     returned, and the others were released
      */
     Mono<List<LeaseReply>> acquire(
             List<AcquireRequest> requests, LockTimes times, Duration poll, ObjLongConsumer<AcquireRequest> onRequest) {
@@ -164,7 +180,7 @@ public final class SeveralLocks {
         private final LockTimes times;
         private final ObjLongConsumer<AcquireRequest> onRequest;
         private final long pollUntilMicros;
-        /** End of the time limit of all attempts, in microseconds since the epoch. */
+        /** Deadline for waiting, shared by all attempts, in microseconds since the epoch. */
         private long waitUntilMicros;
 
         private int attempt;
@@ -176,7 +192,7 @@ public final class SeveralLocks {
                 LockTimes times,
                 Duration poll,
                 ObjLongConsumer<AcquireRequest> onRequest) {
-            // While one lock is awaited, no other one is released: that is what a task means.
+            // A common task id tells the deadlock detector that no part is released while another part is waiting.
             String task = lease.key().session() + "." + number;
             this.requests =
                     requests.stream().map(request -> request.ofTask(task)).toList();
@@ -198,7 +214,10 @@ public final class SeveralLocks {
                     .last();
         }
 
-        /** Requests each lock, or asks for its state, up to the first one that the lease does not have. */
+        /**
+         * Requests the locks in order, and stops at the first one that is not granted. Repeating this for a held lock
+         * only returns its status.
+         */
         private Mono<List<LeaseReply>> pass() {
             LeaseReply ended = ended();
             return ended != null
@@ -212,7 +231,7 @@ public final class SeveralLocks {
         private Mono<LeaseReply> request(int index) {
             AcquireRequest request = requests.get(index);
             long part = partNumber(number, attempt, index);
-            // A server that shuts down waits for the locks that the request already has.
+            // During a drain, refuse only new requests. A request that already holds a part may finish.
             if (index == 0) {
                 lease.checkNotDraining(part);
             }
@@ -221,7 +240,8 @@ public final class SeveralLocks {
             LockTimes left = new LockTimes(
                     times.waitMicros() == 0 ? 0 : Math.max(1, waitUntilMicros - nowMicros),
                     times.holdMicros(),
-                    // A lock that is given back because another one is busy must not be kept.
+                    // Set the keep time only once all locks are held. A lock that is released because another one is
+                    // busy must become free immediately.
                     isComplete ? times.keepMicros() : 0);
             return lease.acquire(part, request, left, poll(nowMicros))
                     .doOnNext(reply -> waitUntilMicros = Math.min(
@@ -244,7 +264,8 @@ public final class SeveralLocks {
             mustRepeat = false;
             return switch (last.status()) {
                 case HELD -> {
-                    // Counts the times of all locks from now on, and finds out which one was lost during a wait.
+                    // One more pass restarts the hold and keep times of all locks, and detects a lock that was lost
+                    // during a wait.
                     mustRepeat = !isComplete
                             && (times.holdMicros() > 0
                                     || times.keepMicros() > 0
@@ -265,7 +286,7 @@ public final class SeveralLocks {
             };
         }
 
-        /** Begins again if others have waited for a lock that is released now. */
+        /** Returns the status that explains the failure, and schedules another attempt if the cause was a deadlock. */
         private LeaseReply afterRelease(List<LeaseReply> ends, LeaseReply last) {
             for (LeaseReply end : ends) {
                 if (end.refusal() != null
@@ -279,7 +300,10 @@ public final class SeveralLocks {
             return last;
         }
 
-        /** Returns the state of the client's number if it was released, or stands for a single lock; else null. */
+        /**
+         * Returns the final status if the client has released this request, or if its number belongs to a single lock.
+         * Otherwise returns null.
+         */
         private @Nullable LeaseReply ended() {
             LeaseKey key = lease.key();
             LeaseReply single = lease.engine().query(table -> table.lease(key, number));
@@ -287,7 +311,7 @@ public final class SeveralLocks {
                 return new LeaseReply(key.session(), number, LeaseStatus.OTHER_REQUEST, single.lock(), null, 0);
             }
             LeaseReply end = lease.engine().query(table -> table.endedRequest(key, number));
-            // A lease also forgets numbers that it has never had.
+            // A lease reports even unused numbers as forgotten, so open parts take precedence over that status.
             return end == null
                             || (end.status() != LeaseStatus.RELEASED
                                     && !openParts().isEmpty())

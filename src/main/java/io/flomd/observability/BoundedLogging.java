@@ -28,8 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.helpers.MessageFormatter;
 
 /**
- * Keeps log output from harming the service: no thread waits for an output, and clients cannot flood it. Wraps the
- * configured appenders until it is closed, and logs the number of dropped lines.
+ * Protects the service from its own logging: no thread ever waits for an appender, and clients cannot flood the log.
+ * Until it is closed, this class puts a bounded queue in front of each configured appender and rate-limits warnings.
+ * Once per second, it logs how many lines were dropped.
  */
 public final class BoundedLogging implements AutoCloseable {
     public static final String QUEUE = "max-queued-lines";
@@ -42,8 +43,8 @@ public final class BoundedLogging implements AutoCloseable {
     private final ScheduledExecutorService reports =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("flom-log-report", true));
 
-    /** @param meters count dropped lines */
-    @SuppressWarnings("FutureReturnValueIgnored") // the reports end with their executor
+    /** @param meters used to count dropped lines */
+    @SuppressWarnings("FutureReturnValueIgnored") // the periodic report stops when its executor is shut down
     public BoundedLogging(
             LoggerContext context, int maxQueuedLines, int maxLinesPerSecond, Meters meters, LongSupplier nanoTime) {
         this.context = context;
@@ -68,7 +69,7 @@ public final class BoundedLogging implements AutoCloseable {
     }
 
     private void report() {
-        // Report only if there is room, because a dropped report would lose its count.
+        // Report only if the queue has room. Otherwise the report itself would be dropped, and its count lost.
         if (outputs.stream().anyMatch(QueuedAppender::hasRoom)) {
             rate.takeDropped()
                     .forEach((kind, count) -> log.warn(
@@ -82,7 +83,7 @@ public final class BoundedLogging implements AutoCloseable {
         }
     }
 
-    /** Waits until all lines are written. Returns false if the limit passed before. */
+    /** Waits until all queued lines are written. Returns false if the timeout expires first. */
     public boolean awaitWritten(long limitMillis) throws InterruptedException {
         boolean complete = true;
         for (QueuedAppender output : outputs) {
@@ -91,7 +92,10 @@ public final class BoundedLogging implements AutoCloseable {
         return complete;
     }
 
-    /** Restores the appenders. Disconnects a blocked one, so that it does not delay the end of the process. */
+    /**
+     * Restores the original appenders. An appender that is blocked stays detached, so that it cannot delay the exit of
+     * the process.
+     */
     @Override
     public void close() {
         reports.shutdown();
@@ -107,11 +111,11 @@ public final class BoundedLogging implements AutoCloseable {
 
     /**
      * Writes log lines to another appender on a separate thread, so that a blocked output never blocks the loggers.
-     * Drops and counts lines if the queue is full. Logback's AsyncAppender writes nothing after an Error, and stops its
-     * output, which is still needed.
+     * Drops and counts lines if the queue is full. Logback's AsyncAppender is not suitable: its thread dies on an
+     * Error, and stopping it also stops the wrapped appender.
      */
     private static final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
-        /** Maximum time for writing the remaining lines at the end. */
+        /** Timeout for writing the remaining lines when the appender stops. */
         private static final long STOP_LIMIT_MILLIS = 1000;
 
         private final AppenderAttachable<ILoggingEvent> logger;
@@ -157,7 +161,7 @@ public final class BoundedLogging implements AutoCloseable {
             writer.execute(() -> {
                 try {
                     output.doAppend(line);
-                } catch (Throwable failure) { // logging must continue, above all when memory is short
+                } catch (Throwable failure) { // logging must continue, especially when memory is low
                     dropped.incrementAndGet();
                 }
             });
@@ -167,7 +171,7 @@ public final class BoundedLogging implements AutoCloseable {
             long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMillis);
             FutureTask<?> last = new FutureTask<>(() -> {}, null);
             try {
-                // The executor's own method would drop the task if the queue is full.
+                // Use the queue directly, because execute() would drop the task if the queue is full.
                 if (!writer.getQueue().offer(last, limitMillis, TimeUnit.MILLISECONDS)) {
                     return false;
                 }
@@ -179,8 +183,8 @@ public final class BoundedLogging implements AutoCloseable {
         }
 
         /**
-         * Writes the remaining lines and stops the output. If that takes too long, the output stays open for its
-         * thread.
+         * Writes the remaining lines and stops the wrapped appender. After a timeout, that appender is left open,
+         * because the writer thread may still be using it.
          */
         @Override
         public void stop() {
@@ -189,7 +193,10 @@ public final class BoundedLogging implements AutoCloseable {
             }
         }
 
-        /** Like {@link #stop}, but never stops the output; returns false if it blocks, or this had ended before. */
+        /**
+         * Like {@link #stop}, but leaves the wrapped appender open. Returns false if that appender is blocked, or if
+         * this one was already stopped.
+         */
         boolean end() {
             boolean complete = false;
             try {
@@ -203,8 +210,8 @@ public final class BoundedLogging implements AutoCloseable {
         }
 
         /**
-         * Returns the event, or a copy with escaped arguments and exception messages, so that a client cannot forge
-         * lines with a line break in its name. Texts in the code, such as reports with several lines, stay.
+         * Escapes the arguments and exception messages of the event, so that a client cannot forge log lines by putting
+         * a line break in a name. The message template is not escaped, so multi-line reports stay readable.
          */
         private static ILoggingEvent escaped(ILoggingEvent event) {
             Object[] arguments = event.getArgumentArray();
@@ -247,8 +254,8 @@ public final class BoundedLogging implements AutoCloseable {
         }
 
         /**
-         * Escapes the messages of an exception and of its causes. Structured log output demands a
-         * {@link ThrowableProxy}.
+         * Escapes the messages of an exception and of its causes. It is a subclass because structured logging requires
+         * a {@link ThrowableProxy}.
          */
         private static final class EscapedThrowable extends ThrowableProxy {
             private final ThrowableProxy original;

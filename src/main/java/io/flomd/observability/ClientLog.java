@@ -5,7 +5,7 @@ import io.flomd.table.SessionInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/** Log messages about a client, which is also named in structured fields. */
+/** Helps to write log messages about a client, with the client's details in structured fields. */
 public final class ClientLog {
     private ClientLog() {}
 
@@ -15,7 +15,9 @@ public final class ClientLog {
         return process == null ? info.peerAddress() : info.peerAddress() + " (" + process + ")";
     }
 
-    /** Adds the fields. A new client has no session. */
+    /**
+     * Adds the client's details to the log message as structured fields. The session is null if none was opened yet.
+     */
     public static LoggingEventBuilder about(
             LoggingEventBuilder message, SessionInfo info, @Nullable SessionId session) {
         LoggingEventBuilder builder = message.addKeyValue("peer", info.peerAddress());

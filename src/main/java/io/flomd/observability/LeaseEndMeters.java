@@ -18,11 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts ended leases, and logs those whose client has vanished, as servers do for connections. Called under the
+ * Counts ended leases by reason, and logs a warning when a lease expires while it holds locks. Called under the
  * engine's lock.
  */
 public final class LeaseEndMeters implements EngineObserver {
-    /** Value for a client that held locks but sent no heartbeat, as for connections. */
+    /** Tag value for a lease that expired while it held locks. Lost connections use the same value. */
     private static final String VANISHED = "vanished";
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaseEndMeters.class);
@@ -32,7 +32,7 @@ public final class LeaseEndMeters implements EngineObserver {
     private final SafeCounter vanished;
     /** Clients of the open leases. */
     private final Map<SessionId, SessionInfo> clients = new HashMap<>();
-    /** Number of locks that the current command has freed for {@link #freedOf}. */
+    /** Number of locks that the current command has freed for {@link #freedLease}. */
     private int freed;
 
     private @Nullable SessionId freedLease;
@@ -45,7 +45,10 @@ public final class LeaseEndMeters implements EngineObserver {
         vanished = meters.counter(LockMeters.LEASES_ENDED, VANISHED);
     }
 
-    /** Forgets the clients, because their leases may have ended in the snapshot. Later ends are still counted. */
+    /**
+     * Forgets all known clients, because a restored snapshot may no longer contain their leases. Leases that end later
+     * are still counted.
+     */
     void onRestore() {
         clients.clear();
     }

@@ -9,7 +9,7 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.docs.MeterDocumentation;
 import org.jspecify.annotations.Nullable;
 
-/** All meters of the server. Names, units and tags are an interface for dashboards and alerts. */
+/** All meters of the server. Names, units and tags must stay stable, because dashboards and alerts depend on them. */
 public enum LockMeters implements MeterDocumentation {
     REQUESTS(
             "flom.requests",
@@ -232,22 +232,22 @@ public enum LockMeters implements MeterDocumentation {
     BUILD_INFO("flom.build.info", GAUGE, "Always 1; the labels say what is running", Tag.VERSION, Tag.JAVA);
 
     public enum Tag implements KeyName {
-        /** {@link io.flomd.resource.ResourceType#word()}. */
+        /** The resource type, as returned by {@link io.flomd.resource.ResourceType#word()}. */
         TYPE,
         /** NL, CR, CW, PR, PW or EX; EX for resources without modes. */
         MODE,
-        /** Result, one of a few words. */
+        /** The result, from a small fixed set of values. */
         OUTCOME,
-        /** Reason, one of a few words. */
+        /** The reason, from a small fixed set of values. */
         REASON,
         /** {@code tcp} or {@code unix}. */
         TRANSPORT,
-        /** Last part of the limit's configuration key. */
+        /** Name of the limit. For a configurable limit, it is the last part of the configuration key. */
         LIMIT,
         RESOURCE,
-        /** {@code lock} or {@code session}. */
+        /** What an operator changed: {@code lock}, {@code session}, {@code server} or {@code cluster}. */
         WHAT,
-        /** Index of an access rule, or the key that it stands for. */
+        /** Index of an access rule, or the name of the setting from which the rule was derived. */
         RULE,
         ROLE,
         VERSION,
@@ -303,7 +303,10 @@ public enum LockMeters implements MeterDocumentation {
         return description;
     }
 
-    /** Returns alternating names and values of the tags, if there are as many values as tags. */
+    /**
+     * Returns the tag names interleaved with these values, as Micrometer expects them. There must be one value for each
+     * tag.
+     */
     String[] tagged(String... values) {
         if (values.length != tags.length) {
             throw new IllegalArgumentException(

@@ -5,7 +5,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
-/** Belongs to readiness, not liveness, because a restart would not help. */
+/**
+ * Reports whether the lock service can serve clients. It is part of the readiness group and not of liveness, because a
+ * restart would not fix any of these conditions.
+ */
 public final class LockServiceHealth implements HealthIndicator {
     private final Supplier<ServiceStatus> status;
 

@@ -36,7 +36,7 @@ public final class LockTableGauges {
         meters.gauge(LockMeters.OLDEST_WAITER, () -> secondsSince(counts().oldestWaitMicros(), clock));
     }
 
-    /** Returns 0 for {@link Long#MAX_VALUE}, which stands for no time. */
+    /** Returns the age of a timestamp in seconds, or 0 for {@link Long#MAX_VALUE}, which means "none". */
     static double secondsSince(long micros, EngineClock clock) {
         return micros == Long.MAX_VALUE ? 0 : Math.max(0, clock.nowMicros() - micros) / 1e6;
     }

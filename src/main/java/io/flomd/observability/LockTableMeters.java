@@ -35,7 +35,7 @@ public final class LockTableMeters implements EngineObserver {
     private static final int EVERY_NODE = -1;
 
     private final Meters meters;
-    /** Requests by first answer. */
+    /** Counters of requests, by resource type, lock mode and first answer. */
     private final Map<ResourceType, Map<LockMode, Map<Enum<?>, SafeCounter>>> requests;
 
     private final Map<ResourceType, SafeCounter> waitsAbandoned;
@@ -102,7 +102,7 @@ public final class LockTableMeters implements EngineObserver {
         node = own;
     }
 
-    /** Ignores effects that another one follows or that the table counts, such as the creation of a resource. */
+    /** Updates the meters for one effect. Effects that a gauge or a later effect already covers are ignored. */
     private void count(LockCommand command, LockEffect effect) {
         if (effect instanceof LockEffect.Granted granted) {
             if (granted.immediate()) {
@@ -133,7 +133,7 @@ public final class LockTableMeters implements EngineObserver {
         }
     }
 
-    /** Whether the lock ended against the will of its holder, and not because its minimum hold time was over. */
+    /** Whether the holder lost the lock. Neither a release by the holder nor the end of a kept lock is a loss. */
     private static boolean isLost(LockCommand command, SessionId holder) {
         return !(command instanceof LockCommand.Release || command instanceof LeaseCommand || holder.isKept());
     }

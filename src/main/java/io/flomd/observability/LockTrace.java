@@ -13,25 +13,25 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Observations of one lock: the wait, and the hold as its child, so that both belong to one trace. Their names and keys
- * are an interface for searches in traces. Not thread-safe.
+ * must stay stable, because users search for them. Not thread-safe.
  */
 final class LockTrace {
-    /** From the request to the grant, or to its end without one. */
+    /** Name of the observation that lasts from the request until it is granted, refused or abandoned. */
     static final String WAIT = "flom.lock.wait";
-    /** From the grant to the end of the lock. */
+    /** Name of the observation that lasts from the grant until the lock ends. */
     static final String HOLD = "flom.lock.hold";
 
     private static final String TRACEPARENT = "traceparent";
 
     enum Key implements KeyName {
-        /** {@link io.flomd.resource.ResourceType#word()}. */
+        /** The resource type, as returned by {@link io.flomd.resource.ResourceType#word()}. */
         TYPE,
         /** NL, CR, CW, PR, PW or EX; EX for resources without modes. */
         MODE,
         /**
-         * Result. Of a wait: {@code granted}, {@code abandoned} by the client, {@code lost} with this node's connection
-         * to its cluster, or the reason of a refusal. Of a hold: {@code released}, {@code revoked} by an operator, or
-         * {@code lost} with the connection.
+         * The outcome. For a wait, it is {@code granted}, {@code abandoned} (by the client), {@code lost} (the node was
+         * partitioned), or the reason for a refusal. For a hold, it is {@code released}, {@code revoked} (by an
+         * operator), or {@code lost} (the connection ended).
          */
         OUTCOME,
         RESOURCE,
@@ -54,7 +54,7 @@ final class LockTrace {
     private final SessionId session;
     private final AcquireRequest request;
     private final String traceparent;
-    /** Observation of the wait; after the grant, that of the hold. */
+    /** The running observation: the wait before the grant, and the hold after it. */
     private Observation current = Observation.NOOP;
 
     private boolean isGranted;

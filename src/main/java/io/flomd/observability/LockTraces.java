@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Traces the locks of this node's clients as {@link LockTrace}s. Handlers of observations may be slow, so they run on a
+ * Traces the locks of this node's clients as {@link LockTrace}s. Observation handlers may be slow, so they run on a
  * separate thread; its queue is bounded by the number of traced locks. Tracing stops if a handler fails.
  */
 public final class LockTraces implements EngineObserver, RequestTraces, AutoCloseable {
@@ -47,7 +47,7 @@ public final class LockTraces implements EngineObserver, RequestTraces, AutoClos
 
     private volatile boolean failed;
 
-    /** Ordered, so that the locks of a session are neighbours. */
+    /** Identifies a lock. Keys are ordered by session, so that the locks of one session form a range. */
     private record LockKey(SessionId session, long request) implements Comparable<LockKey> {
         @Override
         public int compareTo(LockKey other) {
@@ -93,14 +93,15 @@ public final class LockTraces implements EngineObserver, RequestTraces, AutoClos
         LockTrace trace = new LockTrace(registry, client, session, request, traceparent);
         LockTrace ignored = traces.put(new LockKey(session, number), trace);
         if (ignored != null) {
-            // The session has ended, and accepts no more requests.
+            // A request number repeats only if the session has ended and ignored the earlier request.
             end(ignored, LOST);
         }
         run(trace::begin);
     }
 
     /**
-     * Ends the traces of a session. Needed because a node that its cluster has excluded does not notify its observers.
+     * Ends the traces of a session. This is needed on a node that was partitioned from its cluster, because its engine
+     * reports no effects to observers.
      */
     @Override
     public void onSessionEnded(SessionId session) {
@@ -118,7 +119,7 @@ public final class LockTraces implements EngineObserver, RequestTraces, AutoClos
         }
     }
 
-    /** Ignores effects after which the request still waits, or another one follows. */
+    /** Updates the trace for one effect. Effects that do not change the state of a request are ignored. */
     private void onEffect(LockCommand command, LockEffect effect) {
         if (effect instanceof LockEffect.Granted granted) {
             granted(granted.session(), granted.request(), granted.token());
@@ -140,7 +141,7 @@ public final class LockTraces implements EngineObserver, RequestTraces, AutoClos
         } else if (effect instanceof LockEffect.LeaseReply reply) {
             LeasedLock lock = reply.lock();
             if (lock != null && reply.status() == LeaseStatus.HELD) {
-                // Another node may have granted the lock.
+                // The grant may have happened while the client was connected to another node, so record it now.
                 granted(reply.session(), reply.request(), lock.token());
             } else if (reply.status() != LeaseStatus.WAITING) {
                 end(reply.session(), reply.request(), MeterNames.of(reply.status()));
@@ -203,11 +204,12 @@ public final class LockTraces implements EngineObserver, RequestTraces, AutoClos
     }
 
     /**
-     * Handles observations. Pauses before it waits for more, because waking it would cost a lock client more time than
-     * the lock itself. Drops tasks after its end.
+     * The thread that runs the observation handlers. When its queue is empty, it sleeps briefly before it blocks, so
+     * that lock clients rarely pay for waking it; a wake-up costs more than a lock. Tasks submitted after shutdown are
+     * dropped.
      */
     private static final class TracingThread extends ThreadPoolExecutor {
-        /** Maximum delay of the beginning and end of spans. */
+        /** Length of the pause, and therefore the maximum delay that it adds to the start or end of a span. */
         private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
         TracingThread() {

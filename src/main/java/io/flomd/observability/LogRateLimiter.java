@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 
 /**
- * Limits warnings and errors of one kind per second, because clients can cause them. A kind is a logger and its message
- * without arguments. One source (the first argument) gets at most a quarter of these lines, so that one client cannot
- * suppress messages about others.
+ * Limits the rate of warnings and errors, because clients can trigger them. The limit applies per kind, which is the
+ * combination of logger and message template. One client address, taken from the message's first argument, may use at
+ * most a quarter of the limit, so that it cannot suppress messages about other clients.
  */
 final class LogRateLimiter extends TurboFilter {
     /** Maximum number of kinds; further ones are counted together. */
@@ -27,9 +27,9 @@ final class LogRateLimiter extends TurboFilter {
 
     private static final String OTHERS = "others";
     private static final int IPV6_BYTES = 16;
-    /** Name of clients at the Unix domain socket. */
+    /** The peer address that log messages show for clients of the Unix domain socket. */
     private static final String LOCAL = "local";
-    /** Each source gets this fraction of the lines, but at least one. */
+    /** One source may use 1/SHARE of the lines, but always at least one line. */
     private static final int SHARE = 4;
 
     private final int maxLinesPerSecond;
@@ -59,7 +59,7 @@ final class LogRateLimiter extends TurboFilter {
         if (!bounded) {
             return FilterReply.NEUTRAL;
         }
-        // A message without arguments may have a different text each time.
+        // A message without arguments may have been built by concatenation, so its text cannot identify a kind.
         String name = arguments == null || arguments.length == 0 ? logger.getName() : logger.getName() + ": " + format;
         Kind kind = kinds.get(name);
         if (kind == null) {
@@ -78,7 +78,7 @@ final class LogRateLimiter extends TurboFilter {
      * if the message names no client.
      */
     private static @Nullable Object source(@Nullable Object argument) {
-        // The client's program follows its address.
+        // The argument may continue with the client's process name after the address.
         String text = String.valueOf(argument).split(" ", 2)[0];
         int port = text.lastIndexOf(':');
         InetAddress alone = NetUtil.createInetAddressFromIpAddressString(text);

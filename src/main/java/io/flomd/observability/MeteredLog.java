@@ -86,7 +86,10 @@ public final class MeteredLog implements ReplicatedLog {
         log.close();
     }
 
-    /** Registers the gauges of a node whose settings have these members, as {@code n1=host:port}. */
+    /**
+     * Registers the gauges of a cluster node. {@code configured} lists the members from its settings, sorted and in the
+     * form {@code n1=host:port}.
+     */
     public static void registerGauges(
             Meters meters, Supplier<ClusterStatus> engine, ClusterAdmin log, List<String> configured) {
         for (LogStatus.Role role : LogStatus.Role.values()) {
@@ -127,7 +130,7 @@ public final class MeteredLog implements ReplicatedLog {
         return !actual.isEmpty() && !actual.equals(configured);
     }
 
-    /** Counts changes of the leader: each term begins with one, even if the same node leads again. */
+    /** Counts leader elections. Each new term counts as one, even if the same node is elected again. */
     private final class Machine implements ReplicatedStateMachine {
         private final ReplicatedStateMachine machine;
         private long lastTerm;

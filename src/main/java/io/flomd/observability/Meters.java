@@ -17,7 +17,7 @@ import java.util.stream.LongStream;
  * Registers the meters that {@link LockMeters} describes, and counts refusals by each configured limit. Thread-safe.
  */
 public final class Meters {
-    /** From a round trip on loopback to waits that only a person would accept. */
+    /** Histogram buckets, ranging from a loopback round trip (1 ms) to one hour. */
     private static final Duration[] BUCKETS = LongStream.of(
                     1, 10, 100, 500, 1_000, 5_000, 30_000, 120_000, 600_000, 3_600_000)
             .mapToObj(Duration::ofMillis)
@@ -45,12 +45,15 @@ public final class Meters {
                 .register(registry);
     }
 
-    /** Registers a limit by the last part of its key, with 0, so that the first refusal shows in its rate. */
+    /**
+     * Registers the counter of a limit, which is named by the last part of its configuration key. The counter starts at
+     * 0, so that the first refusal is visible in its rate.
+     */
     public void registerLimit(String limit) {
         limits.computeIfAbsent(limit, name -> counter(LockMeters.LIMITS, name));
     }
 
-    /** Also registers the allowed value. */
+    /** Registers the counter of a limit, and a gauge with the limit's value. */
     public void registerLimit(String limit, long allowed) {
         registerLimit(limit);
         gauge(LockMeters.LIMITS_ALLOWED, () -> allowed, limit);

@@ -13,7 +13,7 @@ public interface RequestTraces {
     /**
      * Called before a request for a lock is passed to the engine.
      *
-     * @param session session that does not have the request yet
+     * @param session the session that will receive the request
      * @param traceparent trace that the request belongs to, in the form of W3C Trace Context; null for none
      */
     default void onRequest(

@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counter or timer that never throws, so that a failing meter cannot harm clients. A failure is logged and counted
- * once, and ends the updates.
+ * Counter or timer that never throws, so that a failing meter cannot harm clients. After its first failure, which is
+ * logged and counted, the meter is no longer updated.
  */
 public final class SafeCounter {
     private static final Logger LOG = LoggerFactory.getLogger(SafeCounter.class);

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Status of the lock service, for health checks and operators. Parts that are off are null. */
+/** Status of the lock service, for health checks and operators. Components for disabled features are null. */
 public record ServiceStatus(
         String address,
         int port,
@@ -13,21 +13,27 @@ public record ServiceStatus(
         @Nullable Tls tls,
         @Nullable Discovery discovery,
         @Nullable Cluster cluster) {
-    /** Certificate of the service, with the name of its owner, or null. */
+    /** The service's certificate: the name of its subject, which may be null, and its expiry time. */
     public record Tls(@Nullable String certificate, Instant expiry) {
         public String owner() {
             return certificate == null ? "an owner without a name" : certificate;
         }
     }
 
-    /** State of the responder for discovery. Queries can arrive if it has joined its group on any interface. */
+    /**
+     * State of the discovery responder. {@code joined} is true if it has joined the multicast group on at least one
+     * interface.
+     */
     public record Discovery(String group, int port, List<String> interfaces, boolean joined) {
         public Discovery {
             interfaces = List.copyOf(interfaces);
         }
     }
 
-    /** State of this node in its cluster. The reason why it accepts no clients is null if it does. */
+    /**
+     * State of this node in its cluster. {@code unready} says why the node accepts no clients, and is null if it
+     * accepts them.
+     */
     public record Cluster(
             String node,
             @Nullable String unready,

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * returns the last result and starts the next scan.
  */
 public final class TableScanGauges {
-    /** See {@link ViewQuery#limit()}. */
+    /** Number of items that one page of the scan reads; see {@link ViewQuery#limit()}. */
     private static final int PAGE = 25;
 
     /** Gauges that are read within this time share a scan. */
@@ -47,7 +47,10 @@ public final class TableScanGauges {
 
     private record Counts(AtomicLong holders, AtomicLong waiters) {}
 
-    /** Registers gauges for these names, too. The worker runs each scan on another thread. */
+    /**
+     * Registers the gauges, including holder and waiter gauges for each of the names. The worker must run scans on
+     * another thread.
+     */
     public TableScanGauges(
             Meters meters,
             LockEngine engine,
@@ -86,7 +89,7 @@ public final class TableScanGauges {
             try {
                 worker.execute(this::runScan);
             } catch (RuntimeException | OutOfMemoryError e) {
-                // The system may have no thread left at the moment; the next reader tries again.
+                // The system may be out of threads right now. The next read of a gauge tries again.
                 scanning.set(false);
                 LOG.warn("the scan of the table could not start: {}", e.toString());
             }

@@ -28,17 +28,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts or rejects a new connection, after the handshake if TLS is on. Then removes itself from the pipeline. While
- * the server drains, it installs a {@link ShutdownOnlyConnection}.
+ * Decides whether a new connection is accepted. It checks the connection limits, performs the TLS handshake if TLS is
+ * enabled, and opens a session in the engine. It then replaces itself in the pipeline with a {@link FlomConnection}, or
+ * with a {@link ShutdownOnlyConnection} while the server is draining.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // closing a channel needs no answer
+@SuppressWarnings("FutureReturnValueIgnored") // the result of closing a channel is not needed
 final class AdmissionHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(AdmissionHandler.class);
 
-    /** Time to send close_notify. All answers are sent before it, and no client needs it. */
+    /**
+     * Timeout for sending the TLS close_notify alert. It can be short, because all answers are sent before the alert.
+     */
     private static final int CLOSE_NOTIFY_MILLIS = 200;
 
-    /** Fatal alert "unexpected message", which TLS requires for data that is not TLS. */
+    /** The fatal TLS alert "unexpected message", which is sent to a client that does not speak TLS. */
     private static final byte[] NOT_TLS_ALERT = {21, 3, 3, 0, 2, 2, 10};
 
     private final FlomServer server;
@@ -131,13 +134,13 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
             }
         }
         if (event instanceof ChannelInputShutdownEvent) {
-            // The client left during the handshake.
+            // The client disconnected during the handshake.
             ctx.close();
         }
         ctx.fireUserEventTriggered(event);
     }
 
-    /** Sends an alert. A client that is only disconnected would consider this server not ready, and retry. */
+    /** Sends a TLS alert. Without it, the client would assume that the server is not ready yet, and retry. */
     private static void sendAlert(ChannelHandlerContext ctx) {
         ChannelHandlerContext tls = ctx.pipeline().context(SslHandler.class);
         if (tls != null) {
@@ -174,7 +177,10 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
         server.onFailure(String.valueOf(ctx.channel().remoteAddress()), cause);
     }
 
-    /** Closes the connection and logs the reason once, since closing also makes a pending handshake fail. */
+    /**
+     * Closes the connection and logs the reason. Only the first call has an effect, because closing also fails a
+     * pending handshake, which calls this method again.
+     */
     private void reject(ChannelHandlerContext ctx, SessionInfo info, Rejection rejection, String why) {
         if (!isRejected) {
             isRejected = true;
@@ -185,8 +191,8 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Returns answers with the common name of the certificate that the client received. It may have been replaced
-     * since.
+     * Returns an encoder whose machine id is the common name of the certificate used in this handshake. The server's
+     * current certificate may already be a newer one.
      */
     private LockAnswers answers(ServerSettings.Tls tls, SslHandler handler) {
         Certificate[] shown = handler.engine().getSession().getLocalCertificates();
@@ -215,7 +221,9 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
                 : Objects.requireNonNullElse(cause.getMessage(), cause.toString());
     }
 
-    /** Checks the type, because a socket loses its address when its peer has gone. */
+    /**
+     * Checks the channel's type instead of its address, because the address is null after the peer has disconnected.
+     */
     private static boolean isTcp(Channel channel) {
         return !(channel instanceof DomainSocketChannel);
     }

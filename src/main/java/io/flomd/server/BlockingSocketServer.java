@@ -124,12 +124,12 @@ public final class BlockingSocketServer implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException e) {
-            // The socket is no longer used.
+            // Nothing can be done, and the socket is no longer needed.
             return;
         }
     }
 
-    /** A client's connection, without time limits. One thread reads; the server's loop does everything else. */
+    /** A client's connection. It has a thread that only reads; all other work runs on the server's loop. */
     private final class Connection implements ClientLink {
         final EffectInbox inbox;
         private final Socket socket;
@@ -147,7 +147,7 @@ public final class BlockingSocketServer implements AutoCloseable {
             }
         }
 
-        /** Reads until the client sends nothing more. The conversation then closes the connection. */
+        /** Reads until the end of the client's input. The conversation then closes the connection. */
         void converse(Conversation begun) {
             conversation = begun;
             try {
@@ -158,7 +158,7 @@ public final class BlockingSocketServer implements AutoCloseable {
                     schedule(Duration.ZERO, () -> begun.onBytes(bytes, 0, bytes.length));
                 }
             } catch (IOException reset) {
-                // The client is gone, as after the end of its bytes.
+                // A reset is handled like a normal end of input.
             }
             schedule(Duration.ZERO, begun::onInputEnd);
         }
@@ -174,7 +174,7 @@ public final class BlockingSocketServer implements AutoCloseable {
             try {
                 loop.schedule(() -> run(action), delay.toMillis(), TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException stopped) {
-                // The server is closed, and with it all sessions.
+                // The server is closed, so the session has already ended.
                 return;
             }
         }
@@ -194,7 +194,7 @@ public final class BlockingSocketServer implements AutoCloseable {
             try {
                 socket.getOutputStream().write(message);
             } catch (IOException gone) {
-                // The reading thread notices it, too.
+                // The reading thread will notice the disconnect, too.
                 close();
             }
         }

@@ -13,17 +13,17 @@ import org.jspecify.annotations.Nullable;
  * Verified identity of a client.
  *
  * @param names names in its certificate; null without one
- * @param boundToMachine whether its machine id must be the common name of its certificate (FLoM protocol, TLS)
+ * @param boundToMachine whether the machine id in the client's messages must equal the common name of its certificate
  */
 record ClientIdentity(@Nullable PeerNames names, boolean boundToMachine) {
     static final ClientIdentity UNKNOWN = new ClientIdentity(null, false);
 
-    /** Whether the client may send this machine id; null if it sent none. */
+    /** Whether the client may use this machine id. The argument is null if the client sent no id. */
     boolean allowsPeerId(@Nullable String peerId) {
         return !boundToMachine || (peerId != null && peerId.equals(commonName()));
     }
 
-    /** Readable name for logs; null without a certificate. */
+    /** Returns the name to use in log messages, or null if the client has no certificate. */
     @Nullable
     String principal() {
         return names == null ? null : names.principal();

@@ -3,23 +3,33 @@ package io.flomd.server;
 import java.net.SocketAddress;
 import java.time.Duration;
 
-/** Connection to the client of a {@link Conversation}, whose thread alone calls it. Methods must not block. */
+/**
+ * The transport as a {@link Conversation} sees it. Only the conversation's thread calls these methods, and they must
+ * not block.
+ */
 interface ClientLink {
     enum CloseMode {
-        /** After everything was sent. */
+        /** Closes the connection after all pending data was sent. */
         CLOSE,
-        /** Like {@link #CLOSE}, but the client may still send until it closes its side or time runs out. */
+        /**
+         * Closes only the output after all pending data was sent. The input stays open until the client closes or a
+         * timeout expires.
+         */
         HALF_CLOSE,
-        /** At once, dropping unsent data. */
+        /** Closes the connection immediately and drops unsent data. */
         ABORT
     }
 
     /** Address of the client, for access rules. */
     SocketAddress peer();
 
+    /** Called before each message is handled, so that the transport can apply its rate limit. */
     default void onMessage() {}
 
-    /** Whether the client's next message must wait. {@link Conversation#proceed} is called when it may continue. */
+    /**
+     * Whether the rate limit delays the client's next message. If so, the transport calls {@link Conversation#proceed}
+     * when the delay is over.
+     */
     default boolean mustPause() {
         return false;
     }
@@ -30,10 +40,10 @@ interface ClientLink {
     /** Sends a complete message. Does not modify the array or keep it. */
     void send(byte[] message);
 
-    /** Sends nothing more and closes the connection. May be called again with another ending. */
+    /** Closes the connection and ignores later messages to the client. May be called again with another mode. */
     void close(CloseMode mode);
 
-    /** Calls {@link Conversation#onTimeout} when the time for a first message is over. Replaces an earlier limit. */
+    /** Starts or restarts the first-message timeout. When it expires, {@link Conversation#onTimeout} is called. */
     default void startTimeout() {}
 
     default void cancelTimeout() {}

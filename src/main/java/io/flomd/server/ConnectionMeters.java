@@ -16,7 +16,10 @@ public final class ConnectionMeters implements ServerListener {
     private static final String UNANSWERED_REQUESTS = "max-unanswered-requests";
     private static final String REQUESTS_OF_SOURCE = "max-requests-per-source-per-second";
 
-    /** Last part of the setting behind an event, which counts as a refusal by that limit, too. */
+    /**
+     * Maps each event that a limit causes to the name of that limit. Such an event is also counted in
+     * {@code flom.limits}.
+     */
     private static final Map<Enum<?>, String> LIMITS = Map.ofEntries(
             Map.entry(Rejection.TOO_MANY_CONNECTIONS, "max-connections"),
             Map.entry(Rejection.TOO_MANY_CONNECTIONS_OF_SOURCE, "max-connections-per-source"),

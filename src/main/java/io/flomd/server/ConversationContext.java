@@ -20,9 +20,10 @@ import org.slf4j.LoggerFactory;
  * Objects that all conversations of a server share.
  *
  * @param maxUnansweredRequests number of unanswered requests at which a conversation stops reading
- * @param shutdown ends the server, and gets whether to disconnect all clients instead of letting holders finish
- * @param advertisedAddress address in answers to discovery; empty for the address that the client used
- * @param port returns the TCP port in answers to discovery
+ * @param shutdown shuts the server down; its argument is true to disconnect all clients immediately, and false to let
+ *     holders finish
+ * @param advertisedAddress address to send in discovery answers; if empty, the client keeps the address that it used
+ * @param port returns the TCP port to send in discovery answers
  */
 record ConversationContext(
         int maxMessageBytes,

@@ -12,14 +12,17 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Orderly shutdown of a server. New clients are rejected, waiting ones refused, and holders may finish. Then the
- * application ends, and the log names clients that were disconnected. Other nodes' clients are not affected.
+ * Shuts a server down gracefully. New connections are rejected, waiting requests are refused, and holders get time to
+ * finish. When the last holder is done or the timeout expires, the application exits and logs the clients that it had
+ * to disconnect. Clients of other cluster nodes are not affected.
  *
- * <p>Also starts on a signal, because it stops before other components. Thread-safe.
+ * <p>A drain starts in one of three ways: {@link #begin} on request of a client or operator, {@link #stop} when Spring
+ * shuts down after a signal, or {@link #drainClients} when this node is to leave its cluster. They may overlap in any
+ * order, and the server is drained only once. Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // later steps are attached to the futures
 public final class Drain implements SmartLifecycle {
-    /** Stops before all components that serve locks. */
+    /** Lifecycle phase in which the drain stops before all components that serve locks. */
     public static final int PHASE = FlomServer.PHASE + 256;
 
     /** Sent to every connection when draining begins. */
@@ -30,7 +33,7 @@ public final class Drain implements SmartLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
     private static final String LIMIT = "drain-timeout";
     private static final String SHUTTING_DOWN = "the server is shutting down: ";
-    /** Time to answer waiting clients if holders get no time. */
+    /** Time allowed for sending refusals to waiting clients, even if the drain timeout is zero. */
     private static final long ANSWER_MILLIS = 1000;
 
     private final FlomServer server;
@@ -42,16 +45,17 @@ public final class Drain implements SmartLifecycle {
     private boolean begun;
     private volatile long beginNanos;
     private volatile boolean isImmediate;
-    /** Whether the clients are disconnected and the application continues without them. */
+    /** Whether {@link #drainClients} has disconnected all clients while the application keeps running. */
     private volatile boolean clientsDisconnected;
-    /** Whether the application ends after the last holder, or is ending. */
+    /** Whether the shutdown of the application is scheduled or under way. */
     private final AtomicBoolean isShuttingDown = new AtomicBoolean();
 
     private volatile boolean running;
 
     /**
-     * @param timeout time for holders to finish; 0 means none after a signal, and no limit after {@link #begin}
-     * @param shutdown ends the application; must not block
+     * @param timeout time for holders to finish; 0 means no time after a signal, but unlimited time after
+     *     {@link #begin}
+     * @param shutdown shuts the application down; must not block
      */
     public Drain(FlomServer server, Duration timeout, Meters meters, Runnable shutdown) {
         this.server = server;
@@ -62,8 +66,8 @@ public final class Drain implements SmartLifecycle {
     }
 
     /**
-     * Drains the server, then ends the application after the last holder or the timeout. Does not block; may be called
-     * repeatedly.
+     * Drains the server, then shuts the application down after the last holder or the timeout. Does not block; may be
+     * called repeatedly.
      *
      * @param reason who requests it and why, for the log
      */
@@ -79,8 +83,8 @@ public final class Drain implements SmartLifecycle {
     }
 
     /**
-     * Drains the clients without ending the application, because other nodes continue. With a timeout of 0, holders get
-     * no time. Does not block; may be called repeatedly.
+     * Drains this node's clients but keeps the application running. With a timeout of 0, holders get no time to finish.
+     * Does not block, and may be called repeatedly.
      *
      * @param reason who requests it and why, for the log
      * @return whether no client is left
@@ -97,14 +101,15 @@ public final class Drain implements SmartLifecycle {
                     })
                     .thenRun(() -> {
                         clientsDisconnected = true;
-                        // The engine does not report the end of disconnected sessions.
+                        // Complete it here, because the engine sends no effects for sessions that were disconnected
+                        // this way.
                         finished.complete(null);
                     });
         }
         return clientsDisconnected;
     }
 
-    /** Ends the application now, without answering clients or waiting for holders. Does not block. */
+    /** Shuts the application down immediately, without answering clients or waiting for holders. Does not block. */
     public void shutDownNow() {
         isImmediate = true;
         answered.complete(null);

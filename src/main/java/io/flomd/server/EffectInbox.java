@@ -10,20 +10,32 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Queue of effects from the engine to a conversation. Any thread may add effects without blocking. */
+/**
+ * Carries effects from the engine to a conversation, in order. Any thread may add effects without blocking; only the
+ * conversation's thread removes them.
+ *
+ * <p>On a standalone server, the engine usually answers on the conversation's own thread, while the conversation is
+ * already polling. That case needs neither a queue node nor a wake-up task: the effect is stored in a plain field.
+ */
 final class EffectInbox implements EffectSink {
     private final Queue<SessionEffect> effects = new ConcurrentLinkedQueue<>();
-    /** Oldest effect, if the conversation's thread added it to an empty queue. Used on that thread only. */
+    /**
+     * The oldest effect, if the conversation's own thread added it while the inbox was empty. Only that thread accesses
+     * this field.
+     */
     private @Nullable SessionEffect first;
 
     private final AtomicBoolean wakeUpPending = new AtomicBoolean();
     private final Executor thread;
     private final BooleanSupplier isOnThread;
     private final Runnable onEffects;
-    /** Whether the conversation is taking effects out. Used on its thread only. */
+    /** Whether the conversation is currently polling this inbox. Only the conversation's thread accesses this field. */
     private boolean polling;
 
-    /** Runs {@code onCall} on the conversation's thread when effects arrive and it is not taking them out. */
+    /**
+     * Creates an inbox that runs {@code onEffects} on the conversation's thread when effects arrive while it is not
+     * polling.
+     */
     EffectInbox(Executor thread, BooleanSupplier isOnThread, Runnable onEffects) {
         this.thread = thread;
         this.isOnThread = isOnThread;
@@ -53,12 +65,15 @@ final class EffectInbox implements EffectSink {
         }
     }
 
-    /** Sets whether the caller takes out all effects without being called. Only on the conversation's thread. */
+    /**
+     * Sets whether the conversation is polling until the inbox is empty, and therefore needs no wake-up. Call it on the
+     * conversation's thread only.
+     */
     void setPolling(boolean isPolling) {
         polling = isPolling;
     }
 
-    /** Returns the next effect, or null. Only on the conversation's thread. */
+    /** Returns the next effect, or null if there is none. Call it on the conversation's thread only. */
     @Nullable
     SessionEffect poll() {
         SessionEffect next = first;

@@ -20,8 +20,8 @@ import reactor.core.scheduler.NonBlocking;
 import reactor.netty.resources.LoopResources;
 
 /**
- * Event loops of a server with one {@link SocketTransport}. Reactor Netty's own would try io_uring first, and some
- * systems kill a process that does.
+ * The event loops of a server, all with the same {@link SocketTransport}. Reactor Netty's default loops would probe for
+ * io_uring first, and some systems kill a process that tries to use it.
  */
 public final class EventLoops implements LoopResources {
     private final SocketTransport transport;
@@ -67,8 +67,8 @@ public final class EventLoops implements LoopResources {
     }
 
     /**
-     * Event loop that sleeps while nothing is scheduled. Netty's own wakes up every second, and sets a timer before
-     * each wait.
+     * An event loop that sleeps indefinitely while nothing is scheduled. Netty's default loop wakes up every second and
+     * arms a timer before each wait.
      */
     private static final class TicklessEventLoop extends SingleThreadIoEventLoop {
         TicklessEventLoop(IoEventLoopGroup group, Executor executor, IoHandlerFactory handlers) {
@@ -81,7 +81,7 @@ public final class EventLoops implements LoopResources {
         }
     }
 
-    /** Thread that Reactor refuses to block. */
+    /** A thread on which Reactor rejects blocking calls. */
     private static final class LoopThread extends FastThreadLocalThread implements NonBlocking {
         LoopThread(Runnable task, String name) {
             super(task, name);

@@ -23,16 +23,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Netty handler of a connection: bytes, loss of the peer, and time limits. Its {@link Conversation} handles the
- * protocol. Used on its event loop only.
+ * Connects a Netty channel to its {@link Conversation}. This class deals with everything that concerns the socket:
+ * reading, flushing, timeouts and the loss of the peer. The conversation decides what the bytes mean.
  *
- * <p>A peer that half-closes has left: the original client waits for the server to close in return (FLoM protocol,
- * unlock).
+ * <p>Auto-read is off. After each event, the handler lets the conversation work, flushes the {@link Outbox} once, and
+ * requests another read only if the conversation wants more bytes. A client that sends faster than the engine answers
+ * is therefore slowed down by TCP flow control, and pipelined requests are answered in one write.
+ *
+ * <p>When you change this class, keep in mind:
+ *
+ * <ul>
+ *   <li>A half-close means that the client is leaving. FLoM's client half-closes after its unlock, and then waits for
+ *       the server to close the connection.
+ *   <li>Netty passes only failures of handler methods to {@link #exceptionCaught}. Run timers and engine callbacks
+ *       through {@code guard} or {@code process}, or a failure will leave the connection open with its locks held.
+ *   <li>One lost connection can be reported several times, for example once for each unsent answer. It must be counted
+ *       only once.
+ * </ul>
+ *
+ * <p>Use on the channel's event loop only.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // closing a channel and scheduling a time limit need no answer
+@SuppressWarnings("FutureReturnValueIgnored") // the results of closing and scheduling are not needed
 final class FlomConnection extends ChannelInboundHandlerAdapter implements ClientLink {
     private static final Logger LOG = LoggerFactory.getLogger(FlomConnection.class);
-    /** Buffer between the socket and the parser, one per event loop. */
+    /** Buffer for copying bytes from Netty to the parser. Each event loop has one. */
     private static final FastThreadLocal<byte[]> SCRATCH = new FastThreadLocal<>() {
         @Override
         protected byte[] initialValue() {
@@ -49,11 +63,11 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
     private @Nullable Conversation conversation;
     private @Nullable ScheduledFuture<?> timeout;
     private boolean reading;
-    /** Whether reading waits for answers. */
+    /** Whether reading is paused until earlier requests are answered. */
     private boolean blocked;
-    /** Whether a timer will continue reading. */
+    /** Whether the rate limit has paused this connection, and a timer is set to resume it. */
     private boolean pausing;
-    /** Whether the loss was counted. Each unsent answer fails again. */
+    /** Whether the loss of this connection was already counted. Each unsent answer reports the same failure again. */
     private boolean lost;
 
     FlomConnection(FlomServer server, Channel channel, SessionInfo info, SourceLimits.Permit permit) {
@@ -101,7 +115,7 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
     public void channelReadComplete(ChannelHandlerContext ctx) {
         reading = false;
         flush();
-        // Unread answers are within the limit, or the conversation has ended.
+        // If flush() found too many unread answers, it has already ended the conversation, so reading is safe.
         continueReading();
     }
 
@@ -109,6 +123,7 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
         process(Conversation::proceed);
     }
 
+    /** Passes an event to the conversation, then flushes its answers and resumes reading. */
     private void process(Consumer<Conversation> what) {
         guard(() -> {
             what.accept(conversation());
@@ -165,8 +180,9 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     /**
-     * Handles a TCP timeout that the system reports. While the socket is open, {@link #watch} knows whether the peer is
-     * alive. After a failed write, unread answers show that it was.
+     * Handles a TCP timeout, which means that the peer has either vanished or stopped reading. While the socket is
+     * open, {@link #watch} can tell the two cases apart. After a failed write, a backlog of unread answers indicates
+     * that the peer was alive but not reading.
      */
     private void onPeerTimeout() {
         boolean isAlive = channel.isOpen() ? watch != null && watch.isPeerAlive() : outbox.hasUnreadAnswers();
@@ -188,7 +204,7 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
         channel.close();
     }
 
-    /** Counts a connection that its client did not want to end. Returns false if it was counted before. */
+    /** Counts the connection as lost. Returns false if it was already counted. */
     private boolean countLoss(Loss why) {
         if (lost) {
             return false;
@@ -198,7 +214,7 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
         return true;
     }
 
-    /** @param what message with placeholders for the client and for the seconds that keepalive allows */
+    /** @param what log message with two placeholders: the client, and the keepalive detection time in seconds */
     private void warn(String what) {
         ClientLog.about(LOG.atWarn(), conversation().client(), conversation().sessionId())
                 .log(
@@ -302,7 +318,7 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
         }
     }
 
-    /** Runs the task and handles its failure like a failure of a channel handler. */
+    /** Runs the task, and handles any failure as {@link #exceptionCaught} would. */
     private void guard(Runnable task) {
         try {
             task.run();

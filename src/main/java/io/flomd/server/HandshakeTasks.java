@@ -5,8 +5,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the expensive steps of one TLS handshake, which may wait for those of other clients. The client's time limit
- * starts again after each step. A handshake has few of them, so it always ends. Used on the event loop only.
+ * Runs the CPU-intensive steps of one TLS handshake on a shared pool, and measures how long the server has been waiting
+ * for the client. Steps may queue behind those of other clients, so the client's timeout restarts after each step. A
+ * handshake has only a few steps, so its total time is still bounded. Use on the event loop only.
  */
 final class HandshakeTasks implements Executor {
     private final Executor tasks;
@@ -31,7 +32,9 @@ final class HandshakeTasks implements Executor {
         });
     }
 
-    /** Ends the step after the event loop has handled its result, which Netty has passed on before. */
+    /**
+     * Marks the step as finished. This runs on the event loop after the task in which Netty handles the step's result.
+     */
     private void finish() {
         try {
             eventLoop.execute(() -> {
@@ -47,7 +50,7 @@ final class HandshakeTasks implements Executor {
         return unfinished > 0;
     }
 
-    /** Time that the server has waited for the client, in milliseconds; 0 while a step runs. */
+    /** Returns how long the server has been waiting for the client, in milliseconds; 0 while a step is running. */
     long clientMillis() {
         return isRunning() ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - waitingForClientSinceNanos);
     }

@@ -10,8 +10,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shuts down a server without resources and sessions. It checks at every third of the lifespan (FLoM protocol,
- * lifespan).
+ * Shuts the server down when it has no resources and no sessions. Like the FLoM daemon, it checks three times per
+ * configured lifespan.
  */
 public final class IdleShutdown implements AutoCloseable {
     private final BooleanSupplier isIdle;
@@ -21,7 +21,8 @@ public final class IdleShutdown implements AutoCloseable {
     private @Nullable ScheduledFuture<?> check;
 
     /**
-     * Runs {@code end} once. If a check or the shutdown fails, that is a fatal error, so that the process still ends.
+     * Creates an instance that runs {@code shutdown} at most once. A failure of the check or of the shutdown is
+     * reported as a fatal error, so that the process exits anyway.
      */
     public IdleShutdown(BooleanSupplier isIdle, Runnable shutdown, FatalErrorHandler fatalErrors) {
         this.isIdle = isIdle;
@@ -30,7 +31,7 @@ public final class IdleShutdown implements AutoCloseable {
         this.timer = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("flom-idle-shutdown", true));
     }
 
-    /** Shuts the server down when it has been idle for about this time. Ignores 0 and less. */
+    /** Starts the periodic idle checks for this lifespan. A value of 0 or less is ignored. */
     public synchronized void after(long lifespanMillis) {
         // Ignored while the server is shutting down.
         if (lifespanMillis <= 0 || timer.isShutdown()) {

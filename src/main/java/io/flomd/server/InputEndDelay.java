@@ -6,8 +6,8 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Delays the end of the client's input while a step of the handshake runs. At this event, the TLS handler of Netty 4.2
- * drops messages that have arrived behind the handshake.
+ * Delays the end-of-input event while a handshake step is running. When Netty 4.2's TLS handler sees that event, it
+ * drops any messages that the client sent directly after the handshake.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the scheduled retry has no result
 final class InputEndDelay extends ChannelInboundHandlerAdapter {

@@ -45,8 +45,8 @@ public final class ListenException extends RuntimeException {
     }
 
     /**
-     * Whether the text of a failed system call is about this error. The system words it in the language of the process;
-     * Netty's native transport adds the number of Linux.
+     * Whether the message of a failed system call describes this error. The message may be localized, so the Linux
+     * error number that Netty's native transport adds is checked too.
      */
     private static boolean isError(String text, int number, String english) {
         return text.contains("error(-" + number + ")")

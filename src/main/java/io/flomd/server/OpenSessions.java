@@ -6,7 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Open sessions of this server's connections, without those of other nodes. Thread-safe. */
+/**
+ * The sessions of the clients that are connected to this server. Sessions on other cluster nodes are not included.
+ * Thread-safe.
+ */
 final class OpenSessions {
     private final Set<SessionId> open = ConcurrentHashMap.newKeySet();
     private volatile @Nullable CompletableFuture<Void> whenEmpty;
@@ -28,7 +31,7 @@ final class OpenSessions {
         return open.size();
     }
 
-    /** Completed when no session is left. Call it once, after the last one was added. */
+    /** Returns a future that completes when no session is left. Call it only once, after the last session was added. */
     CompletableFuture<Void> whenEmpty() {
         CompletableFuture<Void> completion = new CompletableFuture<>();
         whenEmpty = completion;

@@ -11,7 +11,10 @@ import io.netty.handler.ssl.SslHandler;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Unsent answers of one connection, and its end after them. Used on the connection's event loop only. */
+/**
+ * Buffers the answers of one connection, so that they are sent in one write, and tracks how many bytes the client has
+ * not read. Use on the connection's event loop only.
+ */
 final class Outbox {
     private final Channel channel;
     private final int maxPendingBytes;
@@ -23,12 +26,12 @@ final class Outbox {
     private int lastBytes;
 
     private boolean closed;
-    /** Bytes that the peer had not read at the last check, as added to {@link #total}. */
+    /** Number of bytes that were waiting for the socket at the last check. They are included in {@link #total}. */
     private long unreadBytes;
 
     private boolean recounting;
 
-    /** @param sendsLater as {@link SocketTransport#sendsLater} */
+    /** @param sendsLater see {@link SocketTransport#sendsLater} */
     Outbox(Channel channel, int maxPendingBytes, PendingAnswers total, boolean sendsLater) {
         this.channel = channel;
         this.maxPendingBytes = maxPendingBytes;
@@ -89,7 +92,10 @@ final class Outbox {
         return unreadBytes > 0 && total.mustDisconnect(unreadBytes) ? Violation.UNREAD_ANSWERS_TOTAL : null;
     }
 
-    /** Counts unread bytes, and counts again when the peer has read them or is gone. */
+    /**
+     * Updates the number of unread bytes. If there are any, schedules another update for when they are sent or the peer
+     * is gone.
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // the listener is called in any case
     private void count() {
         ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
@@ -100,8 +106,8 @@ final class Outbox {
         }
         if (pending > 0 && !recounting) {
             recounting = true;
-            // This empty write completes when all earlier ones were sent or have failed. It counts as pending until its
-            // listeners have run, so count again later.
+            // This empty write completes after all earlier writes have succeeded or failed. Netty counts it as pending
+            // until its listeners have run, so the recount is scheduled as a separate task.
             channel.writeAndFlush(Unpooled.EMPTY_BUFFER)
                     .addListener(done -> channel.eventLoop().execute(() -> {
                         recounting = false;
@@ -110,8 +116,8 @@ final class Outbox {
         }
     }
 
-    /** Ends the connection after all written answers, or at once for {@link CloseMode#ABORT}. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the time limit or the peer ends what fails here
+    /** Closes the connection after all written answers are sent, or immediately for {@link CloseMode#ABORT}. */
+    @SuppressWarnings("FutureReturnValueIgnored") // if this fails, the timeout or the peer closes the connection
     void close(CloseMode mode) {
         closed = true;
         if (mode == CloseMode.ABORT) {
@@ -135,8 +141,8 @@ final class Outbox {
         if (tls == null) {
             duplex.shutdownOutput();
         } else {
-            // TLS clients expect close_notify as proof that nothing is missing. FLoM's client only waits for the end of
-            // the stream.
+            // TLS clients expect close_notify as proof that the stream was not truncated. FLoM's client waits only for
+            // the end of the TCP stream, so send both.
             tls.closeOutbound().addListener(told -> duplex.shutdownOutput());
         }
     }

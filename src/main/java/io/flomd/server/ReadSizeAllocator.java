@@ -4,19 +4,20 @@ import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Reads all requests that a client sent together in one call and answers them together, while few clients wait for the
- * engine. If many wait, reads are limited to {@link SocketTransport#MAX_BYTES_READ} to save memory. Shared by all plain
- * connections of a server. Thread-safe.
+ * Chooses how many bytes to read from a socket at once. Large reads let the server handle pipelined requests in one
+ * batch. When many clients are waiting for the engine, reads are limited to {@link SocketTransport#MAX_BYTES_READ},
+ * because their unhandled requests stay in memory. All plaintext connections of a server share one instance.
+ * Thread-safe.
  */
 final class ReadSizeAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
-    /** About eighty requests. */
+    /** Size of a large read, which is enough for about eighty requests. */
     static final int BYTES = 16_384;
-    /** Maximum number of waiting clients for large reads. */
+    /** Number of blocked clients at which large reads stop. */
     static final int MAX_BLOCKED = 64;
 
     private final AtomicInteger blockedClients = new AtomicInteger();
 
-    /** Counts a client that waits for its answers, or no longer does. */
+    /** Records that a client has started or stopped waiting for its answers. */
     void setBlocked(boolean isBlocked) {
         blockedClients.addAndGet(isBlocked ? 1 : -1);
     }

@@ -19,8 +19,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates requests for locks and leases, and makes requests for the lock table from valid ones. Most methods return a
- * readable error with the wrong value, or null.
+ * Validates lock and lease messages, and converts valid ones to requests for the lock table. The {@code check} methods
+ * return an error message that includes the invalid value, or null if the value is valid.
  */
 record RequestValidator(LeaseBounds bounds) {
     /** @param name resource to lock; null if the name is invalid */
@@ -83,7 +83,7 @@ record RequestValidator(LeaseBounds bounds) {
                 + ", allowed is " + allowed;
     }
 
-    /** Checks what connections and leases have in common. */
+    /** Checks the attributes that every lock request has, with or without a lease. */
     static @Nullable String checkLock(LockRequest request, ResourceName name) {
         if (name.type().hasModes() && !LockMode.isCode(request.mode())) {
             return error("mode", request.mode(), "0 to 5");
@@ -152,14 +152,14 @@ record RequestValidator(LeaseBounds bounds) {
                         + AcquireOptions.MAX_LABEL_LENGTH;
     }
 
-    /** Returns the request of a valid message. */
+    /** Converts a valid message to a request for the lock table. */
     static AcquireRequest read(LockRequest request, ResourceName name) {
         ResourceType type = name.type();
         OptionAttributes options = request.options();
         AcquireRequest plain = new AcquireRequest(
                 name,
                 type.hasModes() ? LockMode.ofCode(request.mode()) : LockMode.EX,
-                // FLoM's clients get one element of a set, whatever they send.
+                // FLoM's clients always get one element of a set, regardless of the quantity that they send.
                 type == ResourceType.SET && options == null ? 0 : request.quantity(),
                 request.mayWait(),
                 request.mayCreate(),

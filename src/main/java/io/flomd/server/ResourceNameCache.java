@@ -4,18 +4,21 @@ import io.flomd.resource.ResourceName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cache of parsed resource names, so that repeated names are parsed once and compared by reference. Each name has two
- * slots, which it shares with others. Thread-safe; a stale read only costs another parse.
+ * Caches parsed resource names, so that a repeated name is parsed only once and can be compared by reference. The cache
+ * is two-way set-associative. It is thread-safe without locks, because a stale read only causes another parse.
  */
 final class ResourceNameCache {
-    /** A power of 2. */
+    /** Number of cache slots; must be a power of 2. */
     private static final int SLOTS = 4096;
 
     static final int MAX_BYTES = 128;
 
     private final @Nullable ResourceName[] known = new ResourceName[SLOTS];
 
-    /** @param bytes see {@link ResourceName#ofBytesAsText} */
+    /**
+     * Returns the parsed name, or null if it is invalid. The argument has one character per byte; see
+     * {@link ResourceName#ofBytesAsText}.
+     */
     @Nullable
     ResourceName of(String bytes) {
         int hash = bytes.hashCode();

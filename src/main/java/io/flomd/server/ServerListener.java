@@ -2,7 +2,7 @@ package io.flomd.server;
 
 import io.flomd.wire.MalformedMessageException;
 
-/** Observes connections for meters. Event loops call its methods, which must not block. */
+/** Receives connection events in order to update meters. Its methods are called on event loops and must not block. */
 public interface ServerListener {
     /** Why a new connection was closed. */
     enum Rejection {
@@ -11,19 +11,22 @@ public interface ServerListener {
         TOO_MANY_CONNECTIONS_OF_SOURCE,
         /** Too many connections from the client's address have not sent a message. */
         TOO_MANY_HANDSHAKES_OF_SOURCE,
-        /** The system had no file descriptor or memory. The connection waits and is not closed. */
+        /** The operating system had no file descriptor or memory to accept the connection. It stays in the backlog. */
         NOT_ACCEPTED,
         NOT_READY,
         DRAINING,
         /** The TLS handshake failed: no certificate, an untrusted one, or no TLS. */
         TLS_HANDSHAKE,
-        /** The TLS handshake took longer than a first message may. */
+        /** The TLS handshake exceeded the first-message timeout. */
         TLS_HANDSHAKE_TIMEOUT
     }
 
-    /** Why the server closed a connection, except for malformed messages. */
+    /** Why the server disconnected a client. Malformed messages are reported separately. */
     enum Violation {
-        /** A message that is not allowed here: a server's message, a ping, or management on a connection with locks. */
+        /**
+         * A message that is not allowed at this point, such as a server message, a ping, or a shutdown request after a
+         * lock request.
+         */
         UNEXPECTED_MESSAGE,
         /** An unknown lock mode, or a negative quantity. */
         BAD_VALUE,
@@ -33,21 +36,26 @@ public interface ServerListener {
         /** A machine id that differs from the client's certificate. */
         PEER_ID_MISMATCH,
         UNREAD_ANSWERS,
-        /** Too many unread answers of all clients together, with more than an even share from this one. */
+        /**
+         * The unread answers of all clients exceed the total limit, and this client has more than an even share of
+         * them.
+         */
         UNREAD_ANSWERS_TOTAL
     }
 
-    /** Why a client lost its connection against its will. */
+    /** Why a connection ended although its client did not close it. */
     enum Loss {
         /** The peer was silent for the detection time of {@link ServerSettings.Keepalive}. */
         VANISHED,
-        /** The peer's system answered, but had no room for answers during that time. */
+        /**
+         * The peer still answered keepalive probes, but its receive buffer stayed full for the whole detection time.
+         */
         NOT_READING,
-        /** The peer's system, or a device between, reset the connection. */
+        /** The peer, or a device on the network path, reset the connection. */
         RESET,
         /** An operator ended the session or revoked one of its locks. */
         REVOKED,
-        /** This node lost the other nodes of its cluster. */
+        /** This node was partitioned from its cluster. */
         NODE_LOST,
         FAILED
     }
@@ -62,10 +70,12 @@ public interface ServerListener {
 
     default void onViolation(Violation violation) {}
 
-    /** Called when a client reaches the maximum number of unanswered requests. Its next ones wait. */
+    /**
+     * Called when a client reaches the maximum number of unanswered requests, so that its next requests have to wait.
+     */
     default void onRequestsPaused() {}
 
-    /** Called when a client's next message waits, because its address has sent too many requests. */
+    /** Called when the rate limit of a client's address delays its next message. */
     default void onSourcePaused() {}
 
     default void onLost(Loss why) {}

@@ -14,13 +14,14 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings of the lock listener. Its properties explain those of the same name.
+ * Settings of the lock listener. Components that are not described here correspond to the configuration properties of
+ * the same name.
  *
  * @param socketPath path of an additional Unix domain socket; empty for none
- * @param peerId machine id in answers
+ * @param peerId machine id that the server sends in its answers
  * @param firstMessageTimeout time for a new connection to send its first complete message, and for a refused one to
  *     close
- * @param tls null for none
+ * @param tls null if TLS is disabled
  * @param perSource limits for clients of one address
  */
 public record ServerSettings(
@@ -41,13 +42,16 @@ public record ServerSettings(
         int eventLoops,
         SocketTransport transport,
         LeaseBounds leases) {
-    /** Limits for one IPv4 address or one IPv6 network of 64 bits; 0 for none. Further requests wait. */
+    /**
+     * Limits for one IPv4 address or one IPv6 /64 network; 0 means unlimited. Requests above the rate limit are
+     * delayed, not refused.
+     */
     public record PerSource(int maxConnections, int maxHandshakes, int maxRequestsPerSecond) {
         public static final PerSource UNBOUNDED = new PerSource(0, 0, 0);
     }
 
     /**
-     * TLS on every TCP connection, from the first byte on.
+     * TLS settings. If TLS is enabled, every TCP connection must start with a handshake.
      *
      * @param context returns the context for a new connection
      * @param checkPeerId whether a client's machine id must be the common name of its certificate
@@ -58,7 +62,9 @@ public record ServerSettings(
         /** Limits how long a resumed session can outlive an expired or distrusted certificate. */
         private static final int SESSION_SECONDS = 1;
 
-        /** Creates a context for the server's side of connections, in which clients may need a trusted certificate. */
+        /**
+         * Creates a server-side TLS context. If {@code clientAuth} is true, clients must present a trusted certificate.
+         */
         public static SslContext of(KeyManagerFactory keys, TrustManagerFactory trust, boolean clientAuth) {
             try {
                 return SslContextBuilder.forServer(keys)

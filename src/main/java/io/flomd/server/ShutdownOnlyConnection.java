@@ -15,10 +15,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connection to a draining server. It has no session and gets no locks. The client may only send a shutdown message,
- * for example to end the wait for holders. Used on its event loop only.
+ * A connection that was opened while the server is draining. It has no session and cannot acquire locks. The only
+ * message that it accepts is a shutdown request, with which an operator can stop the wait for the remaining holders.
+ * Use on its event loop only.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // closing a channel needs no answer
+@SuppressWarnings("FutureReturnValueIgnored") // the result of closing a channel is not needed
 final class ShutdownOnlyConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private final FlomServer server;
     private final SessionInfo info;

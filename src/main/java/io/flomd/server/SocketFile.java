@@ -18,16 +18,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * File of a Unix domain socket. It appears only when the socket is ready, and never replaces one on which another
- * server listens.
+ * Manages the file of a Unix domain socket. The file appears only when the socket is ready, and it never replaces the
+ * socket of a running server.
  *
- * <p>The socket is bound in a folder that only this user can enter, so that no client connects before its permissions
- * are right. Not thread-safe. Other processes may publish the same file at any time.
+ * <p>The socket is first bound in a private directory, so that no client can connect before the permissions are set. A
+ * hard link then publishes it atomically. Not thread-safe, but safe against other processes that publish the same path
+ * at the same time.
  */
 final class SocketFile {
     private static final Logger LOG = LoggerFactory.getLogger(UnixSocketListener.class);
 
-    /** Longest path to which the JDK connects and the system binds: one byte less than the system's limit. */
+    /**
+     * Longest socket path that both the JDK and the operating system accept. The JDK allows one byte less than Linux.
+     */
     private static final int MAX_BYTES = 106;
 
     private static final int TYPE_MASK = 0170000;
@@ -35,14 +38,14 @@ final class SocketFile {
 
     private final Path path;
     private final Path temporary;
-    /** Folder for links with short names; null if none was needed. */
+    /** Directory for the symbolic links that shorten long paths; null if none was needed. */
     private @Nullable Path links;
     /** Device and inode of the published file, or null. */
     private @Nullable Object published;
 
     /**
-     * @param temporary folder for links, used only for long paths, because many containers can write only to the
-     *     socket's folder
+     * @param temporary directory for symbolic links. It is used only for long paths, because many containers can write
+     *     only to the socket's directory
      */
     SocketFile(Path path, Path temporary) {
         this.path = path.toAbsolutePath();
@@ -63,7 +66,7 @@ final class SocketFile {
             Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString(permissions));
             removeStale(folder.resolve("old"));
             published = key(socket);
-            // Unlike a rename, this fails if another server was faster.
+            // Use a hard link, because unlike a rename it fails if another server has published its socket first.
             Files.createLink(path, socket);
         } catch (FileAlreadyExistsException e) {
             throw inUse();
@@ -77,8 +80,8 @@ final class SocketFile {
     }
 
     /**
-     * Creates a short name for a long path. The system limits the length of the given path, not that of a link's
-     * target.
+     * Creates a symbolic link as a short alias for a long path. The length limit applies to the path that is passed to
+     * the system call, not to the link's target.
      */
     private Path link(String name, Path file) throws IOException {
         Path parent = links;
@@ -113,7 +116,7 @@ final class SocketFile {
         }
     }
 
-    /** Removes a socket without a listener. Leaves any other file. */
+    /** Removes a stale socket file. Fails if the path is a live socket or any other kind of file. */
     private void removeStale(Path aside) throws IOException {
         if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
             return;

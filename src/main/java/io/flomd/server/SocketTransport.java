@@ -24,15 +24,15 @@ import java.util.Map;
 import java.util.Set;
 import jdk.net.ExtendedSocketOptions;
 
-/** System interface for sockets, with the options of accepted ones. */
+/** The operating system API that the server uses for sockets, and the socket options that each API supports. */
 public enum SocketTransport {
-    /** Linux only. */
+    /** The default on Linux. */
     EPOLL,
     /** Linux only, if permitted. One system call per iteration reads and writes all sockets. */
     IO_URING,
     /**
-     * Any system. It lacks TCP_USER_TIMEOUT, without which keepalive does not detect a vanished peer while data is
-     * unacknowledged.
+     * Available on every system. It lacks TCP_USER_TIMEOUT, so a peer that vanishes while data is unacknowledged is
+     * detected late.
      */
     NIO;
 
@@ -43,8 +43,8 @@ public enum SocketTransport {
     private static final Set<Integer> TIMEOUT_ERRNOS = Set.of(110, 101, 113);
 
     /**
-     * Maximum number of bytes read from a client at once. Requests wait in memory until earlier ones are answered, and
-     * there must be room for the maximum number of clients.
+     * Maximum number of bytes in one read from a client. Unhandled requests stay in memory, so this value multiplied by
+     * the connection limit must fit in the heap.
      */
     static final int MAX_BYTES_READ = 4096;
 
@@ -82,14 +82,14 @@ public enum SocketTransport {
         return IoUringIoHandler.newFactory();
     }
 
-    /** Whether the system receives written data only at the end of an event loop's iteration. */
+    /** Whether writes reach the kernel only at the end of the event loop's iteration, rather than during the flush. */
     boolean sendsLater() {
         return this == IO_URING;
     }
 
     /**
-     * Whether the system gave up the peer after a timeout, rather than after a reset. Either the peer was silent, or it
-     * had no room for answers.
+     * Whether the kernel closed the connection because of a timeout rather than a reset. The peer was either silent or
+     * not reading.
      */
     static boolean isPeerTimeout(Throwable cause) {
         return cause instanceof Errors.NativeIoException failure && TIMEOUT_ERRNOS.contains(-failure.expectedErr());

@@ -12,17 +12,21 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the connections and requests of each {@linkplain SessionInfo#source() source}. A source is remembered for
- * about a second after its last connection, so that reconnecting does not reset its requests. Thread-safe.
+ * Limits the connections and the request rate of each {@linkplain SessionInfo#source() source address}. The rate limit
+ * is the generic cell rate algorithm, a form of token bucket. A source is remembered for about a second after its last
+ * connection, so that a client cannot reset its rate limit by reconnecting. Thread-safe.
  */
 final class SourceLimits {
-    /** Length of a burst: after a pause, a source may send the requests of this time at once. */
+    /** Burst size, as a duration: an idle source may send this much time's worth of requests at once. */
     private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final ServerSettings.PerSource bounds;
     private final LongSupplier nanoTime;
     private final Map<String, Source> sources = new HashMap<>();
-    /** Sources without connections whose requests still count, in order of their last disconnect. */
+    /**
+     * Sources that have no connections but whose recent requests still count, ordered by the time of their last
+     * disconnect.
+     */
     private final Set<Source> idle = new LinkedHashSet<>();
 
     SourceLimits(ServerSettings.PerSource bounds, LongSupplier nanoTime) {
@@ -72,7 +76,7 @@ final class SourceLimits {
         while (next.hasNext()) {
             Source source = next.next();
             if (source.remainingNanos(nowNanos) > 0) {
-                // Later sources expire soon, too.
+                // The remaining sources became idle later, so a later call will remove them.
                 return;
             }
             next.remove();
@@ -90,14 +94,17 @@ final class SourceLimits {
         private final String key;
         private int connections;
         private int handshakes;
-        /** Monotonic time at which all requests so far would have arrived at the allowed rate, in nanoseconds. */
+        /**
+         * Monotonic time at which the source's requests so far would be complete if they were evenly spaced at the
+         * allowed rate.
+         */
         private long theoreticalArrivalNanos = nanoTime.getAsLong();
 
         Source(String key) {
             this.key = key;
         }
 
-        /** Returns the time until earlier requests no longer count. */
+        /** Returns the time until the source's earlier requests no longer count towards its rate limit. */
         synchronized long remainingNanos(long nowNanos) {
             return theoreticalArrivalNanos - nowNanos;
         }
@@ -115,7 +122,7 @@ final class SourceLimits {
         }
     }
 
-    /** One connection's share of its source's limits. */
+    /** Represents one connection in the limits of its source. */
     final class Permit {
         private final @Nullable Source source;
         /** Why the connection must be rejected, or null. */

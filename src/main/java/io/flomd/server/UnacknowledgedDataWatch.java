@@ -12,11 +12,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that a peer has vanished after data was sent to it, such as the grant of a lock for which it waits.
+ * Detects a peer that has vanished while data sent to it, such as a grant, is still unacknowledged.
  *
- * <p>Keepalive is silent while data is unacknowledged, and {@code TCP_USER_TIMEOUT} starts only when that data was
- * sent. Together they may take twice as long as either. This class counts from the last packet of the peer instead.
- * Used on the channel's event loop only.
+ * <p>The kernel sends no keepalive probes while data is unacknowledged, and {@code TCP_USER_TIMEOUT} starts counting
+ * only when the data is sent. Detection could therefore take twice the configured time. This class measures the time
+ * since the peer's last packet instead. Use on the channel's event loop only.
  */
 final class UnacknowledgedDataWatch {
     interface Peer {
@@ -49,7 +49,10 @@ final class UnacknowledgedDataWatch {
     private final Runnable onVanished;
     private @Nullable ScheduledFuture<?> check;
 
-    /** Runs {@code onVanished} once, after this silence of a peer that owes an acknowledgement. */
+    /**
+     * Creates a watch that runs {@code onVanished} once, when a peer with unacknowledged data has been silent for the
+     * detection time.
+     */
     UnacknowledgedDataWatch(Channel channel, Peer peer, Duration detectionTime, Runnable onVanished) {
         this.channel = channel;
         this.peer = peer;
@@ -57,7 +60,10 @@ final class UnacknowledgedDataWatch {
         this.onVanished = onVanished;
     }
 
-    /** Returns null if the system does not provide the information: for local peers and {@link SocketTransport#NIO}. */
+    /**
+     * Returns a watch for the channel, or null if {@code TCP_INFO} is not available, as for Unix domain sockets and
+     * {@link SocketTransport#NIO}.
+     */
     static @Nullable UnacknowledgedDataWatch of(Channel channel, Duration detectionTime, Runnable onVanished) {
         Peer peer = null;
         if (channel instanceof EpollSocketChannel tcp) {
@@ -71,9 +77,9 @@ final class UnacknowledgedDataWatch {
     }
 
     /**
-     * Whether the peer is alive although the system has given it up. A vanished peer was silent for almost the whole
-     * detection time. A peer without room for data answers probes, whose interval doubles, so it was silent for at most
-     * half of the time.
+     * Whether the peer is still alive after the kernel has timed out its connection. A vanished peer has been silent
+     * for almost the whole detection time. A peer with a full receive buffer answers window probes, whose interval
+     * doubles, so it has been silent for at most half of that time.
      */
     boolean isPeerAlive() {
         return peer.silentMillis() < detectionMillis / 4 * 3;

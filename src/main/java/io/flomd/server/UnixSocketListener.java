@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 import reactor.netty.DisposableServer;
 import reactor.netty.tcp.TcpServer;
 
-/** Listens on a Unix domain socket for clients on this host that have no network options. */
+/** Listens on a Unix domain socket, for local clients that are not configured with a network address. */
 final class UnixSocketListener {
     private static final Logger LOG = LoggerFactory.getLogger(UnixSocketListener.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);

@@ -20,11 +20,11 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Reads the parameters in a request body. Its first character tells a JSON object from a form, because {@code curl -d}
- * declares everything a form.
+ * Reads the parameters in a request body. The first character decides whether the body is a JSON object or a form,
+ * because {@code curl -d} sends the form content type for both.
  */
 final class ApiBody {
-    /** Enough for the longest name in percent-encoding. */
+    /** Maximum size of a body. It is enough for the longest resource name in percent-encoding. */
     static final int MAX_BYTES = 16_384;
 
     private static final String BODY = "body";
@@ -76,7 +76,7 @@ final class ApiBody {
         }
     }
 
-    /** @param bytes one character for each byte */
+    /** @param bytes the raw body, with one character for each byte */
     private static MultiValueMap<String, String> form(String bytes) {
         MultiValueMap<String, String> values = new LinkedMultiValueMap<>();
         for (String field : bytes.split("&", -1)) {
@@ -97,7 +97,7 @@ final class ApiBody {
         }
     }
 
-    /** Decodes UTF-8. Rejects invalid bytes, because a replacement character would make another name. */
+    /** Decodes UTF-8. Rejects invalid bytes, because a replacement character would silently change a resource name. */
     private static String text(String name, String bytes) {
         try {
             return StandardCharsets.UTF_8

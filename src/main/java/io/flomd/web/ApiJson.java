@@ -7,7 +7,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Writes JSON without members that are null. */
+/** Serializes API responses as JSON, omitting null members. */
 public final class ApiJson {
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .changeDefaultPropertyInclusion(old -> old.withValueInclusion(JsonInclude.Include.NON_NULL))
@@ -24,7 +24,10 @@ public final class ApiJson {
         return escapeInvisible(MAPPER.writeValueAsString(answer));
     }
 
-    /** Escapes characters that could move the cursor or turn text around, in JSON without whitespace. */
+    /**
+     * Escapes control characters and bidirectional overrides, which could manipulate a terminal. The JSON must not
+     * contain whitespace between its tokens.
+     */
     public static String escapeInvisible(String json) {
         if (json.codePoints().noneMatch(EscapedText::isUnprintable)) {
             return json;

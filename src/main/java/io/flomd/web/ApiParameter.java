@@ -10,7 +10,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Parameter of a route: how it is read, and how it is described.
+ * A parameter of a route, with its parser and its OpenAPI description.
  *
  * @param allowed human-readable description of the valid values
  * @param schema valid values in OpenAPI
@@ -53,7 +53,10 @@ public record ApiParameter<T>(
                 text -> text.isBlank() || text.length() > maxLength ? null : text);
     }
 
-    /** Returns a parameter for a number of up to 64 bits, as text because not every program can read such a number. */
+    /**
+     * Returns a parameter for a number of up to 64 bits. It is declared as a string, because not every language can
+     * represent such a number.
+     */
     public static ApiParameter<Long> digits(String name, String description, String allowed) {
         return form(name, description, allowed, "^[0-9]{1,19}$", ApiParameter::whole);
     }
@@ -115,9 +118,9 @@ public record ApiParameter<T>(
     }
 
     /**
-     * Returns a copy of this parameter that may have several values: a repeated field, or an array in JSON. One text in
-     * JSON is accepted, too. The schema does not say so, because OpenAPI Generator makes no list of a member with two
-     * types.
+     * Returns a copy of this parameter that accepts several values, as a repeated form field or a JSON array. A single
+     * JSON string is also accepted. The schema does not mention that, because OpenAPI Generator would then not generate
+     * a list type.
      */
     public ApiParameter<T> repeated(int max) {
         ObjectNode several = schema("array").put("maxItems", max);

@@ -17,7 +17,10 @@ public final class ApiProblem extends RuntimeException {
     private final HttpStatus status;
     private final Body body;
 
-    /** JSON form of the problem. The type is an URN, the reason a word for programs if the type has several. */
+    /**
+     * The JSON body of the problem. {@code type} is a URN. If a type has several causes, {@code reason} identifies the
+     * cause for programs.
+     */
     public record Body(
             String type,
             String title,
@@ -70,7 +73,7 @@ public final class ApiProblem extends RuntimeException {
     }
 
     /**
-     * Returns a copy that names other clients.
+     * Returns a copy of this problem that names the blocking holder or the replacing client.
      *
      * @param successor client whose request has replaced the refused one, or null
      */
@@ -94,7 +97,7 @@ public final class ApiProblem extends RuntimeException {
         return new ApiProblem(type, detail, null, null, null, null);
     }
 
-    /** Returns a problem whose type has several reasons. */
+    /** Returns a problem with a machine-readable reason, for types that have several causes. */
     public static ApiProblem because(ProblemType type, String reason, String detail) {
         return new ApiProblem(type, detail, null, null, null, reason);
     }
@@ -102,14 +105,19 @@ public final class ApiProblem extends RuntimeException {
     public static final String HOW_TO_GET_A_TOKEN =
             "flom --console, run on the host of the service or in its container, prints a link to the console with one";
 
-    /** Returns the problem of a caller that lacks a role, and is known if it has sent a credential. */
+    /**
+     * Returns the problem for a caller that lacks a role: 403 if the caller is authenticated ({@code known}), and 401
+     * otherwise.
+     */
     public static ApiProblem needs(String role, boolean known) {
         return known
                 ? of(ProblemType.ROLE, "this needs the role " + role)
                 : of(ProblemType.NO_TOKEN, "this needs a token of the role " + role + ": " + HOW_TO_GET_A_TOKEN);
     }
 
-    /** Returns the problem of an unknown or wrong parameter, or of a missing one, whose value is null. */
+    /**
+     * Returns the problem for an unknown, invalid or missing parameter. The value is null if the parameter is missing.
+     */
     public static ApiProblem parameter(String name, @Nullable String value, String allowed) {
         String detail =
                 name + (value == null ? " is missing" : " = " + value + " is not possible") + ". Allowed: " + allowed;

@@ -25,7 +25,7 @@ public final class ApiRequest {
     ApiRequest(ApiRoute route, ServerRequest request) {
         this.route = route;
         this.request = request;
-        // The framework does not offer the connection.
+        // Spring does not expose the Netty channel, so get it from the native request.
         HttpServerRequest read =
                 ServerHttpRequestDecorator.getNativeRequest(request.exchange().getRequest());
         AtomicReference<Channel> found = new AtomicReference<>();
@@ -44,7 +44,10 @@ public final class ApiRequest {
         take(Location.HEADER, headers);
     }
 
-    /** Stores the parameters that the request has in this place, unless one is unknown or repeated. */
+    /**
+     * Stores the parameters from one location of the request. Throws an {@link ApiProblem} if one is unknown or has too
+     * many values.
+     */
     void take(Location location, MultiValueMap<String, String> parameters) {
         given.put(location, parameters);
         parameters.forEach((name, values) -> {
@@ -74,7 +77,7 @@ public final class ApiRequest {
         Location location = route.locationOf(parameter);
         MultiValueMap<String, String> there = given.get(location);
         String text = there == null ? null : there.getFirst(parameter.name());
-        // Search forms also send fields that are empty.
+        // Treat an empty optional query parameter as absent, because HTML forms submit their empty fields too.
         boolean isLeftOut = text == null || (text.isEmpty() && location == Location.QUERY && !parameter.required());
         if (text == null || isLeftOut) {
             if (parameter.required()) {

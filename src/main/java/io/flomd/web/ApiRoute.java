@@ -15,8 +15,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * A route of the API. Its responses and its description in OpenAPI are made from the same object, so that they cannot
- * differ.
+ * Declares one route of the API: its parameters, required role, responses and handler. Both request handling and the
+ * OpenAPI document use this declaration, so they cannot diverge.
  */
 public final class ApiRoute {
     public enum Location {
@@ -29,7 +29,10 @@ public final class ApiRoute {
 
     /** Thread on which a handler runs. */
     enum Execution {
-        /** The worker of the API, which does not delay lock requests. */
+        /**
+         * The API's throttled worker thread. Handlers that read the lock table run here, so that they do not delay lock
+         * clients.
+         */
         WORKER,
         /** A thread that may block, for example for a disk. The handler must not scan the lock table. */
         BLOCKING,
@@ -40,10 +43,16 @@ public final class ApiRoute {
         EVENT_LOOP
     }
 
-    /** Describes a response by its human-readable reason, and the type of its body or of the data of each event. */
+    /**
+     * Documents one possible response: its status, its description, and the type of its body. For a stream, the type is
+     * that of each event's data.
+     */
     record Answer(HttpStatus status, String description, Class<?> type) {}
 
-    /** A response with the status of one of the {@link #answers}. The body of a stream has its events, as text. */
+    /**
+     * A handler's response. Its status must be one of the declared {@link #answers}. For a stream, the body is a
+     * {@code Flux} of formatted events.
+     */
     public record Reply(HttpStatus status, Object body) {}
 
     public final HttpMethod method;
@@ -67,7 +76,7 @@ public final class ApiRoute {
     Role role = Role.NONE;
     Execution execution = Execution.WORKER;
     boolean isStream;
-    /** Makes the response. Exceptions become problems. */
+    /** Produces the response. Exceptions are converted to problem responses. */
     Function<ApiRequest, Mono<Reply>> handler = request -> Mono.empty();
 
     private ApiRoute(HttpMethod method, String template, String id, String summary) {
@@ -99,7 +108,7 @@ public final class ApiRoute {
         return needed == Role.OPERATOR ? problems(ProblemType.NO_CHANGES) : this;
     }
 
-    /** Adds parameters of the path, if the template names them, or of the query. */
+    /** Declares parameters. Each is a path parameter if the template names it, and a query parameter otherwise. */
     public ApiRoute takes(ApiParameter<?>... known) {
         for (ApiParameter<?> parameter : known) {
             with(template.contains("{" + parameter.name() + "}") ? Location.PATH : Location.QUERY, parameter);
@@ -111,7 +120,7 @@ public final class ApiRoute {
         return with(Location.HEADER, known);
     }
 
-    /** Reads the body and adds its parameters. Without parameters, only an empty body is accepted. */
+    /** Declares body parameters. If it is called without any, the route accepts only an empty body. */
     public ApiRoute body(ApiParameter<?>... known) {
         return with(Location.BODY, known);
     }
@@ -121,7 +130,7 @@ public final class ApiRoute {
         return this;
     }
 
-    /** Adds problems to those that all routes of this role have. */
+    /** Declares the errors that this route can return in addition to the common ones. */
     public ApiRoute problems(ProblemType... own) {
         problems.addAll(List.of(own));
         return this;
@@ -171,7 +180,7 @@ public final class ApiRoute {
                 .orElseThrow(() -> new IllegalStateException(template + " does not name " + parameter.name()));
     }
 
-    /** Returns how often a request may have this parameter; 0 if the parameter is unknown. */
+    /** Returns the maximum number of values for this parameter, or 0 if the route does not declare it. */
     int maxValues(Location location, String name) {
         return parameters(location).stream()
                 .filter(parameter -> parameter.name().equals(name))

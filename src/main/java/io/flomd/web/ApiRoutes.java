@@ -35,7 +35,10 @@ import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
-/** Answers requests according to a table of {@link ApiRoute routes}. Exceptions become problems in JSON. */
+/**
+ * Dispatches requests to a table of {@link ApiRoute routes}. It checks the caller's role, parses the parameters, runs
+ * the handler on the route's thread, and converts exceptions to JSON problem responses.
+ */
 public final class ApiRoutes {
     public static final String BASE = "/api/v1";
 
@@ -96,7 +99,7 @@ public final class ApiRoutes {
 
     private Mono<ServerResponse> answer(ApiRoute route, ServerRequest request) {
         ApiRequest apiRequest = new ApiRequest(route, request);
-        // Authentication may have continued on another thread.
+        // Always switch threads explicitly, because authentication may have moved the request off its event loop.
         Scheduler scheduler = switch (route.execution) {
             case WORKER -> worker;
             case BLOCKING -> Schedulers.boundedElastic();
@@ -147,8 +150,8 @@ public final class ApiRoutes {
     }
 
     /**
-     * Writes events until either side ends. Cancels the events itself, because a connection that has already ended may
-     * not.
+     * Writes events until the stream ends or the client disconnects. It cancels the stream explicitly, because a
+     * connection that is already closed may never do so.
      */
     private static Mono<Void> write(Flux<String> events, ServerHttpResponse response) {
         Sinks.Empty<Void> end = Sinks.empty();
@@ -162,7 +165,7 @@ public final class ApiRoutes {
         return DefaultDataBufferFactory.sharedInstance.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Begins a response, which is valid only now and only for this client. */
+    /** Starts a response that must not be cached. */
     private static ServerResponse.BodyBuilder begin(ApiRoute route, HttpStatus status) {
         return ServerResponse.status(status)
                 .contentType(route.isStream ? MediaType.TEXT_EVENT_STREAM : MediaType.APPLICATION_JSON)

@@ -28,9 +28,9 @@ import reactor.core.publisher.Mono;
  * <p>Rejects unknown values of {@code Host}. A page can point its own host name to this service (DNS rebinding) and
  * would then read the locks. IP addresses are always accepted, because they cannot be rebound.
  *
- * <p>Rejects cross-site requests without a token. On a host that needs no token they could open leases and streams
- * until no client gets one. Links to the console work. A page cannot add a token without a CORS permission, which this
- * service never grants.
+ * <p>Rejects cross-site requests without a token. In a browser on the service's own host, where no token is needed,
+ * such requests could exhaust the limits for leases and streams. Following a link to the console is allowed. Another
+ * site cannot add a token, because this service never grants CORS permission.
  *
  * <p>Adds security headers to each response: pages load their content from this service only, run no inline scripts,
  * and cannot be framed.
@@ -47,7 +47,9 @@ public final class BrowserSecurityFilter implements WebFilter {
             Map.entry("Referrer-Policy", "no-referrer"),
             Map.entry("Cross-Origin-Opener-Policy", "same-origin"),
             Map.entry("Cross-Origin-Resource-Policy", "same-origin"));
-    /** Trailing dot of a fully qualified name, and the port. */
+    /**
+     * Matches the port and the trailing dot of a fully qualified name, which are ignored when host names are compared.
+     */
     private static final Pattern NAME_SUFFIX = Pattern.compile("\\.?(:[0-9]*)?$");
 
     private final Set<String> names = new TreeSet<>(Set.of("localhost"));
@@ -96,9 +98,9 @@ public final class BrowserSecurityFilter implements WebFilter {
             return false;
         }
         return switch (String.valueOf(headers.getFirst("Sec-Fetch-Site"))) {
-            // A proxy may change Host, but not this header.
+            // Trust this header rather than comparing Origin with Host, because a proxy may rewrite Host.
             case "same-origin" -> false;
-            // For a browser, services at other ports of this host are the same site.
+            // Browsers treat other ports of this host as "same-site", so that value is not trusted either.
             case "same-site", "cross-site" ->
                 !(method.equals(HttpMethod.GET) && "navigate".equals(headers.getFirst("Sec-Fetch-Mode")));
             default -> !isSameOrigin(headers.getOrigin(), headers.getFirst(HttpHeaders.HOST));

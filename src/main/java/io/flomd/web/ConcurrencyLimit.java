@@ -15,7 +15,10 @@ public final class ConcurrencyLimit {
         this.onTooMany = onTooMany;
     }
 
-    /** Counts the answer while it is subscribed. At the limit, the returned answer fails with an {@link ApiProblem}. */
+    /**
+     * Counts the response towards the limit for as long as it is subscribed. Above the limit, it fails with an
+     * {@link ApiProblem}.
+     */
     public <T> Flux<T> limit(Flux<T> answer) {
         return Flux.defer(() -> {
             if (open.incrementAndGet() > max) {

@@ -33,21 +33,22 @@ import org.jspecify.annotations.Nullable;
 import reactor.netty.NettyPipeline;
 
 /**
- * Limits the number of HTTP connections and their idle time, to leave descriptors and memory to lock clients.
- * Thread-safe.
+ * Limits the number of HTTP connections and their idle time, so that file descriptors and memory remain available for
+ * lock clients. Thread-safe.
  *
- * <p>At the limit, a new connection replaces the one that has been idle longest, so that idle connections cannot lock
- * out operators or probes. If all are busy, the next request is refused. A new connection has a second for its first
- * request, because many clients can connect at once.
+ * <p>At the limit, a new connection evicts the connection that has been idle longest, so idle connections cannot lock
+ * out operators or health probes. If all connections are busy, the next request is refused with status 503. A new
+ * connection has a grace period of one second for its first request, so that clients that connect in a burst do not
+ * evict each other.
  *
- * <p>A connection is not idle while the service works on an answer, which may take minutes. If its client awaits an
- * event, it is not counted either. The code that lets clients wait calls {@link #beginLongWait}, and limits their
- * number.
+ * <p>A connection is not idle while its request is being processed, which may take minutes. Long polls and event
+ * streams do not count towards the limit at all. Their handlers call {@link #beginLongWait} and {@link #endLongWait},
+ * and must enforce a limit of their own.
  */
 public final class HttpConnectionLimiter {
     private static final long GRACE_NANOS = 1_000_000_000;
 
-    /** Linux error number of a connection that the system has given up. */
+    /** Linux error number for a connection that the kernel has timed out. */
     private static final int ETIMEDOUT = 110;
 
     private final int max;
@@ -57,13 +58,13 @@ public final class HttpConnectionLimiter {
     private final Runnable onUnread;
     private final Set<Watch> open = ConcurrentHashMap.newKeySet();
     private final AtomicInteger awaiting = new AtomicInteger();
-    /** Connections with a request that is not answered, including those that await an event. */
+    /** Number of connections with an unanswered request, including long polls and streams. */
     private final AtomicInteger answering = new AtomicInteger();
 
     /**
-     * @param max maximum number of connections, without those that await an event
-     * @param maxAwaiting maximum number of connections that await an event; if there are fewer, new connections may
-     *     exceed {@code max} for a second
+     * @param max maximum number of connections, not counting long polls and streams
+     * @param maxAwaiting maximum number of long polls and streams. New connections may use the unused part of this
+     *     allowance during their grace period
      * @param idleTimeout longest time in which a client neither sends a request nor reads its answer
      * @param onTooMany called for each connection that is closed, and each request that is refused, at the limit
      * @param onUnread called for each connection that is closed because its client does not read the response
@@ -77,10 +78,11 @@ public final class HttpConnectionLimiter {
         this.onUnread = onUnread;
     }
 
-    /** Watches a connection that is not active yet. */
+    /** Installs the limiter's handlers on a connection that is not active yet. */
     public void watch(Channel channel) {
-        // Without a limit, the system accepts events for a vanished client for a quarter of an hour. This timeout can
-        // still come before the idle check: it begins when the client's buffer is full, while ours may have room.
+        // By default, the kernel retransmits to a vanished client for about 15 minutes. The TCP timeout can fire
+        // before the idle check, because it starts when the client's buffer is full, while our send buffer may still
+        // have room.
         channel.config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, 2 * (int) idleTimeout.toMillis());
         Watch watch = new Watch(channel);
         channel.pipeline().addFirst("flomd-http-connections", watch);
@@ -127,7 +129,7 @@ public final class HttpConnectionLimiter {
             };
             newest.channel.eventLoop().schedule(again, GRACE_NANOS, TimeUnit.NANOSECONDS);
         } else if (open.remove(longestIdle)) {
-            // Closing takes a moment, but the connection no longer counts.
+            // Closing is asynchronous, but the connection stops counting immediately.
             onTooMany.run();
             longestIdle.channel.close();
         }
@@ -164,7 +166,10 @@ public final class HttpConnectionLimiter {
         private boolean isCounted;
         private volatile boolean isRemoved;
         private volatile boolean hasRequested;
-        /** Time of the last request, because a busy machine may finish answers in another order. */
+        /**
+         * Time of the last request. The time of the last response would be less reliable, because a busy machine may
+         * finish responses out of order.
+         */
         private volatile long lastNanos = System.nanoTime();
 
         Watch(Channel channel) {
@@ -187,7 +192,7 @@ public final class HttpConnectionLimiter {
                 awaiting.addAndGet(now ? 1 : -1);
             }
             if (now && isRemoved) {
-                // The connection was closed while another thread began to wait.
+                // The connection was closed while another thread was starting a long poll on it, so undo the count.
                 setAwaiting(false);
             }
         }
@@ -232,7 +237,8 @@ public final class HttpConnectionLimiter {
         }
 
         /**
-         * Counts a connection that the system has given up. Whichever of a read and a write comes first reports that.
+         * Counts a connection that the kernel has timed out. The timeout is reported by the next read or write,
+         * whichever comes first.
          */
         private void onFailure(@Nullable Throwable cause) {
             if (cause instanceof Errors.NativeIoException failure && -failure.expectedErr() == ETIMEDOUT) {

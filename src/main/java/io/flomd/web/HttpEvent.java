@@ -1,6 +1,6 @@
 package io.flomd.web;
 
-/** Events of the HTTP interfaces, which are counted. Listeners must not block. */
+/** An event of the HTTP interfaces that a meter counts. Listeners must not block. */
 public enum HttpEvent {
     CHANGED_LOCK,
     CHANGED_SESSION,

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 public final class LockFields {
     private LockFields() {}
 
-    /** Returns null for 0. */
+    /** Returns the priority, or null for the default priority 0, which responses omit. */
     public static @Nullable Integer priority(AcquireOptions options) {
         return options.priority() == 0 ? null : options.priority();
     }
 
-    /** @param element one or, of a set, several elements separated by blanks */
+    /** Splits the element of a lock into a list. A lock on a set may have several elements, separated by spaces. */
     public static @Nullable List<String> elements(ResourceName name, @Nullable String element) {
         return element == null
                 ? null

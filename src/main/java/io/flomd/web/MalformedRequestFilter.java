@@ -11,8 +11,8 @@ import org.springframework.web.util.pattern.PathPattern;
 import reactor.core.publisher.Mono;
 
 /**
- * Answers malformed requests that Spring would report as failures of the service, with a long log message: an invalid
- * {@code Accept}, and a path below an unknown health component.
+ * Handles two client errors that Spring would treat as server failures and log with a stack trace: an invalid
+ * {@code Accept} header, and a path below an unknown health component.
  */
 @Order(Ordered.HIGHEST_PRECEDENCE + 1)
 public final class MalformedRequestFilter implements WebFilter {

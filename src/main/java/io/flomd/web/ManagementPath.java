@@ -6,7 +6,8 @@ import org.springframework.web.util.pattern.PathPatternParser;
 /**
  * Path of the management endpoints.
  *
- * @param text such as {@code /actuator}, or {@code /}; the framework ignores a trailing slash, so filters must, too
+ * @param text the base path, such as {@code /actuator} or {@code /}. Spring ignores a trailing slash, so {@link #below}
+ *     does too
  */
 public record ManagementPath(String text) {
     /** Returns a pattern for paths below the management endpoints. The given part begins with a slash. */

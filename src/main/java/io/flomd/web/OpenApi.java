@@ -128,7 +128,8 @@ public final class OpenApi {
             }
         }
         ObjectNode content = body.put("required", !required.isEmpty()).putObject("content");
-        // Generated clients use the first type. Of a form, OpenAPI Generator makes one argument for each member.
+        // List JSON first, because generated clients use the first media type. For a form, OpenAPI Generator would
+        // create one method argument per field.
         content.putObject(MediaType.APPLICATION_JSON_VALUE).set("schema", schema);
         content.putObject(MediaType.APPLICATION_FORM_URLENCODED_VALUE).set("schema", schema);
     }
@@ -147,11 +148,11 @@ public final class OpenApi {
             return JsonNodeFactory.instance.objectNode().put("$ref", "#/components/schemas/" + nameOf(plain));
         }
         ObjectNode schema = ApiParameter.schema(TYPES.getOrDefault(plain, "object"));
-        // Generated clients store other integers in 32 bits.
+        // Without the format, generated clients would use 32-bit integers.
         return plain == Long.class ? schema.put("format", "int64") : schema;
     }
 
-    /** Returns the name of the record's schema, which is added if it is missing. */
+    /** Returns the name of the record's schema, and adds the schema to the document if it is not there yet. */
     private String nameOf(Class<?> type) {
         String name = type == ApiProblem.Body.class ? "Problem" : type.getSimpleName();
         if (!schemas.has(name)) {

@@ -3,7 +3,7 @@ package io.flomd.web;
 import java.util.Locale;
 import org.springframework.http.HttpStatus;
 
-/** Problem types of the API, for programs. */
+/** The machine-readable types of API errors, each with its HTTP status. */
 public enum ProblemType {
     BAD_PARAMETER(HttpStatus.BAD_REQUEST, "A parameter is missing, unknown or invalid"),
     NO_TOKEN(HttpStatus.UNAUTHORIZED, "This needs a token"),

@@ -20,7 +20,7 @@ public final class RequestTargetEncoder extends ChannelInboundHandlerAdapter {
      */
     private static final Pattern UNESCAPED = Pattern.compile("%(?![0-9A-Fa-f]{2})|[^%A-Za-z0-9\\-._~:/?#@!$&'()*+,;=]");
 
-    /** Adds this handler to a connection of HTTP/1.1. */
+    /** Adds this handler to the channel if it is an HTTP/1.1 connection. */
     public void watch(Channel channel) {
         if (channel.pipeline().get(NettyPipeline.HttpCodec) != null) {
             channel.pipeline().addAfter(NettyPipeline.HttpCodec, "flomd-request-targets", this);
@@ -29,14 +29,14 @@ public final class RequestTargetEncoder extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        // Requests to proxies have another form.
+        // Leave absolute URLs, as sent to proxies, unchanged.
         if (message instanceof HttpRequest request && request.uri().startsWith("/")) {
             request.setUri(escaped(request.uri()));
         }
         context.fireChannelRead(message);
     }
 
-    /** @param target one character for each byte */
+    /** @param target the raw request target, with one character for each byte */
     static String escaped(String target) {
         return UNESCAPED
                 .matcher(target)

@@ -6,13 +6,13 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Single thread that reads locks for HTTP clients. After each task it pauses for longer than the task took, to leave
- * the processor to lock clients.
+ * A single-threaded executor for HTTP requests that read the lock table. After each task, it pauses for four times the
+ * task's duration, but for at most 10 ms, to leave CPU time for lock clients.
  */
 public final class ThrottledExecutor extends ScheduledThreadPoolExecutor {
     /** Duration of a pause, as a multiple of the task before it. */
     private static final int PAUSE_FACTOR = 4;
-    /** Maximum pause, too short to be noticed. */
+    /** Maximum pause, which is short enough that users do not notice it. */
     private static final long MAX_PAUSE_NANOS = 10_000_000;
 
     private final LongSupplier nanoTime;

@@ -42,7 +42,7 @@ class AccessRulesTest {
             "_S_x[1]",
             "_t_%Y[1]");
 
-    /** As in a rule that was copied from a page. */
+    /** No-break spaces occur in rules that were copied from a web page. */
     @Test
     void treatsNoBreakSpaceAsSeparator() {
         AccessRules rules = AccessRules.of(List.of("deny\u00A0resource=/prod/*\u00A0from=192.0.2.7\u00A0"));
@@ -50,7 +50,7 @@ class AccessRulesTest {
                 .isFalse();
     }
 
-    /** As in a file that was saved on macOS. */
+    /** Decomposed accents occur in files that were saved on macOS. */
     @Test
     void patternWithDecomposedAccentsAlsoMatchesComposedName() {
         AccessRules rules = AccessRules.of(List.of("deny resource=/prod/gro\u0308\u00DFe"));
@@ -91,7 +91,7 @@ class AccessRulesTest {
         });
     }
 
-    /** What one rule says of each of a small world, condition by condition. */
+    /** Checks every single-condition rule against every request in a small, fixed set. */
     @Test
     void eachSingleConditionMatchesReferenceImplementation() {
         List<String> conditions = new ArrayList<>(List.of(""));

@@ -32,7 +32,8 @@ class GlobTest {
 
     @Test
     void detectsWhetherAnyExtensionOfPrefixCanMatch() {
-        // What a pattern of four parts stands for need be no longer than the text and four bytes.
+        // If a pattern of four characters can match an extension of the text, it can match one that is at most four
+        // bytes longer.
         List<String> ends = words("ab", 4);
         for (String pattern : words("ab*?", 4)) {
             if (pattern.isEmpty()) {
@@ -99,7 +100,7 @@ class GlobTest {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** All words of at most {@code max} letters. */
+    /** Returns all strings of at most {@code max} characters from the given alphabet. */
     private static List<String> words(String letters, int max) {
         List<String> words = new ArrayList<>(List.of(""));
         int first = 0;

@@ -12,9 +12,12 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Rules read and followed in the slow and obvious way: what is denied is denied with all that could stand for it. */
+/** A slow but obviously correct implementation of the access rules, against which the tests compare the real one. */
 record ReferenceRules(List<String> texts) {
-    /** The index of the rule that decides, or -1; and whether it allows. */
+    /**
+     * Returns the decision of the first matching rule, which is named by its index. If no rule matches, the request is
+     * allowed.
+     */
     AccessDecision decide(AccessRequest request) {
         for (int i = 0; i < texts.size(); i++) {
             List<String> words = List.of(texts.get(i).split(" "));

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Leases and kept locks in the listing that {@code flom --show} prints. */
+/** Tests how leases and kept locks appear in the listing that {@code flom --show} prints. */
 class LeaseListingTest {
     private static final long SECOND = 1_000_000;
     private static final long NOW = 1_800_000_000 * SECOND;

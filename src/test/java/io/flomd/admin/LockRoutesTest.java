@@ -142,7 +142,7 @@ class LockRoutesTest {
         http.get().uri("/locks/!").exchange().expectStatus().isNotFound();
     }
 
-    /** Also selects locks of a resource that spans pages. */
+    /** The filter must also work for a resource that spans several pages. */
     @Test
     void filtersHoldersAndWaitersByProcessPrefix() {
         SessionInfo unknown = new SessionInfo("tcp", "test", null, 0);

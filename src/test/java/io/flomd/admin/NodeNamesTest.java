@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class NodeNamesTest {
-    /** Users need the name of the node to end a client there. */
+    /** Operators need the node's name to find a client in a cluster. */
     @Test
     void clusterListingShowsNodeOfEachHolder() throws Exception {
         try (LockEngine engine = SingleNode.start(

@@ -30,7 +30,7 @@ import reactor.core.scheduler.Schedulers;
 import reactor.netty.DisposableServer;
 import reactor.netty.http.server.HttpServer;
 
-/** Clients that request a listing and do not read it, on real sockets. */
+/** Tests clients that request a listing over a real socket and then do not read it. */
 class SlowReaderTest {
     private static final int MOST = 2;
     private static final int RESOURCES = 10_000;
@@ -84,7 +84,8 @@ class SlowReaderTest {
     @Test
     void stopsReadingTableWhileClientDoesNotReadResponse() throws IOException {
         Socket slow = begin("/locks");
-        // The whole listing has more than 10 MB. At most 1 MB waits for the client, besides what the sockets hold.
+        // The whole listing is larger than 10 MB. The server may buffer at most 1 MB of it, in addition to the socket
+        // buffers.
         await().during(Duration.ofSeconds(1)).atMost(LONG).until(() -> locks.claims.get() < RESOURCES / 6);
         assertThat(locks.threads).allMatch(name -> name.startsWith("looks-at-locks"));
         byte[] rest = slow.getInputStream().readAllBytes();
@@ -92,7 +93,7 @@ class SlowReaderTest {
         assertThat(locks.claims.get()).isEqualTo(RESOURCES);
     }
 
-    /** The worker pauses after each task, which leaves the processors to lock clients. */
+    /** Short tasks matter because the worker pauses between tasks to leave CPU time for lock clients. */
     @Test
     void producesLongListingInShortWorkerTasks() throws IOException {
         assertThat(answer("/locks").contains("]}")).isTrue();
@@ -113,7 +114,8 @@ class SlowReaderTest {
         assertThat(answer("/other")).startsWith("HTTP/1.1 404 ");
         second.close();
         await().atMost(LONG).until(() -> answer("/locks/r").startsWith("HTTP/1.1 404 "));
-        // A listing counts until its connection is closed, which the client does not see.
+        // A listing counts until the server has closed its connection. The client cannot observe that moment, so
+        // retry.
         await().atMost(LONG).until(() -> answer("/locks/none").startsWith("HTTP/1.1 404 "));
     }
 

@@ -17,12 +17,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The system's Chromium. Whatever a page reports as an error, such as a breach of its own policy, is kept. */
+/**
+ * Drives the system's Chromium. It collects every error that a page reports, such as a violation of the content
+ * security policy.
+ */
 final class Chromium implements AutoCloseable {
-    /** Chromium without its windows and profiles, which would take a quarter of the time of these tests. */
+    /** The headless build of Chromium. The full browser would add about a quarter of these tests' run time. */
     static final String PROGRAM = "chromium-headless-shell";
 
-    /** Longest wait for anything that a page must show. A busy machine needs more than the tool's five seconds. */
+    /**
+     * Timeout for anything that a page is expected to show. On a busy machine, Playwright's default of five seconds is
+     * too short.
+     */
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final Playwright playwright;
@@ -40,7 +46,7 @@ final class Chromium implements AutoCloseable {
                         .setArgs(List.of("--no-sandbox")));
     }
 
-    /** A page of its own, with nothing remembered. */
+    /** Opens a page in a new browser context, without cookies or stored data. */
     Page open(Browser.NewContextOptions options) {
         BrowserContext context = browser.newContext(options.setLocale("en-GB").setTimezoneId("Europe/Rome"));
         context.setDefaultTimeout(LIMIT.toMillis());
@@ -58,23 +64,26 @@ final class Chromium implements AutoCloseable {
         return open(new Browser.NewContextOptions().setViewportSize(1440, 900));
     }
 
-    /** Closes all pages; each takes one of the event streams that there are. */
+    /** Closes all pages, because each one uses one of the service's limited event streams. */
     void closePages() {
         for (BrowserContext context : List.copyOf(browser.contexts())) {
-            // A handler that makes up answers would find the page closed.
+            // Remove the stubbed routes first, because their handlers would fail on a closed page.
             context.pages().forEach(Page::unrouteAll);
             context.close();
         }
     }
 
-    /** Returns what pages have reported since the last call. */
+    /** Returns the errors that pages have reported since the last call. */
     List<String> takeErrors() {
         List<String> taken = List.copyOf(errors);
         errors.removeAll(taken);
         return taken;
     }
 
-    /** The browser notes each answer that is no success; the page tells it in its own words. */
+    /**
+     * Whether the message is only the browser's own note about an HTTP error status. The console shows such errors
+     * itself.
+     */
     private static boolean isRefusalByServer(ConsoleMessage message) {
         return message.text().startsWith("Failed to load resource");
     }

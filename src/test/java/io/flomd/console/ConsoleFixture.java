@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 
-/** What tests of the console have: those that run in one JVM share a service and a browser, which end with it. */
+/**
+ * Base class of the console tests. All tests in one JVM share a service and a browser, which are closed when the JVM
+ * exits.
+ */
 abstract class ConsoleFixture {
     private static @Nullable ServiceWithClients sharedService;
     private static @Nullable Chromium sharedBrowser;
@@ -51,7 +54,7 @@ abstract class ConsoleFixture {
         return Objects.requireNonNull(sharedBrowser);
     }
 
-    /** A page of the console as operators see it, for example {@code #/resources}. */
+    /** Opens a console page, such as {@code #/resources}, signed in as an operator. */
     static Page openAsOperator(String hash) {
         Page page = browser().open();
         page.addInitScript("sessionStorage.setItem('flomd-token', '" + ServiceWithClients.OPERATOR_TOKEN + "')");
@@ -59,7 +62,7 @@ abstract class ConsoleFixture {
         return page;
     }
 
-    /** Replaces answers of the service, for states that a test cannot produce, or not quickly. */
+    /** Rewrites the service's responses, to simulate states that are hard or slow to produce. */
     static void alter(Page page, String route, UnaryOperator<String> change) {
         page.route("**/api/v1/" + route, request -> {
             APIResponse answer = request.fetch();
@@ -77,7 +80,7 @@ abstract class ConsoleFixture {
                 .first();
     }
 
-    /** What keeps people from using the page as it is now, by the rules of WCAG. */
+    /** Returns the serious accessibility violations (WCAG) of the page in its current state. */
     static List<?> seriousFindings(Page page) throws IOException {
         try (InputStream axe = ConsoleFixture.class.getResourceAsStream("/axe.min.js")) {
             page.evaluate(new String(Objects.requireNonNull(axe).readAllBytes(), StandardCharsets.UTF_8));

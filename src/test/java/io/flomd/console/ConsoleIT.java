@@ -21,11 +21,11 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Who holds it, who waits, and how to end it: answered in Chromium about locks of real clients. */
+/** Checks in Chromium that the console shows the holders and waiters of real clients, and can revoke their locks. */
 @Tag("system")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsoleIT extends ConsoleFixture {
-    /** A busy machine makes single rounds slow, a slow page all of them. */
+    /** Number of attempts. A busy machine slows down some attempts, but a slow page would slow down all of them. */
     private static final int ROUNDS = 5;
 
     @Test
@@ -133,7 +133,7 @@ class ConsoleIT extends ConsoleFixture {
         page.navigate(service().page("#token=no-token-of-this-service"));
         assertThat(page.getByRole(AriaRole.ALERT)).containsText("The token is nobody's");
         assertThat(button(page, "Read only")).hasCount(1);
-        // In the same tab, so that the page is not loaded again.
+        // Navigate in the same tab, so that the page is not reloaded.
         page.navigate(service().page("#token=" + ServiceWithClients.OPERATOR_TOKEN));
         assertThat(button(page, "Operator")).isVisible();
         assertThat(page.getByRole(AriaRole.DIALOG)).hasCount(0);
@@ -142,12 +142,12 @@ class ConsoleIT extends ConsoleFixture {
         assertThat(button(page, "Operator")).isVisible();
     }
 
-    /** The last one: all have one service(). */
+    /** Runs last, because the tests share one service. */
     @Order(Integer.MAX_VALUE)
     @Test
     void onlyOperatorsCanDrainTheService() {
         try (ServiceWithClients other = new ServiceWithClients()) {
-            // Without a connection no client would have to finish.
+            // Hold a lock over a connection, so that the drain has a client to wait for.
             other.hold("finished");
             Page page = browser().open();
             page.navigate(other.page(""));

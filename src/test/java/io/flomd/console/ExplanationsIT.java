@@ -19,11 +19,11 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the console explains about locks: their reasons and relations, their past, and the outcome of a release. */
+/** Tests how the console explains locks: their reasons, relations and history, and the outcome of a revocation. */
 @Tag("system")
 @Tag("together")
 class ExplanationsIT extends ConsoleFixture {
-    /** Returns the elements whose text is cut off. */
+    /** Script that returns the elements whose text is truncated. */
     private static final String CUT =
             "all => all.filter(one => one.scrollWidth > one.clientWidth || one.getBoundingClientRect().right > innerWidth)"
                     + ".map(one => one.textContent)";
@@ -98,7 +98,7 @@ class ExplanationsIT extends ConsoleFixture {
         assertThat(page.locator(".lane", hasText("web2")).locator(".hold.open")).hasCount(1);
         second.close();
 
-        // An hour after its last use, the service knows only the timeline of a resource.
+        // Simulates a resource that was last used over an hour ago, so that only its timeline remains.
         page.route(
                 "**/api/v1/resource?*",
                 route -> route.fulfill(new Route.FulfillOptions().setStatus(404).setBody("{}")));

@@ -10,7 +10,10 @@ import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A line between a browser and the service that can stand still, as if the server was frozen, or be cut. */
+/**
+ * A TCP proxy between the browser and the service. It can stall all traffic, as if the server were frozen, or drop all
+ * connections.
+ */
 final class FaultyProxy implements Closeable {
     private enum State {
         OPEN,
@@ -23,7 +26,7 @@ final class FaultyProxy implements Closeable {
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private State state = State.OPEN;
 
-    /** @param target port of this host to which it leads */
+    /** @param target local port to which the proxy forwards */
     FaultyProxy(int target) throws IOException {
         this.target = target;
         this.listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -34,18 +37,18 @@ final class FaultyProxy implements Closeable {
         return listener.getLocalPort();
     }
 
-    /** Connections are still taken, but nothing goes through any more. */
+    /** Keeps accepting connections, but stops forwarding data. */
     void freeze() {
         change(State.FROZEN);
     }
 
-    /** Ends all connections, and each that comes. */
+    /** Closes all connections, and every new one. */
     void cut() {
         change(State.CUT);
         sockets.forEach(FaultyProxy::end);
     }
 
-    /** Everything is as before. */
+    /** Resumes normal forwarding. */
     void restore() {
         change(State.OPEN);
     }
@@ -55,7 +58,7 @@ final class FaultyProxy implements Closeable {
         notifyAll();
     }
 
-    /** Waits while the line is frozen; returns whether it leads anywhere then. */
+    /** Blocks while the proxy is frozen, then returns whether it forwards data. */
     private synchronized boolean isOpen() throws InterruptedException {
         while (state == State.FROZEN) {
             wait();
@@ -96,7 +99,7 @@ final class FaultyProxy implements Closeable {
         }
     }
 
-    /** What one direction does until its connection ends. */
+    /** A task that runs on its own thread until its socket is closed. */
     @FunctionalInterface
     private interface Work {
         void run() throws IOException, InterruptedException;
@@ -108,7 +111,7 @@ final class FaultyProxy implements Closeable {
                     try {
                         work.run();
                     } catch (IOException | InterruptedException end) {
-                        // The connection is over, or the line is closed.
+                        // Expected: the connection or the proxy was closed.
                     }
                 },
                 "line");

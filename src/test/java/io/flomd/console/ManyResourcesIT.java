@@ -8,16 +8,16 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The list of resources when there are a hundred thousand. */
+/** Tests the console's resource list with 100,000 resources. */
 @Tag("system")
 class ManyResourcesIT extends ConsoleFixture {
     private static final int COUNT = 100_000;
-    /** A busy machine makes single rounds slow, a slow page all of them. */
+    /** Number of attempts. A busy machine slows down some attempts, but a slow page would slow down all of them. */
     private static final int ROUNDS = 5;
 
     private static final double MAX_FRAME_MILLIS = 200;
 
-    /** With a service of its own: when so many locks end, their events would push out those of the next test. */
+    /** Uses its own service, because releasing so many locks would evict the events that the next test expects. */
     @Test
     void listsFiltersAndScrollsManyResourcesSmoothly() {
         try (ServiceWithClients many = new ServiceWithClients()) {
@@ -54,7 +54,7 @@ class ManyResourcesIT extends ConsoleFixture {
         assertThat(longestMillis).isLessThanOrEqualTo(MAX_FRAME_MILLIS);
     }
 
-    /** Turns the wheel until rows are in sight that are several pages of the server away. */
+    /** Scrolls with the mouse wheel until the visible rows are several API pages down the list. */
     private static void scrollFar(Page page) {
         page.mouse().move(700, 500);
         int row = 0;

@@ -15,7 +15,10 @@ import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** An operator at night: which environment, who is in the way, and how to end it, also without a mouse. */
+/**
+ * Tests an operator's tasks during an incident: check the environment, find the blocking holder, and revoke its lock,
+ * also by keyboard.
+ */
 @Tag("system")
 @Tag("together")
 class OperatorIT extends ConsoleFixture {

@@ -18,11 +18,16 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the console says when it knows less than it should: nothing that is wrong, and what it knew last. */
+/**
+ * Tests the console when its data is incomplete or the server is unreachable. It must show nothing false, and keep
+ * showing the last known state.
+ */
 @Tag("system")
 @Tag("together")
 class OutageIT extends ConsoleFixture {
-    /** More than the silence after which a server is taken for frozen, in milliseconds. */
+    /**
+     * A time in milliseconds that is longer than the silence after which the console considers the server unresponsive.
+     */
     private static final int SILENCE = 5_000;
 
     @Test

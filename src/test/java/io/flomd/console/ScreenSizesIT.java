@@ -16,11 +16,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The console on large and small desks, and on phones. */
+/** Tests the console on large and small desktop screens, and on phones. */
 @Tag("system")
 @Tag("together")
 class ScreenSizesIT extends ConsoleFixture {
-    /** Buttons that are too small for a finger. */
+    /** Script that returns the buttons that are too small to tap. */
     private static final String SMALL =
             "all => all.filter(one => one.offsetParent && one.offsetHeight < 44).map(one => one.outerHTML)";
 

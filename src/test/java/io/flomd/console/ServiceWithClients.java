@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** The service, and commands that take locks of it. */
+/** Runs the service, together with clients that acquire locks from it. */
 final class ServiceWithClients implements AutoCloseable {
     static final String OPERATOR_TOKEN = "the-token-of-operators-in-this-test";
 
@@ -35,7 +35,7 @@ final class ServiceWithClients implements AutoCloseable {
     private final List<RunningProcess> clients = new ArrayList<>();
     private final List<LockSession> sessions = new ArrayList<>();
 
-    /** @param settings further ones, as {@code --flom.admin.environment-name=Test} */
+    /** @param settings additional settings, such as {@code --flom.admin.environment-name=Test} */
     ServiceWithClients(String... settings) {
         List<String> arguments = new ArrayList<>(List.of(
                 "--server.port=0",
@@ -51,19 +51,19 @@ final class ServiceWithClients implements AutoCloseable {
         return Integer.parseInt(Objects.requireNonNull(service.getEnvironment().getProperty("local.server.port")));
     }
 
-    /** The address of a page of the console, as {@code #/resources}. */
+    /** Returns the URL of a console page, such as {@code #/resources}. */
     String page(String hash) {
         return "http://127.0.0.1:" + port() + "/" + hash;
     }
 
-    /** Starts {@code flom} with a command that lasts, and waits until that runs. */
+    /** Starts {@code flom} with a long-running command, and waits until it holds the lock. */
     RunningProcess hold(String resource) {
         RunningProcess client = ask(resource);
         awaitLock(client);
         return client;
     }
 
-    /** Starts {@code flom} with a command that lasts, and does not wait for the lock. */
+    /** Starts {@code flom} with a long-running command, without waiting for the lock. */
     RunningProcess ask(String resource) {
         List<String> command = new ArrayList<>(flom());
         command.addAll(List.of("-r", resource, "--", "sh", "-c", "echo got it; exec sleep 300"));
@@ -83,9 +83,9 @@ final class ServiceWithClients implements AutoCloseable {
     }
 
     /**
-     * Asks for something of the lease with that secret.
+     * Sends an HTTP request for the lease with this secret.
      *
-     * @param form as {@code ttl=1h&resource=/backup}
+     * @param form request body, such as {@code ttl=1h&resource=/backup}
      */
     void lease(String secret, String method, String path, String form) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(page("api/v1/lease" + path)))
@@ -99,16 +99,16 @@ final class ServiceWithClients implements AutoCloseable {
         }
     }
 
-    /** Waits until the command of a client runs, which it does when it has the lock. */
+    /** Waits until the client has acquired its lock and started its command. */
     void awaitLock(RunningProcess client) {
         client.await("that it has the lock", LIMIT, "got it"::equals);
     }
 
     /**
-     * A client within this process, which costs no time to start. It asks for the resources in their order, and has or
-     * awaits each.
+     * Opens an in-process session, which starts much faster than a command. It requests the resources in order, and
+     * then holds or waits for each.
      *
-     * @param process what it says of itself, as {@code anna@web1 backup.sh[4711]}
+     * @param process the client's process description, such as {@code anna@web1 backup.sh[4711]}
      */
     LockSession client(String process, String... resources) {
         LockSession session = Objects.requireNonNull(service.getBean(LockEngine.class)
@@ -127,14 +127,14 @@ final class ServiceWithClients implements AutoCloseable {
         session.acquire(new AcquireRequest(ResourceName.of(resource), LockMode.EX, 0, true, true, 0));
     }
 
-    /** Holds so many resources, named {@code item000000} and so on, in one session. */
+    /** Locks {@code count} resources, named {@code item000000} and so on, in one session. */
     LockSession holdMany(int count) {
         return client(
                 "many@web1 java[1]",
                 IntStream.range(0, count).mapToObj("item%06d"::formatted).toArray(String[]::new));
     }
 
-    /** Ends all clients. */
+    /** Stops all commands and closes all sessions. */
     void endClients() {
         clients.forEach(RunningProcess::close);
         clients.clear();

@@ -12,12 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The clients in the pictures of the console. Each is a real {@code flom} command, which gets its host name from a
- * namespace of its own.
+ * Runs the clients that appear in the console's screenshots. Each is a real {@code flom} command, running in its own
+ * namespace so that it has its own host name.
  */
 final class WorkingDay implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    /** Duration of a job that outlasts the pictures, in seconds. */
+    /** Duration of a job that keeps running until all screenshots are taken, in seconds. */
     private static final int LONG = 1_800;
 
     private static final String STARTED = "started";

@@ -1,4 +1,4 @@
-/** The console as operators use it: in a browser, beside the real service and real clients. */
+/** Browser tests of the console, against the real service and real clients. */
 @NullMarked
 package io.flomd.console;
 

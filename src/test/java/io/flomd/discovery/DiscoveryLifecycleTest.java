@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Starting, failing to start, stopping. */
+/** Tests how the responder starts, fails to start, and stops. */
 class DiscoveryLifecycleTest {
     @Test
     void statusShowsGroupPortAndInterfacesWhileStarted() throws Exception {

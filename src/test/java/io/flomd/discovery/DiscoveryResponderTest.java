@@ -120,7 +120,7 @@ class DiscoveryResponderTest {
             for (int first = 0; first < 256; first++) {
                 client.send(new byte[] {(byte) first, (byte) 0xff, (byte) 0xc0, '<', (byte) first});
                 if (first % 16 == 15) {
-                    int sent = first + 1; // limited to what the socket can buffer
+                    int sent = first + 1; // send no more than the socket can buffer
                     await().until(() -> server.outcomes(MALFORMED) == sent);
                 }
             }

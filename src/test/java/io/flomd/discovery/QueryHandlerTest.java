@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Decides which queries are answered, without a network. Senders on other hosts are simulated. */
+/** Tests which queries are answered. It uses no network; senders on other hosts are simulated. */
 class QueryHandlerTest {
     private static final String OWN = "192.0.2.2";
     private static final String OTHER = "192.0.2.77";
@@ -31,7 +31,7 @@ class QueryHandlerTest {
     private final MockTicker ticker = Ticker.newMockTicker();
     private final List<Throwable> broken = new ArrayList<>();
     private int readLimitReached;
-    /** Thrown when the handler asks for the address of the lock listener; null for none. */
+    /** If not null, this is thrown when the handler asks for the address of the lock listener. */
     private @Nullable Throwable fault;
 
     @Test
@@ -116,7 +116,7 @@ class QueryHandlerTest {
         channel.finishAndReleaseAll();
     }
 
-    /** With 160 per second, 16 are read at once and another one every 6.25 ms. */
+    /** At a limit of 160 datagrams per second, the burst size is 16, and one more datagram is allowed every 6.25 ms. */
     @Test
     void pausesReadingWhenDatagramLimitIsReached() throws Exception {
         EmbeddedChannel channel =
@@ -150,7 +150,9 @@ class QueryHandlerTest {
         channel.finishAndReleaseAll();
     }
 
-    /** With 1600 per second, 160 are read at once, then 16 every 10 ms, as many as one call reads. */
+    /**
+     * At a limit of 1,600 datagrams per second, the burst size is 160. After that, one batch of 16 is read every 10 ms.
+     */
     @Test
     void readsInBatchesAfterBurstIsUsedUp() throws Exception {
         EmbeddedChannel channel =
@@ -226,7 +228,7 @@ class QueryHandlerTest {
         }
     }
 
-    /** Sends this many queries that one system call reads. */
+    /** Delivers this many queries in one batch, as if one system call had read them. */
     private static void call(EmbeddedChannel channel, int queries) throws Exception {
         for (int i = 0; i < queries; i++) {
             write(channel, OTHER);

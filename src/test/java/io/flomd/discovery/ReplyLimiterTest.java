@@ -8,8 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class ReplyLimiterTest {
     private static final long SECOND = 1_000_000_000L;
-    private static final long START =
-            Long.MAX_VALUE - SECOND / 2; // the nano clock may overflow in the middle of a second
+    private static final long START = Long.MAX_VALUE - SECOND / 2; // System.nanoTime() may overflow during a test
 
     @Test
     void limitsRepliesPerSource() throws Exception {

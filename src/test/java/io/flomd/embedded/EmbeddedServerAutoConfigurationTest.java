@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import org.springframework.mock.env.MockEnvironment;
 
-/** The library for tests never replaces the server of a real application silently. SampleProjectsIT starts one. */
+/**
+ * Checks that the test library never silently replaces the server of a production application. SampleProjectsIT checks
+ * the same with a real application.
+ */
 class EmbeddedServerAutoConfigurationTest {
     @Test
     void failsStartupWhenNoTestIsRunning() {

@@ -8,7 +8,7 @@ import java.net.InetSocketAddress;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Connections of the lock service for tests. */
+/** Tests how the embedded server handles connections. */
 class EmbeddedServerTest {
     /** Number of requests that keeps the server busy after the client has sent them. */
     private static final int REQUESTS = 2_000;

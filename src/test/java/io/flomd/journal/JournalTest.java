@@ -31,7 +31,10 @@ class JournalTest {
         tape.onApplied(command, table.apply(command));
     }
 
-    /** Locks and lets go: the resource is created once, and each time there are a grant and a release. */
+    /**
+     * Acquires and releases a lock. Each call causes a grant and a release event, and the first call also creates the
+     * resource.
+     */
     private void lock(String name) {
         SessionId id = new SessionId(0, ++sessions);
         apply(new LockCommand.OpenSession(id, nowMicros, new SessionInfo("tcp", "192.0.2.1:" + sessions, null, 0)));

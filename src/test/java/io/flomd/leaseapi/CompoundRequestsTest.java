@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** Requests over HTTP for several locks, under a lock and for a weaker mode, and the facts in their answers. */
+/** Tests HTTP requests for several locks, child locks and downgrades, and the details in their responses. */
 @MostlyWaits
 class CompoundRequestsTest {
     private final ApiServer server = new ApiServer();

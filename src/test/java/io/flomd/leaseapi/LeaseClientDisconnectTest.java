@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Clients of leases that disconnect before they have their response. */
+/** Tests lease clients that disconnect before they have received their response. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class LeaseClientDisconnectTest {
     private static final int REQUESTS = Integer.getInteger("requests", 1_000);
@@ -69,7 +69,10 @@ class LeaseClientDisconnectTest {
         return server.askLease(secrets.get(i % LEASES), "PUT", "/locks/" + (i + 1), form(i));
     }
 
-    /** Disconnects at once, or every second time when the response is on its way. */
+    /**
+     * Sends a request and disconnects: immediately for half of the requests, and when the response starts to arrive for
+     * the others.
+     */
     private void askAndGo(int i) {
         try (Socket socket = server.beginToAskLease(secrets.get(i % LEASES), "PUT", "/locks/" + (i + 1), form(i))) {
             if (i / LEASES % 2 == 0) {

@@ -32,7 +32,7 @@ class LeaseEventsTest {
         server.close();
     }
 
-    /** Opens the stream, and reads the first text. */
+    /** Opens the event stream and waits for its first message. */
     private void open(String ttl) throws IOException {
         server.askLease(secret, "POST", "", "ttl=" + ttl);
         socket = server.beginToAskLease(secret, "GET", "/events", "");

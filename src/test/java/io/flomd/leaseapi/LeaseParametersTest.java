@@ -119,7 +119,8 @@ class LeaseParametersTest {
             x | resource=a               | number
             9223372036854775808 | resource=a | number
             """)
-    void errorNamesInvalidParameter(String number, String body, String parameter) throws IOException, InterruptedException {
+    void errorNamesInvalidParameter(String number, String body, String parameter)
+            throws IOException, InterruptedException {
         RouteServer.Answer answer = put(number, body, SECRET);
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.body().get("parameter").asString()).isEqualTo(parameter);

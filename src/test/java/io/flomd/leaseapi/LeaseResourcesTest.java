@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The resource that a text names over HTTP, with and without the parameter {@code kind}. */
+/** Tests which resource a name refers to over HTTP, with and without the parameter {@code kind}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class LeaseResourcesTest {

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Responses about leases whose state the engine does not know. */
+/** Tests the responses for a lease whose status the node cannot confirm. */
 class LeaseResponsesTest {
     private static final LeaseReply UNKNOWN =
             new LeaseReply(new LeaseKey(32, 1).session(), 0, LeaseStatus.UNKNOWN, null, null, 0);

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
-/** Locks for clients that only speak HTTP. */
+/** Tests the basic lease and lock routes from the view of an HTTP client. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class LeaseRoutesTest {
@@ -151,7 +151,7 @@ class LeaseRoutesTest {
                 .body()
                 .get("session")
                 .asString();
-        // A list may be some seconds old.
+        // The session list is cached and may be a few seconds old.
         await().until(() -> server.ask(ApiServer.LOOPBACK, "GET", "/api/v1/sessions?process=forgotten-script")
                 .body()
                 .get("items")

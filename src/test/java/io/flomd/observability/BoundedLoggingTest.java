@@ -39,7 +39,7 @@ class BoundedLoggingTest {
     private final AtomicLong nanoTime = new AtomicLong();
     private final Output output = new Output();
 
-    /** Takes lines, unless it is shut. */
+    /** An appender that records its lines, and that the test can block or break. */
     private static final class Output extends AppenderBase<ILoggingEvent> {
         final List<String> lines = new CopyOnWriteArrayList<>();
         final CountDownLatch entered = new CountDownLatch(1);

@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 
-/** A registry whose counters of granted requests fail whenever they are to count. */
+/** A meter registry whose counters of granted requests throw an exception on every increment. */
 public final class FailingMeters extends SimpleMeterRegistry {
     @Override
     protected Counter newCounter(Meter.Id id) {

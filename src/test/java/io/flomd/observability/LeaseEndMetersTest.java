@@ -63,7 +63,7 @@ class LeaseEndMetersTest {
         assertThat(log).doesNotContain("has vanished");
     }
 
-    /** Leases may have ended in it, and observers do not see that. */
+    /** Leases may have ended before the snapshot was taken, and observers receive no effects for that. */
     @Test
     void forgetsKnownClientsWhenSnapshotIsRestored(CapturedOutput log) {
         ReplicatedStateMachine[] machine = new ReplicatedStateMachine[1];

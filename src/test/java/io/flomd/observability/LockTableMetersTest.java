@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Commands to a real table; what the meters show afterwards. */
+/** Applies commands to a real lock table and checks the meters afterwards. */
 class LockTableMetersTest {
     private static final SessionId ANNE = new SessionId(0, 1);
     private static final SessionId BERT = new SessionId(0, 2);

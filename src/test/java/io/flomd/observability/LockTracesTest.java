@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Our client asks a server on loopback; what a handler of observations sees. */
+/** Runs the Java client against a server on loopback, and checks what an observation handler receives. */
 class LockTracesTest {
     private static final int MAX_TRACED_LOCKS = 2;
     private static final String TRACEPARENT = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
@@ -203,7 +203,7 @@ class LockTracesTest {
         return client.acquire(LockRequest.of(resource));
     }
 
-    /** The session that holds the one resource there is. */
+    /** Returns the session that holds the only resource in the table. */
     private SessionId holder() {
         LockView view = server.engine.view(ViewQuery.all(10)).view();
         return view.resources().get(0).holders().get(0).session();

@@ -3,7 +3,6 @@ package io.flomd.observability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -14,8 +13,6 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 
 class MeterNamesAndHealthTest {
-    private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
-
     @ParameterizedTest
     @EnumSource(LockMeters.class)
     void everyMeterHasUniqueConventionalNameAndDescription(LockMeters meter) {

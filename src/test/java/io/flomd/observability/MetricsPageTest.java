@@ -52,13 +52,13 @@ public class MetricsPageTest {
         }
     }
 
-    /** The name of a meter for Prometheus. */
+    /** Returns the name under which Prometheus exposes the meter. */
     public static String series(LockMeters meter) {
         String name = new PrometheusNamingConvention().name(meter.getName(), meter.getType(), meter.getBaseUnit());
         if (meter == LockMeters.BUILD_INFO) {
             return name + "_info";
         }
-        // What Prometheus' own library adds when it writes them.
+        // The Prometheus client library adds this suffix when it writes a counter.
         return meter.getType() == Meter.Type.COUNTER && !name.endsWith("_total") ? name + "_total" : name;
     }
 

@@ -18,14 +18,16 @@ import org.junit.jupiter.api.TestInstance;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Sends one server everything that stopped or broke the original. The sender is disconnected, a client with a lock
- * keeps it, and another client can always lock and unlock.
+ * Sends the server every input that crashed or hung the original FLoM daemon. The sender must be disconnected, a client
+ * with a lock must keep it, and another client must still be able to lock and unlock.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BrokenInputTest {
     private static final String HELD = "held";
     private static final int HALF_OPEN = 50;
-    /** Far above the measured time, because a busy machine may pause. */
+    /**
+     * Time limit for one lock and unlock. It is far above the usual time, because a busy machine may pause the test.
+     */
     private static final Duration MAX_DURATION = Duration.ofSeconds(1);
 
     private final TestServer server = new TestServer();
@@ -145,7 +147,7 @@ class BrokenInputTest {
                 .contains("<answer rc=\"0\"/>");
     }
 
-    /** Returns messages that are malformed anywhere, by their error. */
+    /** Returns messages that are malformed in any state of a connection, keyed by a description of their defect. */
     private static Map<String, String> inputs() {
         Map<String, String> inputs = new LinkedHashMap<>();
         probes().filter(BrokenInputTest::isMalformed)
@@ -178,8 +180,8 @@ class BrokenInputTest {
     }
 
     /**
-     * Whether the original closed the connection without an answer. flomd answers timestamp formats that are too
-     * coarse.
+     * Whether the original daemon closed the connection without an answer. Timestamp formats that are too coarse are
+     * excluded, because flomd answers them.
      */
     private static boolean isMalformed(JsonNode probe) {
         return probe.get("received").get(0).asString().equals("<EOF>")

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The messages of compound requests, downgrades, loss notices and detached leases, as they are on the wire. */
+/** Tests the wire format of compound requests, downgrades, loss notifications and detached leases. */
 @MostlyWaits
 class CompoundConversationTest {
     private static final String SECRET = "0123456789-abcdefghijk";

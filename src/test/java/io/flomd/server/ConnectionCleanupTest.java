@@ -30,8 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Clients that leave at each stage of a connection, in each way. {@code -Dclients=1000} tries more, and
- * {@code -Dseed=7} repeats a run.
+ * Disconnects clients in every way and at every stage of a connection, and checks that the server retains nothing.
+ * {@code -Dclients=1000} tries more, and {@code -Dseed=7} repeats a run.
  */
 @Tag("slow")
 class ConnectionCleanupTest {
@@ -145,7 +145,7 @@ class ConnectionCleanupTest {
         };
     }
 
-    /** @param plain TCP socket below TLS; the same socket without TLS */
+    /** @param plain the underlying TCP socket; without TLS, it is the same as {@code socket} */
     private static void leave(Socket socket, Socket plain, Random random) throws IOException {
         switch (random.nextInt(4)) {
             case 0 -> plain.setSoLinger(true, 0);

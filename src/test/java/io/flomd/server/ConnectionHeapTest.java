@@ -12,9 +12,12 @@ import org.junit.jupiter.api.Test;
 class ConnectionHeapTest {
     private static final int CONNECTIONS = 200;
     private static final int SENT_BYTES = 65_536;
-    /** Client, session and one lock, in the server and in this test; measured about 7,000. */
+    /**
+     * Heap limit for one connection with a session and a lock, including the test's own client. About 7,000 bytes were
+     * measured.
+     */
     private static final int MAX_BYTES_OF_A_CONNECTION = 16_384;
-    /** Less than the smallest buffer for one read. */
+    /** Limit for the memory that a connection retains after a burst. It is smaller than the smallest read buffer. */
     private static final int MAX_BYTES_KEPT_OF_WHAT_WAS_SENT = 1024;
 
     @Test

@@ -22,7 +22,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Whatever a client sends, it receives only messages that it can read, and its connection leaves nothing but leases.
+ * Checks that, whatever a client sends, it receives only well-formed messages, and nothing but leases remains after it
+ * disconnects.
  */
 class ConversationFuzzTest extends FuzzHarness {
     private static final int CLIENT_LIMIT_BYTES = 1_023;

@@ -36,10 +36,10 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Conversations with an engine whose effects the test delays. */
+/** Tests {@link Conversation} with an engine whose effects are delivered only when the test says so. */
 class ConversationTest {
     private static final int MAX_UNANSWERED = 3;
-    /** Transactional sequence. */
+    /** Name of a transactional sequence. */
     private static final String NUMBERS = "_S_n[1]";
 
     private final Deque<Runnable> effects = new ArrayDeque<>();
@@ -270,7 +270,7 @@ class ConversationTest {
         return TestClient.lockMessage(name, 0, false).replace("create=\"1\"", "create=\"" + create + "\"");
     }
 
-    /** Engine whose effects the test releases. */
+    /** An engine that holds its effects back until the test delivers them. */
     private final class HeldEngine extends EngineDecorator {
         private int requests;
         private Validity validity = Validity.VALID;
@@ -303,7 +303,7 @@ class ConversationTest {
         }
     }
 
-    /** Conversation with the answers that its client has received. */
+    /** A fake client with its conversation. It records the answers that it receives. */
     private final class Client implements ClientLink {
         private final List<String> sent = new ArrayList<>();
         private final List<String> shown = new ArrayList<>();
@@ -350,7 +350,7 @@ class ConversationTest {
             return conversation.wantsBytes();
         }
 
-        /** Returns short forms of the answers since the last call, and of the end. */
+        /** Returns a short form of each answer since the last call, and of the close if there was one. */
         List<String> answers() {
             List<String> news = List.copyOf(shown);
             shown.clear();

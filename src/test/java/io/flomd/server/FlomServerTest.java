@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The listener: which clients it accepts, how it closes connections, and its messages when it cannot listen. */
+/** Tests which clients the server accepts, how it closes connections, and what it reports when it cannot listen. */
 @MostlyWaits
 class FlomServerTest {
     private static final ServerSettings.Keepalive KEEPALIVE = new ServerSettings.Keepalive(60, 10, 6);
@@ -128,9 +128,12 @@ class FlomServerTest {
         }
     }
 
-    /** Checks that a client which does not read is disconnected, and that this many connections remain. */
+    /**
+     * Checks that a client that does not read its answers is disconnected, and that {@code left} connections remain
+     * open.
+     */
     private static void requireOverflow(TestServer server, String offence, int left) {
-        // With a small buffer of the system, answers soon wait in the server.
+        // With a tiny receive buffer, answers soon pile up in the server.
         try (TestClient greedy = new TestClient(server.address(), 1)) {
             String many = (TestClient.lockMessage("r", 0, false)).repeat(100);
             Thread sender = new Thread(() -> {

@@ -8,12 +8,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs recorded conversations and the tests of sockets again, with io_uring instead of epoll. The rules of the protocol
- * do not depend on it; {@code -Dio_uring=true} tries any test with it.
+ * Runs the recorded conversations and the socket tests again with io_uring instead of epoll. The protocol tests do not
+ * depend on the transport, but {@code -Dio_uring=true} runs any test with io_uring.
  */
 @Tag("slow")
 class IoUringTest {
-    /** Fewer would mean that a class is no longer found. */
+    /** Minimum number of tests to run. A lower count means that the pattern no longer matches some test class. */
     private static final int MIN_TESTS = 150;
 
     @Test

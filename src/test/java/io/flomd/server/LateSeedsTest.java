@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs all numbered rules, recordings and broken inputs with an engine that answers late, once for each seed, in one
- * JVM.
+ * Runs the protocol rule tests, the recorded conversations and the malformed inputs with an engine that answers after
+ * random delays, once for each seed.
  *
  * <p>{@code -Dlate.seeds=1000} runs that many seeds from {@code -Dlate.first=0} on; {@code -Dlate=7} runs a single one.
  */
@@ -18,7 +18,7 @@ class LateSeedsTest {
     /** System property from which {@link TestServer} reads the seed. */
     private static final String SEED = "late";
 
-    /** Fewer would mean that a class is no longer found. */
+    /** Minimum number of tests per seed. A lower count means that the pattern no longer matches some test class. */
     private static final int MIN_TESTS = 200;
 
     @Test

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** Real conversation on a transport that a test simulates, on one thread. */
+/** Runs a real {@link Conversation} over a transport that the test simulates. Single-threaded. */
 public final class PlayedConnection implements ClientLink {
     /** Longest message that a simulated client sends. */
     private static final int MAX_MESSAGE_BYTES = 1_023;
@@ -82,7 +82,7 @@ public final class PlayedConnection implements ClientLink {
         conversation().onBytes(bytes, 0, bytes.length);
     }
 
-    /** Called when the client sends nothing more. */
+    /** Called when the client closes its side of the connection. */
     public void onConnectionClosed() {
         conversation().onInputEnd();
     }

@@ -13,36 +13,37 @@ final class ReplayDifferences {
     private static final String SESSION = "<session peerid=\"" + TestServer.PEER_ID + "\"/>";
 
     /**
-     * Different answers by recording, and by index in what the original server sent (0 is the first). Each has the form
-     * {@code connection:step/rc} or {@code connection:FIN}.
+     * The answers that flomd sends instead, keyed by recording and by the zero-based index of the original server's
+     * message. Each has the form {@code connection:step/rc} or {@code connection:FIN}.
      */
     private static final Map<String, Map<Integer, List<String>>> INSTEAD = Map.ofEntries(
-            // A lock that could only wait for its own connection.
+            // flomd refuses a request that would wait for a lock of its own connection.
             Map.entry("relock_same_connection_EX", Map.of(2, List.of("1:16/4"))),
             // The end of a connection releases all its locks, even a second one of the same mode.
             Map.entry("relock_PR_disconnect_leak_BUG", Map.of(3, List.of("1:FIN", "2:24/0"))),
             // Locks are found by name: `two` is held, `one` is free.
             Map.entry("second_resource_same_connection_BUG", Map.of(2, List.of("2:16/4"), 3, List.of("3:16/0"))),
-            // A total of more than 32 bits is not a valid resource name.
+            // A numeric resource whose total exceeds 32 bits is an invalid name.
             Map.entry("numeric_overflow", Map.of(0, List.of("1:16/-14"), 1, List.of("2:16/-14"))),
             // A negative quantity ends its connection and leaves the pool unchanged.
             Map.entry(
                     "numeric_negative_quantity_BUG",
                     Map.of(0, List.of("1:FIN"), 1, List.of("2:16/0"), 2, List.of("3:16/4"))),
-            // The end of a connection releases its paths, whichever path created the tree.
+            // Closing a connection releases its paths, regardless of which path created the tree.
             Map.entry("hier_crash_leak_BUG", Map.of(3, List.of("3:16/0"))),
             // An unlock releases only the path that it names.
             Map.entry("hier_unlock_descendant_releases_ancestor_BUG", Map.of(2, List.of())),
-            // A waiter is refused by step 32, the only form that the original client accepts as a refusal.
+            // flomd refuses a waiter with step 32, because that is the only late refusal that the original client
+            // accepts.
             Map.entry("create_no_numeric_impossible_BUG", Map.of(2, List.of("1:32/6"))),
-            // A format that is too coarse gets an answer.
+            // flomd answers a timestamp format that is too coarse, instead of just closing the connection.
             Map.entry("timestamp_invalid_format", Map.of(0, List.of("1:16/-14", "1:FIN"))),
-            // A message that is not XML closes its connection in order.
+            // A message that is not XML causes an orderly close of its connection.
             Map.entry("trailing_nul", Map.of(1, List.of("1:FIN"))));
 
     /**
-     * Recordings in which two connections sent something at the same time, and the answers show that the one recorded
-     * later was first. The value has the recorded first connection, then the real one.
+     * Recordings in which two connections sent at the same moment, and the answers show that the server handled them in
+     * the opposite order. Each value lists the connection that was recorded first, then the one that was really first.
      */
     private static final Map<String, List<String>> REALLY_FIRST = Map.of(
             "hier_unlock_ancestor_noop", List.of("1", "2"),
@@ -52,7 +53,7 @@ final class ReplayDifferences {
 
     private ReplayDifferences() {}
 
-    /** Returns the recorded events with the answers of flomd. */
+    /** Returns the recorded events, with flomd's answers substituted where they differ. */
     static List<Event> expected(Transcript transcript) {
         Map<Integer, List<String>> instead = INSTEAD.getOrDefault(transcript.name(), Map.of());
         List<Event> events = new ArrayList<>();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Effects of access rules on clients. */
+/** Tests how access rules affect the clients of a running server. */
 class ServerAccessTest {
     private TestServer server;
 

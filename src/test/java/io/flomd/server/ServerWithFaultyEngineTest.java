@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Real connections to engines that are late, not ready or broken, and administrators who end sessions. */
+/**
+ * Tests real connections with an engine that is slow, not ready or failing, and with sessions that an operator revokes.
+ */
 class ServerWithFaultyEngineTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -132,7 +134,7 @@ class ServerWithFaultyEngineTest {
         }
     }
 
-    /** Returns an engine whose sessions fail at a request for the trigger. */
+    /** Returns an engine that runs the given failure when a client requests the resource "trigger". */
     private static LockEngine failing(LockEngine engine, Runnable planted) {
         return new EngineDecorator(engine) {
             @Override

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients connect to a server that waits for its last holder. */
+/** Tests connections to a draining server that is still waiting for its last holder. */
 @Timeout(120)
 class ShutdownOnlyConnectionTest {
     private static final String SHUTDOWN = TestClient.HEADER

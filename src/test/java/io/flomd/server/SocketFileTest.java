@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which server gets the file of a Unix domain socket, and who removes it. */
+/** Tests which server gets to publish the file of a Unix domain socket, and which one removes it. */
 class SocketFileTest {
     private static final int RACES = 20;
 
@@ -45,7 +45,7 @@ class SocketFileTest {
     }
 
     private static boolean answers(Path socket) throws IOException {
-        // The JDK rejects the longest path that the system allows, so it gets a shorter name of the same file.
+        // The JDK rejects the longest path that Linux allows, so connect through a shorter symbolic link.
         Path links = Files.createTempDirectory("link");
         Path link = Files.createSymbolicLink(links.resolve("s"), socket);
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(link))) {

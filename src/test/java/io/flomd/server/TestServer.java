@@ -45,7 +45,7 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
     static final LeaseBounds LEASES = settings("127.0.0.1").leases();
 
     public final List<String> seen = new CopyOnWriteArrayList<>();
-    /** Whether the draining server has notified all clients. */
+    /** Whether the draining server has sent its refusals to all clients. */
     public volatile boolean endIsKnown;
     /** Commands that the table has applied, in order. */
     public final List<LockCommand> applied = new CopyOnWriteArrayList<>();
@@ -110,7 +110,7 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
                 RequestTraces.NONE);
     }
 
-    /** @param traces receive all requests and commands */
+    /** @param traces tracer that receives all requests and commands */
     public TestServer(LockTraces traces) {
         this(
                 LockTable.NEWEST_LEVEL,
@@ -124,7 +124,7 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
                 traces);
     }
 
-    /** @param access rules before the one that allows loopback clients to shut the server down */
+    /** @param access access rules; a final built-in rule lets loopback clients shut the server down */
     public TestServer(ServerSettings settings, AccessRules access) {
         this(
                 LockTable.NEWEST_LEVEL,
@@ -139,9 +139,9 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
     }
 
     /**
-     * Creates a server whose table has this level, as in a cluster during an upgrade.
+     * Creates a server whose table has this table level, as in a cluster during an upgrade.
      *
-     * @param access rules before the one that allows loopback clients to shut the server down
+     * @param access access rules; a final built-in rule lets loopback clients shut the server down
      */
     public TestServer(int level, LockLimits limits, AccessRules access, EngineObserver observer) {
         this(
@@ -196,7 +196,8 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
         });
         Long late = Long.getLong("late");
         LockEngine served = decorator.apply(late == null ? engine : new LateEngine(engine, late));
-        // The system would give its port to the server of another test as soon as this one is closed.
+        // Otherwise the operating system could give this port to another test's server as soon as this server is
+        // closed.
         ServerSettings placed = settings.port() == 0 ? with(settings, "port", FreePorts.one()) : settings;
         server = new FlomServer(
                 Boolean.getBoolean("io_uring") ? with(placed, "transport", SocketTransport.IO_URING) : placed,
@@ -242,7 +243,7 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
                 new LeaseBounds(Duration.ofSeconds(1), Duration.ofDays(1), Duration.ofDays(7)));
     }
 
-    /** Returns the settings with another value of this component. */
+    /** Returns a copy of the settings in which the named record component has another value. */
     public static ServerSettings with(ServerSettings base, String component, Object value) {
         try {
             List<Class<?>> types = new ArrayList<>();
@@ -276,7 +277,7 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
         return engine.view(ViewQuery.all(Integer.MAX_VALUE)).view();
     }
 
-    /** Applies deadlines that are due after the clock was set forward. */
+    /** Makes the engine apply the deadlines that became due when the test advanced the clock. */
     public void letTimePass() {
         if (server.isRunning()) {
             engine.open(new SessionInfo("test", "clock", null, 0), effect -> {}).close();

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients with valid and invalid TLS connections (FLoM protocol, TLS). */
+/** Tests the server with valid and invalid TLS clients. */
 @MostlyWaits
 class TlsServerTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -375,7 +375,7 @@ class TlsServerTest {
         }
     }
 
-    /** With TLS 1.3 a client notices the refusal when it reads. */
+    /** Checks that the server rejects the client. With TLS 1.3, the client notices that only on its first read. */
     private static void assertRefused(TlsClient client) {
         assertThatThrownBy(() -> {
                     client.shakeHands();

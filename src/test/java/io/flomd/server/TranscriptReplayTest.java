@@ -23,8 +23,8 @@ import org.junit.jupiter.api.TestFactory;
  */
 class TranscriptReplayTest {
     /**
-     * Recordings of measurements, of UDP, and of a server that accepts clients while it shuts down. Other tests cover
-     * them.
+     * Recordings that are not replayed because other tests cover them: measurements, UDP discovery, and clients that
+     * connect during a shutdown.
      */
     private static final Set<String> NOT_REPLAYED = Set.of(
             "discover_explicit_address",
@@ -39,7 +39,10 @@ class TranscriptReplayTest {
     /** 2026-11-23 02:52:00 UTC, the minute in which the timestamps were recorded. */
     private static final long RECORDED_MINUTE_MICROS = 1_795_402_320_000_000L;
 
-    /** Seconds of the clock within that minute at the start of a recording, or at later times in milliseconds. */
+    /**
+     * For each recording, maps an offset in milliseconds to the second within the recorded minute that the clock shows
+     * from then on.
+     */
     private static final Map<String, Map<Long, Double>> CLOCKS = Map.of(
             "timestamp_seconds_unique", Map.of(0L, 19.828),
             "timestamp_tenths_slots", Map.of(0L, 22.322),
@@ -72,7 +75,10 @@ class TranscriptReplayTest {
         }
     }
 
-    /** Repeats what a connection outside the recording did before it began. Returns that connection, or null. */
+    /**
+     * Recreates the state that an unrecorded connection had set up before the recording started. Returns that
+     * connection, or null.
+     */
     private static @Nullable TestClient prepare(String name, TestServer server, Connections connections) {
         if (name.equals("rst_while_holding")) {
             TestClient holder = connections.get("unrecorded");
@@ -80,7 +86,7 @@ class TranscriptReplayTest {
             return holder;
         }
         if (name.equals("set_wait")) {
-            // The set had allocated one element before.
+            // Before the recording, one element of the set had already been granted and released.
             TestClient client = connections.get("earlier");
             client.lock("red.green.blue");
             sendAndSettle(client, TestClient.unlockMessage("red.green.blue"), server, false);
@@ -115,8 +121,8 @@ class TranscriptReplayTest {
     }
 
     /**
-     * Sends a message, and waits until an unlock was handled, because it has no answer. If the answer contains the
-     * server's time, the next step of the clock must also find the lock.
+     * Sends a message. An unlock has no answer, so this method waits until the server has handled it. It also waits if
+     * the answer contains a timestamp, so that the lock is granted before the clock advances.
      */
     private static void sendAndSettle(TestClient client, String text, TestServer server, boolean tellsTime) {
         long before = requests(server);

@@ -14,9 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * The test controls the clock. A peer counts as vanished when it owes an acknowledgement and has been silent for 8 s.
- */
+/** Uses a manual clock. A peer counts as vanished when it has unacknowledged data and has been silent for 8 seconds. */
 class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
     private long nowMillis;
     private long lastPacketMillis;
@@ -69,7 +67,7 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
         pass(5000);
         send();
         pass(2999);
-        // For example the acknowledgement of a keepalive probe, while the data is still in transit.
+        // The peer sends some packet, such as the reply to a keepalive probe, but does not acknowledge the data.
         lastPacketMillis = nowMillis;
         pass(7999);
         assertThat(vanished).isZero();

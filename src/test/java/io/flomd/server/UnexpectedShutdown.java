@@ -2,7 +2,7 @@ package io.flomd.server;
 
 import java.util.function.Consumer;
 
-/** Fails if a client shuts the server down. */
+/** A shutdown callback that fails the test, for servers that no client should shut down. */
 final class UnexpectedShutdown implements Consumer<Boolean> {
     @Override
     public void accept(Boolean immediate) {

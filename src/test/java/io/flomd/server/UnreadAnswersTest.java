@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Messages and meters for a client that is alive but reads nothing, so that its system has no room for answers. */
+/** Tests how the server reports a client that is alive but has stopped reading, so that its receive buffer is full. */
 @MostlyWaits
 class UnreadAnswersTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -23,7 +23,9 @@ class UnreadAnswersTest {
         assumeTrue(Epoll.isAvailable(), "the native transport is not available: " + Epoll.unavailabilityCause());
     }
 
-    /** Creates a server that waits for a client for at most two seconds, whatever it leaves unread. */
+    /**
+     * Creates a server that times out a client after two seconds, and whose limit for unread answers is never reached.
+     */
     private static TestServer server() {
         ServerSettings settings =
                 TestServer.with(TestServer.settings("127.0.0.1"), "keepalive", new ServerSettings.Keepalive(1, 1, 1));
@@ -36,7 +38,7 @@ class UnreadAnswersTest {
         return client;
     }
 
-    /** Sends requests until answers wait in the server, because the client's system has no room. */
+    /** Sends requests until the client's receive buffer is full and answers pile up in the server. */
     private static void fill(TestServer server, TestClient client) {
         String many = TestClient.lockMessage("r", 0, false).repeat(20);
         await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(1)).until(() -> {
@@ -45,7 +47,9 @@ class UnreadAnswersTest {
         });
     }
 
-    /** Returns the outcomes of connections. Excludes paused requests, whose number varies with a late engine. */
+    /**
+     * Returns the recorded connection events, except for paused requests, whose number depends on the engine's timing.
+     */
     private static List<String> outcomes(TestServer server) {
         return server.seen.stream()
                 .filter(text -> !text.equals("requests held"))

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Requests that a browser sends for a page, on the host of the service, where clients need no token to take locks. */
+/** Tests cross-site requests from a browser on the service's own host, where no token is needed to acquire locks. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CrossSiteTest {
     private final ApiServer server = new ApiServer();

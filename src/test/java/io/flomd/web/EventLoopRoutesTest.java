@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.http.HttpStatus;
 import reactor.core.publisher.Mono;
 
-/** Routes that respond from the event loop, now or later. */
+/** Tests routes whose handlers run on the event loop and respond either immediately or later. */
 class EventLoopRoutesTest {
     private static ApiRoute route(Function<ApiRequest, Mono<ApiRoute.Reply>> handler) {
         return ApiRoute.post("/wait", "wait", "Waits")

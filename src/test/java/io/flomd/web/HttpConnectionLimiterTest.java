@@ -39,7 +39,10 @@ class HttpConnectionLimiterTest {
         });
     }
 
-    /** Returns the channel as another thread sees it that has just found this handler. */
+    /**
+     * Returns a fake channel that still has this handler, as another thread would see it just before the connection
+     * closes.
+     */
     private static Channel seenBefore(ChannelHandler handler) {
         Object pipeline = Proxy.newProxyInstance(
                 Channel.class.getClassLoader(),
@@ -61,7 +64,10 @@ class HttpConnectionLimiterTest {
         assertThat(tooMany).hasValue(1);
     }
 
-    /** The answer comes in pieces that fit into the system's buffer, so the idle check never sees unsent bytes. */
+    /**
+     * The response is written in pieces that fit into the kernel's buffer, so only the TCP timeout can detect the
+     * stalled client.
+     */
     @Test
     void countsTcpTimeoutAsUnreadResponse() throws Exception {
         assumeTrue(Epoll.isAvailable(), "only epoll can set the system's timeout");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.http.HttpStatus;
 import reactor.core.publisher.Sinks;
 
-/** A client that awaits an event sends nothing meanwhile, but keeps its connection. */
+/** Tests that a client in a long poll keeps its connection, although it sends nothing while it waits. */
 class LongPollConnectionsTest {
     private static final int MOST = 2;
     private static final int MAX_AWAITING = 20;

@@ -22,7 +22,10 @@ import reactor.netty.resources.LoopResources;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** HTTP server with routes of a test. Requests arrive on the worker, as they do after a token file was read. */
+/**
+ * An HTTP server for routes that a test defines. Requests reach the routes on a worker thread, as they do in production
+ * after a token file was read.
+ */
 public final class RouteServer implements AutoCloseable {
     public static final String WORKER = "routes-test";
     public static final String LOOP = "routes-loop";

@@ -6,8 +6,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Responses of the API, as they are written in JSON. Members that are null are left out, times are in ISO format (UTC),
- * and names ending in {@code Millis} are durations. Names of members must not change.
+ * Response bodies of the operator API. Null members are omitted from the JSON, times are in ISO format (UTC), and
+ * members whose names end in {@code Millis} are durations. The names of the records and their members appear in OpenAPI
+ * and must not change.
  */
 final class ApiModel {
     private ApiModel() {}
@@ -15,8 +16,10 @@ final class ApiModel {
     /**
      * Client of a session.
      *
-     * @param process text that the client has sent, such as {@code anna@web1 backup.sh[4711]}; for a lease its name
-     * @param user such as {@code anna}; like the next three, only if {@code process} has that form
+     * @param process process description that the client has sent, such as {@code anna@web1 backup.sh[4711]}; for a
+     *     lease, its name
+     * @param user user name, such as {@code anna}. User, host, command and pid are present only if {@code process} has
+     *     the form above
      * @param leaseUntil time at which the lease expires if it is not renewed; absent in events and lists of resources,
      *     where it would be outdated
      * @param keptUntil time at which a kept lock becomes free
@@ -40,14 +43,15 @@ final class ApiModel {
      * @param token fencing token, as text because it has up to 64 bits
      * @param name requested name; for a hierarchical resource the path
      * @param quantity units of a numeric resource
-     * @param element element of a set, sequence or timestamp; several are separated by blanks
-     * @param elements the same as a list
-     * @param reason what the lock is for, in the client's words
+     * @param element element of a set, sequence or timestamp; several elements are separated by spaces
+     * @param elements the granted elements as a list
+     * @param reason purpose of the lock, as given by the client
      * @param priority 1 to 9; absent for 0
-     * @param relation above, at or below the requested path; only in the response for a path
-     * @param several absent if the request is for one lock
-     * @param under absent unless this is a job under another lock
-     * @param jobs absent unless jobs wait, run or are kept under this lock
+     * @param relation whether the lock is above, at or below the requested path; present only in the response for a
+     *     path
+     * @param several the other locks of the request; absent if the request is for one lock
+     * @param under the parent lock; absent unless this is a child lock
+     * @param jobs the child locks of this lock; absent if there are none
      */
     record Holder(
             String token,
@@ -72,13 +76,13 @@ final class ApiModel {
      * A request that waits.
      *
      * @param element element of a set that the request needs; absent if any will do
-     * @param reason as in {@link Holder}, like the priority
+     * @param reason purpose of the lock, as given by the client
      * @param group label; a later request for the same name with the same label replaces this one
-     * @param position position in the queue, from 1; absent if the request awaits a creation
+     * @param position position in the queue, starting at 1; absent if the request waits for the resource to be created
      * @param relation as in {@link Holder}
-     * @param blockedBy token of a holder that blocks the request; only in the response for one resource, if it has the
-     *     holder, too
-     * @param several as in {@link Holder}, like under
+     * @param blockedBy fencing token of a holder that blocks the request; present only in the response for one
+     *     resource, and only if that holder is in the same response
+     * @param several the other locks of the request; absent if the request is for one lock
      */
     record Waiter(
             String session,
@@ -102,13 +106,13 @@ final class ApiModel {
     /**
      * A resource in a list.
      *
-     * @param exists false if requests await its creation
+     * @param exists false if the resource does not exist yet, but requests are waiting for it to be created
      * @param firstHolders at most 3 holders
      * @param firstWaiters at most 3 waiters, in the order of the queue
      * @param blocker a holder that blocks the first waiter; absent if no request waits, or if there are too many
      *     holders to find one
      * @param awaitedPaths at most 8 awaited paths of a tree, in the order of their first waiters
-     * @param found held or awaited path that matches the search, if the resource's own name does not
+     * @param found a held or awaited path that matches the search; absent if the resource's own name matches
      */
     record ResourceSummary(
             String name,
@@ -128,7 +132,7 @@ final class ApiModel {
     /**
      * A path of a tree that requests wait for.
      *
-     * @param blocker as in {@link ResourceSummary}
+     * @param blocker a holder that blocks the first waiter; absent if none was found
      * @param blockers number of holders that block the first waiter; absent if there are too many holders to count them
      */
     record AwaitedPath(
@@ -142,8 +146,8 @@ final class ApiModel {
     /**
      * A page of resources.
      *
-     * @param at start of the table scan
-     * @param cutOffMillis time since the node was cut off from its cluster; absent if it is connected
+     * @param at time at which the scan of the table started
+     * @param cutOffMillis time since the node was partitioned from its cluster; absent if it is connected
      * @param total number of resources on all pages
      * @param next cursor of the next page; absent on the last page
      * @param complete whether the whole table was scanned; if not, a later response will be complete
@@ -160,7 +164,7 @@ final class ApiModel {
      * A resource with its holders and waiters, which may continue on the next page.
      *
      * @param history events of the last hour, newest first; only on the first page
-     * @param historySince time from which on the history is complete
+     * @param historySince time since which the history is complete
      */
     record Resource(
             String at,
@@ -175,7 +179,7 @@ final class ApiModel {
             @Nullable List<Event> history,
             @Nullable String historySince) {}
 
-    /** A session in a list, with the numbers of its locks and waiting requests, and the first 3 of each. */
+    /** A session in a list, with counts of its locks and waiting requests, and the first three of each. */
     record SessionSummary(
             String id,
             Client client,
@@ -210,7 +214,10 @@ final class ApiModel {
     /** Edge from a session to a resource that it holds or waits for. */
     record Edge(String from, String to, String kind, String mode) {}
 
-    /** Edge from a session to a path that it waits for or blocks. It may hold a path above or below. */
+    /**
+     * Edge from a session to a path that it waits for or blocks. A blocking session may actually hold an ancestor or
+     * descendant of that path.
+     */
     record PathEdge(
             String from,
             String to,
@@ -219,7 +226,8 @@ final class ApiModel {
             @Nullable String held) {}
 
     /**
-     * Wait-for graph with paths instead of whole trees. Of the holders it has only those that block a path.
+     * A wait-for graph whose nodes are individual paths instead of whole trees. It includes only the holders that block
+     * a path.
      *
      * @param nodes sessions and paths; the id of a path is {@code p:} and its name
      */
@@ -228,7 +236,8 @@ final class ApiModel {
     /**
      * Wait-for graph.
      *
-     * @param cycles ids of the sessions in each deadlock cycle, including those that only hold what others wait for
+     * @param cycles the session ids of each deadlock cycle, including sessions that hold a lock in the cycle but do not
+     *     wait
      * @param truncated whether parts are left out
      */
     record Graph(List<Node> nodes, List<Edge> edges, Paths paths, List<List<String>> cycles, boolean truncated) {}
@@ -239,14 +248,14 @@ final class ApiModel {
      * @param kind granted, downgraded, released, kept, expired, waiting, wait-ended, refused, revoked, resource-created
      *     or resource-removed; for events of the service draining or cluster-changed
      * @param resource absent for events of the service, or of a whole lease or session
-     * @param details human-readable, for example which request has replaced a refused one
-     * @param priority as in {@link Holder}, like the group only in the first event of a request
-     * @param reason what the lock is for, reason for a refusal, or text of the operator. For expired: time-over if the
-     *     lock had a time limit, not-renewed for a lease and each of its locks. For released: no-longer-kept if the
-     *     lock had no client
-     * @param purpose what the lock is for, in each event of its request
+     * @param details explanation for the user, for example which request has replaced a refused one
+     * @param priority priority of the request. Priority and group are present only in the first event of a request
+     * @param reason purpose of the lock, reason for a refusal, or the operator's text. For an expired event, it is
+     *     time-over if the hold time ran out, and not-renewed if the lease expired. For a released event, it is
+     *     no-longer-kept if a kept lock became free
+     * @param purpose purpose of the lock; present in every event of its request
      * @param locks number of locks of the request; absent for one
-     * @param requested name that a job under another lock has asked for
+     * @param requested for a child lock, the name that the client requested
      */
     record Event(
             String id,
@@ -281,7 +290,7 @@ final class ApiModel {
             @Nullable Double waitMillisP99) {}
 
     /**
-     * Number of events that are left out of a stream.
+     * Reports how many events a stream has skipped.
      *
      * @param more true if more may be missing, because the reader's last event is from an earlier process or another
      *     node
@@ -295,7 +304,7 @@ final class ApiModel {
      * A lock that an operator may revoke.
      *
      * @param wouldBeNext waiters that are certain to get the lock if it is released now
-     * @param othersPossible whether other waiters may get it, because the outcome is not known
+     * @param othersPossible true if the outcome is unknown, so that other waiters may get the lock
      * @param outcome everything that the release would do now; absent if too many locks and requests are involved
      */
     record Grant(
@@ -320,8 +329,8 @@ final class ApiModel {
      * The service, and the permissions of the caller.
      *
      * @param alone whether the server belongs to no cluster
-     * @param cutOffMillis time since the node was cut off from its cluster, and age of the locks that it shows; absent
-     *     if it is connected
+     * @param cutOffMillis time since the node was partitioned from its cluster, which is also the age of the locks that
+     *     it shows; absent if it is connected
      */
     record Info(
             String version,

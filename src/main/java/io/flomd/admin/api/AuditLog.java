@@ -29,8 +29,8 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Logs and counts the changes of operators. Changes that the lock table does not record are also written to the
- * journal.
+ * Logs and counts the changes that operators make. Changes that cause no effect in the lock table, such as a drain, are
+ * also written to the journal.
  */
 record AuditLog(
         Consumer<HttpEvent> listener,
@@ -40,9 +40,9 @@ record AuditLog(
         Scheduler worker)
         implements TakeOverAudit {
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
-    /** Time after which the engine has lost the command of a request that takes locks over. */
+    /** Time after which a take-over command is assumed to be lost. */
     private static final Duration TAKE_OVER_TIMEOUT = Duration.ofMinutes(1);
-    /** Client that got its lock after the holders were read. */
+    /** Placeholder for a client that acquired its lock after the holders were read. */
     private static final SessionInfo NEW_HOLDER = new SessionInfo("", "unknown address", null, 0);
 
     void released(Caller caller, Claim lock, String reason) {
@@ -90,7 +90,10 @@ record AuditLog(
         note(HttpEvent.CHANGED_CLUSTER, "cluster-changed", EscapedText.of(what) + ": " + caller.signedReason(reason));
     }
 
-    /** Logs the start of a change, which may take minutes and may be refused, in words after the operator's name. */
+    /**
+     * Logs the start of a change that may take minutes or be refused. In the message, {@code what} follows the
+     * operator's name.
+     */
     void logStart(Caller caller, String what, String reason) {
         LOG.atWarn()
                 .addKeyValue("operator", caller.name())
@@ -136,7 +139,7 @@ record AuditLog(
                 .map(holder -> Claim.of(holder, page));
     }
 
-    /** Records the locks that the next command for this request revokes. */
+    /** Logs the locks that the next command for this request revokes, once the engine has applied that command. */
     private void logRevocations(SessionId session, long request, List<Claim> holders, Caller caller, String reason) {
         CompletableFuture<List<LockEffect>> done = revocations.expectTakeOver(session, request);
         Mono.fromFuture(done)

@@ -34,7 +34,10 @@ final class ClientFilter {
         return new Condition(ApiParameter.text(name, "Only clients whose " + what), isFulfilled);
     }
 
-    /** Returns a condition for a part of the process. A text with a blank at its end matches only the whole part. */
+    /**
+     * Returns a prefix condition on one part of the process description. A trailing space in the search text requires
+     * an exact match.
+     */
     private static Condition condition(String name, Function<ClientProgram, @Nullable String> part) {
         return condition(name, name + " begins with this; a blank at the end means the whole text", (client, text) -> {
             ClientProgram program = ClientProgram.of(client.process());

@@ -6,10 +6,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parts of a client's process in the form {@code anna@web1 backup.sh[4711]}. What the client says is not verified.
+ * The parts of a client's process description, which has the form {@code anna@web1 backup.sh[4711]}. The client
+ * supplies this text, and it is not verified.
  *
  * @param host null if the client names none
- * @param pid null if the text was cut off before it
+ * @param pid null if the text was truncated before the process id
  */
 record ClientProgram(
         String user,

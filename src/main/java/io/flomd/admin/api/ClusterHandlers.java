@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** Shows and changes the nodes of the cluster. Each node accepts changes, and responds when they are made. */
+/** Shows and changes the membership of the cluster. Any node accepts a change, and responds when it is complete. */
 record ClusterHandlers(@Nullable ClusterPart part, AuditLog audit) {
     private static final int MAX_NAME = 63;
     private static final ApiParameter<String> NAME =
@@ -46,12 +46,13 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog audit) {
      * @param role role of this node in the replicated log
      * @param level table level, on which nodes of different releases agree
      * @param term number of the last election
-     * @param committed index of the last entry that most nodes have on disk
+     * @param committed index of the last entry that a majority of the nodes has stored
      * @param applied index of the last entry that this node has applied
      * @param lastTerm term of the last entry on this node's disk, committed or not; 0 if there is none
      * @param lastIndex index of that entry; -1 if there is none
-     * @param leaseLeftMillis time for which this node may keep its clients without another heartbeat from the others
-     * @param clockProblem reason why this node never leads: its clock differs too much from the others
+     * @param leaseLeftMillis how much longer this node may serve its clients without another heartbeat from the cluster
+     * @param clockProblem set if this node refuses to lead because its clock differs too much from the other nodes'
+     *     clocks
      */
     record Cluster(
             String node,
@@ -79,7 +80,8 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog audit) {
      * @param id member id, which changes when the node gets an empty data directory
      * @param address host and port of the node's replicated log
      * @param level last table level that the node has announced; null if it never accepted clients
-     * @param answers whether the node answers the leader; only the leader reports it, for other nodes
+     * @param answers whether the node responds to the leader; only the leader reports this, and only for the other
+     *     nodes
      * @param entriesBehind number of entries that the node has yet to receive; the leader reports it for all nodes,
      *     others for themselves
      */
@@ -115,7 +117,7 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog audit) {
                                         "Removes a node from the cluster, after its clients have finished")
                                 .takes(NAME),
                         request -> "removes the node " + request.get(NAME),
-                        // The removed node reports this reason from then on.
+                        // The removed node will show this text as the reason for its removal.
                         (log, request) -> log.remove(
                                 request.get(NAME),
                                 EscapedText.of(request.caller().name()) + ": "
@@ -128,10 +130,11 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog audit) {
     }
 
     /**
-     * Completes the route of a change. The change may take minutes, because a new node first receives the whole log. It
-     * continues if the operator disconnects, because half of it may leave a node without clients.
+     * Completes the definition of a route that changes the cluster. A change may take minutes, because a new node first
+     * receives the whole log. It continues even if the operator disconnects, because a half-finished change could leave
+     * a node unable to serve clients.
      *
-     * @param description change, in words that follow the operator's name
+     * @param description describes the change for the log; the text follows the operator's name
      */
     private ApiRoute changeRoute(ApiRoute route, Function<ApiRequest, String> description, Change change) {
         return route.blocking()

@@ -6,24 +6,26 @@ import io.flomd.admin.api.ApiModel.Waiter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Responses that explain locks to operators. The conventions of {@link ApiModel} apply. */
+/** Response bodies with which the console explains locks to operators. The conventions of {@link ApiModel} apply. */
 final class ConsoleModel {
     private ConsoleModel() {}
 
     /**
-     * The request of a holder or waiter, if it is for several locks.
+     * The compound request that a holder or waiter belongs to.
      *
-     * @param complete whether the client has received the locks; until then, it does not use those that it holds
+     * @param complete whether all locks were granted. Until then, the client does not use the locks that it already
+     *     holds
      */
     record Several(boolean complete, List<RequestedLock> locks) {}
 
     record RequestedLock(String name, boolean held) {}
 
     /**
-     * The lock under which a job runs.
+     * The parent of a child lock.
      *
-     * @param requested name that the job has asked for; it is listed under a name with the token of the parent
-     * @param name name of the parent, like token and reason; absent if the parent has ended
+     * @param requested name that the client requested. The child lock is listed under another name, which contains the
+     *     parent's token
+     * @param name name of the parent lock. Name, token and reason are absent if the parent has ended
      */
     record Under(
             String requested,
@@ -32,9 +34,9 @@ final class ConsoleModel {
             @Nullable String reason) {}
 
     /**
-     * The locks that wait, run or are kept under a lock.
+     * The child locks of a lock, whether they are waiting, held or kept.
      *
-     * @param name path at and below which they are listed
+     * @param name path under which the child locks are listed
      */
     record Jobs(int count, String name) {}
 
@@ -46,7 +48,7 @@ final class ConsoleModel {
      * @param granted waiters that get a lock, on any resource
      * @param cancelled waiters that end without their lock
      * @param holders other holders that remain on the same name, or on a path above or below it
-     * @param waiters requests that still wait for such a name
+     * @param waiters requests that keep waiting for the same name, or for a path above or below it
      */
     record Outcome(
             boolean disconnects,
@@ -56,17 +58,17 @@ final class ConsoleModel {
             Holders holders,
             Waiters waiters) {}
 
-    /** The number of some holders, and the first five of them. */
+    /** A group of holders: their total number, and the first five. */
     record Holders(int total, List<Holder> first) {}
 
-    /** The number of some waiters, and the first five of them. */
+    /** A group of waiters: their total number, and the first five. */
     record Waiters(int total, List<Waiter> first) {}
 
     /**
      * The waits and holds of a resource that have ended.
      *
-     * @param spans latest end first
-     * @param recordedSince start of this server process, which knows nothing earlier
+     * @param spans sorted by end time, latest first
+     * @param recordedSince start time of this server process; nothing earlier was recorded
      * @param completeSince no span that ended after this time is missing
      * @param longCompleteSince the same for spans of a second or longer
      */
@@ -81,15 +83,15 @@ final class ConsoleModel {
     /**
      * A wait or a hold that has ended.
      *
-     * @param kind wait, hold, or kept for a lock without a client; that span begins with the grant, too
-     * @param end for a wait granted, refused or withdrawn; otherwise released, kept, revoked, expired, not-renewed,
-     *     node-lost, or unused if the request never had all its locks
+     * @param kind wait, hold, or kept. A kept span also starts at the grant, so it includes the client's hold
+     * @param end how the span ended. For a wait: granted, refused or withdrawn. Otherwise: released, kept, revoked,
+     *     expired, not-renewed, node-lost, or unused if the request never got all its locks
      * @param name requested name
      * @param token fencing token, which connects a wait with its hold; absent if the request has not waited
      * @param locks number of locks of the request; absent for one
-     * @param child true if the lock ran under another one
+     * @param child true if the lock was acquired under a parent lock
      * @param refusal why the request was refused
-     * @param details human-readable, such as the operator's reason
+     * @param details explanation for the user, such as the operator's reason
      */
     record Span(
             String kind,

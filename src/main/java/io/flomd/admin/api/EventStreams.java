@@ -22,15 +22,15 @@ import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Streams of events in the form of {@code text/event-stream}. A client that reads too slowly loses its stream and
- * delays no others.
+ * Streams the journal's events to clients as server-sent events. Each stream polls the journal from its own position,
+ * so a slow client delays no other client. A client that stops reading loses its stream.
  */
 final class EventStreams {
     /** Interval at which a stream reads the journal. */
     static final Duration PERIOD = Duration.ofMillis(50);
-    /** Maximum number of events that a stream sends in a period; others are only counted. */
+    /** Maximum number of events that a stream sends per period. Further events are reported as a gap. */
     static final int MAX_PER_PERIOD = 100;
-    /** Number of earlier events for a new reader, whose screen would be empty without them. */
+    /** Number of past events that a new client receives, so that its screen does not start empty. */
     static final int BACKLOG = 50;
     /** Time after which a stream ends if its client reads nothing. */
     static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
@@ -79,7 +79,7 @@ final class EventStreams {
      * Returns a stream that continues until its client disconnects or stops reading. If there are too many, it fails
      * with an {@link ApiProblem}.
      *
-     * @param after last event that the client knows; null for a new client
+     * @param after id of the last event that the client has received; null for a new client
      */
     Flux<String> open(Predicate<JournalEvent> wanted, @Nullable Long after, Scheduler worker) {
         return streams.limit(Flux.defer(() -> begin(wanted, after, worker)));
@@ -91,7 +91,7 @@ final class EventStreams {
         Flux<String> events = Flux.interval(Duration.ZERO, PERIOD, worker)
                 .onBackpressureDrop()
                 .concatMap(tick -> Flux.fromIterable(position.advance()), 1);
-        // The client learns from the first bytes that the response has begun.
+        // Send something immediately, so that the client sees that the stream has started.
         return Flux.concat(Flux.just(BEGIN), events)
                 .takeUntil(text -> position.done)
                 .doFinally(end -> listener.accept(HttpEvent.STREAM_CLOSED));
@@ -100,7 +100,7 @@ final class EventStreams {
     private final class Position {
         private final Predicate<JournalEvent> wanted;
         private long next;
-        /** Whether the reader knows events that are not in this journal. */
+        /** Whether the client's last event id comes from another node or an earlier process. */
         private boolean isFromOtherJournal;
 
         private long statsMicros;
@@ -167,8 +167,8 @@ final class EventStreams {
         }
 
         /**
-         * Writes a gap, with the id of the last missing event, so that a client that reconnects does not receive the
-         * gap again.
+         * Writes a gap event. It carries the id of the last skipped event, so that a client that reconnects does not
+         * receive the same gap again.
          */
         private void gap(StringBuilder text, ApiModel.Gap gap) {
             text.append(ServerSentEvents.format("gap", Long.toString(next - 1), gap));

@@ -20,13 +20,16 @@ import io.flomd.web.ApiJson;
 import io.flomd.web.LockFields;
 import org.jspecify.annotations.Nullable;
 
-/** Converts views of the lock table to responses of the API, for the requested name if there is one. */
+/**
+ * Converts views of the lock table to API responses. If {@code asked} is a path, each lock is described relative to
+ * that path.
+ */
 record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
     ModelWriter(long nowMicros) {
         this(nowMicros, null);
     }
 
-    /** Returns null if no path was requested. */
+    /** Returns where the path lies relative to the requested path, or null if no path was requested. */
     private @Nullable String relation(ResourceName path) {
         if (asked == null || asked.type() != ResourceType.HIERARCHICAL) {
             return null;
@@ -136,7 +139,10 @@ record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
                         part.children(), name.under(name, claim.lock().token()).text());
     }
 
-    /** @param position position in the queue, from 1; null if it is unknown, or if the request awaits a creation */
+    /**
+     * @param position position in the queue, from 1; null if it is unknown, or if the request waits for the resource to
+     *     be created
+     */
     ApiModel.Waiter waiter(Claim claim, @Nullable Long position, LockView.@Nullable Holder blocker) {
         LockView.Holder lock = claim.lock();
         AcquireOptions options = lock.options();
@@ -180,7 +186,7 @@ record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
                 span.details());
     }
 
-    /** Returns null for one lock. */
+    /** Returns the number of locks of the request, or null if it has only one. */
     private static @Nullable Integer locks(Span.Origin origin) {
         return origin.locks() == 1 ? null : origin.locks();
     }

@@ -10,22 +10,26 @@ import reactor.core.Disposable;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Caches one overview of the table for all callers. The first call scans the whole table; later ones usually scan only
- * what has changed.
+ * Caches a summary of all resources or all sessions, which all API callers share. Scanning a large lock table takes too
+ * long to do it for each request, so the first call scans the whole table, and later calls usually read only what has
+ * changed.
  *
- * <p>A caller waits for at most {@link #MAX_WAIT} and gets what is known by then. The scan continues in the background,
- * in slices between other responses. Slow scans take at most a tenth of the worker's time, unless an overview would get
- * older than {@link #MAX_AGE}. To be used on the worker's thread only.
+ * <p>A caller waits for at most {@link #MAX_WAIT}. If the scan is not finished by then, the caller gets the previous
+ * overview or a partial one, and the scan continues in short slices between other requests. After a slow scan, the
+ * result is reused for nine times the scan's duration, but for at most {@link #MAX_AGE}. Callers must therefore expect
+ * data that is a few seconds old.
+ *
+ * <p>Not thread-safe: use it on the worker's thread only.
  */
 final class OverviewCache<T> {
     static final Duration MAX_WAIT = Duration.ofMillis(40);
-    /** Maximum time for which a scan delays other callers. Faster scans are repeated for each call. */
+    /** Length of one slice of a background scan. A scan that takes less than this is repeated for every call. */
     private static final Duration SLICE = Duration.ofMillis(5);
     /** An overview stays valid for this multiple of the time that its scan took. */
     private static final int PAUSE_FACTOR = 9;
-    /** Maximum age of an overview, so that users do not search for locks that are gone. */
+    /** Maximum time for which an overview is reused, so that users do not see locks that are long gone. */
     static final Duration MAX_AGE = Duration.ofSeconds(5);
-    /** Minimum time between two scans of the whole table, which find changes that were not reported. */
+    /** Minimum time between two full scans. They pick up changes that the journal did not report. */
     private static final Duration FULL_SCAN_PERIOD = Duration.ofMinutes(1);
     /** Minimum time between two scans of the whole table, as a multiple of the duration of the last one. */
     private static final int FULL_SCAN_PAUSE_FACTOR = 99;
@@ -36,14 +40,14 @@ final class OverviewCache<T> {
     private final Scheduler worker;
     private final LongSupplier nanoTime;
     private @Nullable Overview<T> latest;
-    /** Whether callers can wait for a scan of the whole table, judging by the last one. */
+    /** Whether the last full scan was fast enough for a caller to wait for the next one. */
     private boolean isSmall = true;
 
     private long freshUntilNanos;
     private long nextFullScanNanos;
     private long lastUseNanos;
 
-    /** Overview whose scan is not complete. */
+    /** The overview that is currently being scanned, or null. */
     private @Nullable Overview<T> next;
     /** Whether the current scan covers the whole table. */
     private boolean isFullScan;
@@ -52,14 +56,14 @@ final class OverviewCache<T> {
 
     private @Nullable Disposable eviction;
 
-    /** Uses a source that begins a scan of the whole table, and a worker with one thread. */
+    /** Creates a cache. {@code source} starts a full scan, and {@code worker} must have exactly one thread. */
     OverviewCache(Supplier<Overview<T>> source, Scheduler worker, LongSupplier nanoTime) {
         this.source = source;
         this.worker = worker;
         this.nanoTime = nanoTime;
     }
 
-    /** Returns the latest overview, which is incomplete only if there is no complete one yet. */
+    /** Returns the latest complete overview. If there is none yet, returns the partial result of the running scan. */
     Overview<T> get() {
         long now = nanoTime.getAsLong();
         lastUseNanos = now;
@@ -90,7 +94,7 @@ final class OverviewCache<T> {
                 spent = nanoTime.getAsLong() - begin;
             }
         } catch (RuntimeException | Error e) {
-            // Half of a change may have been applied, so the next call scans the whole table.
+            // The overview may be only partly updated, so discard it. The next call starts a full scan.
             next = null;
             latest = null;
             throw e;
@@ -133,13 +137,13 @@ final class OverviewCache<T> {
      * its steps. Not thread-safe.
      */
     interface Overview<T> {
-        /** {@link io.flomd.table.ViewQuery#limit() Limit} of a page; lock requests may wait while a page is read. */
+        /** Maximum number of items that one step reads. It is small because lock requests wait while a page is read. */
         int PAGE = 25;
 
         /** Returns the start of the scan, in microseconds since the epoch. */
         long atMicros();
 
-        /** Returns the rows found so far, by name or id. Later steps change the collection. */
+        /** Returns the rows found so far, sorted by name or id. The collection changes as the scan continues. */
         Collection<T> rows();
 
         boolean isComplete();
@@ -148,8 +152,8 @@ final class OverviewCache<T> {
         void scanNextPage();
 
         /**
-         * Begins a scan of the rows that changed since this scan began. The new scan updates the rows of this overview.
-         * To be called at most once, when this scan is complete.
+         * Starts a scan of the rows that have changed since this scan started. The new scan updates the rows of this
+         * overview. Call it at most once, after this scan is complete.
          *
          * @return the new scan, or null if the changes are unknown
          */

@@ -17,9 +17,9 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sort order of a list with pages: by a number, and by a unique key if the numbers are equal.
+ * The sort order of a paged list. Items are sorted by a number, and ties are broken by a unique key.
  *
- * @param word name in the query
+ * @param word value of the query parameter that selects this order
  * @param number null to sort by the key only
  * @param reader converts a text to a key; returns null if the text is invalid
  * @param descending whether the largest number comes first; without numbers, the largest key
@@ -31,7 +31,9 @@ record PageOrder<T, K extends Comparable<K>>(
         Function<String, @Nullable K> reader,
         boolean descending)
         implements Comparator<T> {
-    /** Items of a page, the number of those on all pages, and the cursor of the next page, or null. */
+    /**
+     * One page: its items, the total number of matching items, and the cursor of the next page (null on the last page).
+     */
     record Page<T>(List<T> items, int total, @Nullable String next) {}
 
     static final ApiParameter<String> DIRECTION = ApiParameter.choice(
@@ -112,7 +114,10 @@ record PageOrder<T, K extends Comparable<K>>(
         return word;
     }
 
-    /** End of a page, after which the next one begins: sort value or index, and name, id or kind of the last item. */
+    /**
+     * Marks the last item of a page, so that the next page can start after it. The number is the item's sort value or
+     * index, and the text is its name, id or kind.
+     */
     record Cursor(long number, String text) {
         static final ApiParameter<Cursor> PARAMETER = new ApiParameter<>(
                 "cursor",
@@ -134,12 +139,12 @@ record PageOrder<T, K extends Comparable<K>>(
             }
         }
 
-        /** Returns the cursor of a position in a view, with an additional text. */
+        /** Returns a cursor for a position in a table view. The text can be read back with {@link #detail}. */
         static Cursor of(ViewCursor position, Object text) {
             return new Cursor(position.number(), position.kind() + " " + text);
         }
 
-        /** @throws ApiProblem if the cursor is not that of a view */
+        /** @throws ApiProblem if the cursor was not created from a position in a table view */
         ViewCursor.Kind kind() {
             return Arrays.stream(ViewCursor.Kind.values())
                     .filter(kind -> text.startsWith(kind + " "))
@@ -151,7 +156,7 @@ record PageOrder<T, K extends Comparable<K>>(
             return text.substring(text.indexOf(' ') + 1);
         }
 
-        /** Returns the problem of a cursor that belongs to another list. */
+        /** Returns the error for a cursor that belongs to a different list. */
         ApiProblem unknown() {
             return ApiProblem.parameter(PARAMETER.name(), toString(), PARAMETER.allowed());
         }

@@ -11,18 +11,19 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reports the result of a revocation when the engine has applied it. Several operators may revoke the same lock or
- * session, here or at another node, but only one succeeds. Their commands differ in the reason. Thread-safe.
+ * Delivers the effects of a revocation to the handler that submitted it, once the engine has applied it. Several
+ * operators may revoke the same lock or session, on this node or another, but only one succeeds. Their commands are
+ * told apart by the reason, which includes the operator's name. Thread-safe.
  */
 public final class PendingRevocations implements EngineObserver {
     private static final long WHOLE_SESSION = -1;
     private static final String TAKE_OVER = "";
 
-    /** @param request {@link #WHOLE_SESSION} if the session is ended */
+    /** @param request number of the revoked request, or {@link #WHOLE_SESSION} if the whole session is revoked */
     private record Expected(
             SessionId session, long request, String reason, CompletableFuture<List<LockEffect>> effects) {}
 
-    /** Pending revocations, oldest first. Equal ones are completed in this order. */
+    /** Pending revocations, oldest first. Identical revocations are completed in this order. */
     private final List<Expected> expected = new ArrayList<>();
 
     @Override
@@ -48,8 +49,8 @@ public final class PendingRevocations implements EngineObserver {
     }
 
     /**
-     * Returns the effects of a revocation that the caller is going to submit. They are completed under the engine's
-     * lock, so the caller must continue on another thread.
+     * Registers a revocation that the caller is about to submit, and returns a future for its effects. The future
+     * completes under the engine's lock, so the caller must continue on another thread.
      */
     synchronized CompletableFuture<List<LockEffect>> expect(SessionId session, long request, String reason) {
         CompletableFuture<List<LockEffect>> effects = new CompletableFuture<>();

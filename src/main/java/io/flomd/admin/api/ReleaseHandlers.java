@@ -32,9 +32,9 @@ import reactor.core.publisher.Mono;
 
 /** Revokes locks and ends sessions, and shows in advance what a revocation would do. */
 record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
-    /** Timeout for the engine's confirmation, which may need several nodes. */
+    /** How long to wait until the engine has applied a revocation, which in a cluster needs a majority of the nodes. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    /** Maximum number of holders or waiters that each list of a preview names. */
+    /** Maximum number of holders or waiters in each list of a preview. */
     private static final int MAX_NAMED = 5;
 
     private static final ApiParameter<Long> TOKEN = ApiParameter.digits(
@@ -152,7 +152,8 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
                 audit.revocations().expect(holder.session(), holder.request(), signedReason);
         engine.revoke(holder.session(), holder.name(), holder.request(), signedReason);
         return confirmed(done, effects -> {
-            // The lock may be a part of a request that still waits for others, and is refused now.
+            // If the lock belonged to a compound request that was still waiting, the effect is a refusal instead of a
+            // revocation.
             if (effects.stream()
                     .noneMatch(effect -> effect instanceof LockEffect.Revoked
                             || (effect instanceof LockEffect.Refused refused
@@ -186,10 +187,10 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
     }
 
     /**
-     * Makes the response from the effects, on the worker. Fails with an {@link ApiProblem} if the engine does not
-     * confirm them in time.
+     * Builds the response from the command's effects, on the worker thread. Fails with an {@link ApiProblem} if the
+     * engine does not apply the command in time.
      *
-     * @param response also records the change
+     * @param response builds the response and writes the audit log
      */
     private <T> Mono<T> confirmed(CompletableFuture<List<LockEffect>> done, Function<List<LockEffect>, T> response) {
         return Mono.fromFuture(done)
@@ -203,7 +204,7 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
                         audit.worker())
                 .doFinally(over -> audit.revocations().forget(done))
                 .map(response)
-                // An operator who disconnects does not keep the change from being recorded.
+                // Caching keeps the subscription alive, so the change is logged even if the operator disconnects.
                 .cache();
     }
 
@@ -221,7 +222,8 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
                         granted.quantity(),
                         nowMicros - granted.waitedMicros(),
                         AcquireOptions.NONE);
-                // A page names the client only with one of its locks, which counts in addition to its resource.
+                // A page describes a client only if it includes one of its locks, and the resource counts as an item
+                // too. Hence the limit of 2.
                 LockPage page = engine.view(ViewQuery.ofSession(granted.session(), 2));
                 next.add(writer.waiter(Claim.of(waiter, page), null, null));
             }

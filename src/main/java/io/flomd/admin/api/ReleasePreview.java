@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  * @param alsoReleased other locks that end
  * @param granted waiting requests that get a lock, on any resource
  * @param cancelled waiting requests that end without their lock
- * @param holders present holders that keep their locks on the same name, or on a path above or below it
- * @param waiters requests that still wait for such a name
- * @param positions present position of each waiter in its queue, from 1
+ * @param holders current holders that keep their locks on the same name, or on a path above or below it
+ * @param waiters requests that keep waiting for the same name, or for a path above or below it
+ * @param positions current queue position of each waiter, starting at 1
  */
 record ReleasePreview(
         boolean disconnects,
@@ -44,7 +44,9 @@ record ReleasePreview(
     /** Maximum number of resources, holders and waiters that are copied. Clients wait while the copy is made. */
     static final int MAX_COPIED = 2_000;
 
-    /** Copies what the revocation can affect. Returns null if that is too much. */
+    /**
+     * Copies the part of the table that the revocation can affect. Returns null if that exceeds {@link #MAX_COPIED}.
+     */
     static @Nullable TableExcerpt copy(LockTable table, LockView.Holder lock) {
         boolean mayAffectSession = isConnection(lock.session()) || isOneOfSeveral(lock);
         return TableExcerpt.of(table, lock.session(), lock.name(), mayAffectSession, MAX_COPIED);
@@ -54,7 +56,7 @@ record ReleasePreview(
         return !session.isLease() && !session.isKept();
     }
 
-    /** Whether {@link SeveralLocks} has acquired the lock, together with others. */
+    /** Whether the lock is part of a request that {@link SeveralLocks} serves. */
     private static boolean isOneOfSeveral(LockView.Holder lock) {
         return lock.session().isLease() && SeveralLocks.clientNumber(lock.request()) != lock.request();
     }
@@ -68,7 +70,7 @@ record ReleasePreview(
                         && holder.lock().session().equals(lock.session()))) {
             return null;
         }
-        // As in EffectAnswers: the holder of a plain lock learns of the loss by the end of its connection.
+        // This mirrors EffectAnswers: the server disconnects a client whose simple lock is revoked.
         boolean disconnects = revoke(table, lock, nowMicros).stream()
                 .anyMatch(effect -> effect instanceof LockEffect.Revoked revoked
                         && revoked.session().equals(lock.session())
@@ -78,7 +80,8 @@ record ReleasePreview(
         } else if (isOneOfSeveral(lock)) {
             revokeOthers(table, before, lock, nowMicros);
         }
-        // Each command grants at least one waiter, and some are left only if there are hundreds.
+        // The table limits the grants per command, so a long queue needs further ticks. Each tick grants at least one
+        // waiter.
         for (int i = 0; i < MAX_COPIED && table.hasOverdueWork(); i++) {
             table.apply(new LockCommand.Tick(nowMicros));
         }
@@ -110,7 +113,8 @@ record ReleasePreview(
         }
         after.waiters.forEach(waiter -> requests.add(waiter.requestId()));
         List<Claim> granted = grantedWaiters(before, after);
-        // A kept child that moves to its own name, and a provisional lock that is acquired again, get new tokens.
+        // Comparing tokens is not enough. A kept child lock gets a new token when it moves to its own name, and so
+        // does a lock of an incomplete compound request when it is acquired again.
         Predicate<Claim> continues = holder -> tokens.contains(holder.lock().token())
                 || ((holder.lock().session().isKept() || holder.isProvisional())
                         && requests.contains(holder.requestId()));

@@ -15,7 +15,10 @@ import java.util.function.Predicate;
 final class ResourceFilter {
     private static final long MAX_MILLIS = 1_000_000_000_000L;
 
-    /** Name in a path, percent-encoded. Clients behind a proxy that decodes slashes can send the name in a query. */
+    /**
+     * The resource name, percent-encoded in the URL path. Clients behind a proxy that decodes slashes can send it as a
+     * query parameter instead.
+     */
     static final ApiParameter<ResourceName> NAME =
             name("The name, percent-encoded").asRequired();
 
@@ -49,7 +52,7 @@ final class ResourceFilter {
                 text -> ResourceName.ofBytes(text.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** @param nowMicros end of the hold and wait times, in microseconds since the epoch */
+    /** @param nowMicros current time for computing hold and wait durations, in microseconds since the epoch */
     static Predicate<ResourceRow> of(ApiRequest request, long nowMicros) {
         List<Predicate<ResourceRow>> conditions = new ArrayList<>();
         request.find(TYPE)
@@ -70,7 +73,7 @@ final class ResourceFilter {
         return conditions.stream().reduce(Predicate::and).orElse(row -> true);
     }
 
-    /** Returns a filter for names. It compares bytes, because decoding 100,000 names takes many times as long. */
+    /** Returns a filter for names. It compares raw bytes, because decoding 100,000 names would be many times slower. */
     static Predicate<ResourceName> ofNames(ApiRequest request) {
         String prefix = request.find(PREFIX).map(ResourceName::bytesOf).orElse("");
         String part = request.find(CONTAINS).map(ResourceName::bytesOf).orElse("");

@@ -34,7 +34,7 @@ record ResourceHandlers(LockEngine engine, EngineClock clock, Journal journal, O
     private static final long DEFAULT_LIMIT = 50;
 
     private static final PageOrder<ResourceRow, String> BY_NAME = order("name", null);
-    /** Sort orders of the list. The longest wait and the longest hold count as the largest. */
+    /** Sort orders of the list. Start times are negated, so that a longer wait or hold sorts as a larger value. */
     static final List<PageOrder<ResourceRow, String>> ORDERS = List.of(
             BY_NAME,
             order("waiters", row -> row.waiters),
@@ -100,7 +100,7 @@ record ResourceHandlers(LockEngine engine, EngineClock clock, Journal journal, O
         return request.find(LIMIT).orElse(DEFAULT_LIMIT).intValue();
     }
 
-    /** Returns null if this node is not cut off from its cluster. */
+    /** Returns the time since this node was partitioned from its cluster, or null if it is connected. */
     static @Nullable Long cutOffMillis(LockEngine engine) {
         long micros = engine.cutOffMicros();
         return micros == 0 ? null : micros / 1_000;
@@ -159,8 +159,8 @@ record ResourceHandlers(LockEngine engine, EngineClock clock, Journal journal, O
     }
 
     /**
-     * Holders and waiters of one resource, after a cursor. In a large tree, few locks may concern the requested path,
-     * so pages are read until there are enough. Not thread-safe.
+     * Collects the holders and waiters of one resource, starting after a cursor. In a large tree, few locks may concern
+     * the requested path, so it reads pages until it has enough. Not thread-safe.
      */
     private static final class Content {
         /** Maximum number of locks and requests that are read for one response. */
@@ -171,7 +171,7 @@ record ResourceHandlers(LockEngine engine, EngineClock clock, Journal journal, O
         final List<ApiModel.Waiter> awaitingCreation = new ArrayList<>();
         private final List<LockView.Holder> seen = new ArrayList<>();
         private final ModelWriter writer;
-        /** Null if the resource does not exist, or if nothing of it follows the cursor. */
+        /** Lifespan of the resource; null if the resource does not exist, or if it has no entries after the cursor. */
         private @Nullable Long lifespanMillis;
         /** Number of waiters up to {@link #next}. */
         private long position;
@@ -189,7 +189,7 @@ record ResourceHandlers(LockEngine engine, EngineClock clock, Journal journal, O
             next = cursor;
             int scanned = 0;
             do {
-                // The resource itself counts, too.
+                // On the first page, the resource itself counts towards the limit.
                 ViewQuery query = ViewQuery.ofName(name, next == null ? limit + 1 : limit);
                 LockPage page = engine.view(next == null ? query : query.after(next));
                 if (size() > 0 && size() + size(page.view()) > limit) {
@@ -233,7 +233,7 @@ record ResourceHandlers(LockEngine engine, EngineClock clock, Journal journal, O
                     .forEach(waiter -> awaitingCreation.add(writer.waiter(Claim.of(waiter, page), null, null)));
         }
 
-        /** Whether nothing was found, and nothing can follow. */
+        /** Whether neither the resource nor any request for it was found, and no further page exists. */
         boolean isEmpty() {
             return lifespanMillis == null && awaitingCreation.isEmpty() && next == null;
         }

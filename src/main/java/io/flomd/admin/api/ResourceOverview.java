@@ -22,8 +22,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All resources, including those whose creation is awaited. After the first scan, reads only resources that the journal
- * reports as changed, and those that share requests with them.
+ * An overview of all resources, including those that do not exist yet but have waiting requests. After the first scan,
+ * reads only resources that the journal reports as changed, and those that share requests with them.
  */
 final class ResourceOverview implements Overview<ResourceRow> {
     private final LockEngine engine;
@@ -31,7 +31,7 @@ final class ResourceOverview implements Overview<ResourceRow> {
     private final Journal journal;
     private final long atMicros;
     private final SortedMap<ResourceName, ResourceRow> rows;
-    /** Resources to read again; the scan of the first one may have begun. */
+    /** Queue of resources to read again. The scan of the first one may be in progress. */
     private final Queue<ResourceName> changed;
 
     /** Resources that the journal has reported. */
@@ -40,7 +40,7 @@ final class ResourceOverview implements Overview<ResourceRow> {
     private final Set<ResourceName> linked = new HashSet<>();
 
     private Iterator<LockPage> pages = Collections.emptyIterator();
-    /** Rows of the current scan; equal to {@link #rows} in a scan of the whole table. */
+    /** Rows that the current scan has found. In a full scan, this is the same map as {@link #rows}. */
     private SortedMap<ResourceName, ResourceRow> found;
 
     private ResourceOverview(

@@ -28,11 +28,14 @@ final class ResourceRow {
     /** Maximum number of holders that are searched for a blocker. */
     private static final int MAX_SEARCHED = 1_000;
 
-    /** An awaited path of a tree, or the awaited name of any other resource. */
+    /**
+     * The waiters for one name. A tree has one entry for each path with waiters; any other resource has at most one
+     * entry.
+     */
     private static final class Awaited {
         private final Claim first;
         private final @Nullable Claim blocker;
-        /** Null if not all holders were searched. */
+        /** Number of blocking holders; null if there were too many holders to search. */
         private final @Nullable Integer blockers;
 
         private int waiters;
@@ -49,20 +52,21 @@ final class ResourceRow {
     private final boolean exists;
     private final long lifespanMillis;
     private final List<Claim> firstHolders = new ArrayList<>(1);
-    /** More holders of a tree, until its waiters are known. */
+    /** Further holders of a tree. They are kept only until the waiters are read, in order to find blockers. */
     private List<Claim> others = List.of();
 
     private final List<SessionInfo> clients = new ArrayList<>(1);
 
-    /** Held or awaited paths of a tree, without the tree itself. */
+    /** The paths of a tree that are held or awaited, excluding its root. */
     private List<ResourceName> paths = List.of();
 
     private final List<Claim> firstWaiters = new ArrayList<>(0);
-    /** First awaited names, in the order of their first waiters. */
+    /** The first few names that requests wait for, in the order of their first waiters. */
     private final List<Awaited> awaited = new ArrayList<>(0);
 
     /**
-     * Resources of the other locks and the parents of this resource's requests. Their rows show these requests, too.
+     * Other resources that this resource's requests involve, as further locks or as parents. Their rows show the same
+     * requests, so they must be refreshed together.
      */
     private Set<ResourceName> linked = Set.of();
 
@@ -115,7 +119,7 @@ final class ResourceRow {
         longestWaitMicros = Math.min(longestWaitMicros, waiter.sinceMicros());
     }
 
-    /** Returns the path that the waiter awaits, or null if too many others came first. */
+    /** Returns the entry for the path that the waiter waits for, or null if the maximum number of paths is reached. */
     private @Nullable Awaited awaited(LockView.Waiter waiter, LockPage page) {
         for (Awaited known : awaited) {
             if (known.first.lock().name().equals(waiter.name())) {
@@ -160,7 +164,7 @@ final class ResourceRow {
         }
     }
 
-    /** Removes the time at which a lease expires, because it changes while the resource does not. */
+    /** Removes the lease's expiry time, which would become stale because a renewal does not refresh this row. */
     private static Claim withoutLeaseExpiry(Claim claim) {
         SessionClient client = claim.client();
         return client == null || client.session().isKept()
@@ -168,7 +172,10 @@ final class ResourceRow {
                 : new Claim(claim.lock(), new SessionClient(client.session(), client.info(), null), claim.request());
     }
 
-    /** Returns the resource's own name if it is wanted, otherwise a wanted path that is held or awaited, or null. */
+    /**
+     * Returns the resource's name if it matches, otherwise the first held or awaited path that matches, or null if none
+     * does.
+     */
     @Nullable
     ResourceName find(Predicate<ResourceName> wanted) {
         if (wanted.test(name)) {

@@ -26,7 +26,10 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Lists leases, and sessions that hold or await locks, and shows one of them. */
+/**
+ * Routes that list sessions and show a single session. The list has all leases, and all sessions that hold or wait for
+ * locks.
+ */
 record SessionHandlers(LockEngine engine, EngineClock clock, OverviewCache<SessionOverview.Row> overview) {
     static final ApiParameter<SessionId> ID = ApiParameter.form(
                     "id",
@@ -38,7 +41,7 @@ record SessionHandlers(LockEngine engine, EngineClock clock, OverviewCache<Sessi
 
     private static final PageOrder<SessionOverview.Row, SessionId> BY_ID =
             new PageOrder<>("id", null, SessionOverview.Row::id, SessionHandlers::id, false);
-    /** The longest connection counts as the largest. */
+    /** Sorts by connection age. The start time is negated, so that the oldest connection has the largest value. */
     private static final PageOrder<SessionOverview.Row, SessionId> BY_CONNECTION = new PageOrder<>(
             "longestConnection", row -> -row.info().sinceMicros(), SessionOverview.Row::id, SessionHandlers::id, false);
 
@@ -122,7 +125,10 @@ record SessionHandlers(LockEngine engine, EngineClock clock, OverviewCache<Sessi
                 next == null ? null : Cursor.of(next, next.name().bytesAsText()).toString());
     }
 
-    /** Returns the client of a session on the page, or of a lease without locks; null if there is none. */
+    /**
+     * Returns the client of the session, or null if it is unknown. A lease without locks is not on the page, so it is
+     * looked up separately.
+     */
     private @Nullable SessionClient client(LockPage page, SessionId id) {
         SessionClient named = SessionClient.of(page, id);
         SessionId before = new SessionId(id.nodeId(), id.counter() - 1);

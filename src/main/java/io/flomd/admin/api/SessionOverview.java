@@ -24,8 +24,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All sessions that hold or await locks, and all leases, because each lease counts against
- * {@code flom.locking.max-leases}. Always scans the whole table, because a session may have any number of locks.
+ * An overview of all sessions that hold or wait for locks, and of all leases. Leases without locks are included because
+ * they count towards {@code flom.locking.max-leases}. Every update scans the whole table, because a session may have
+ * any number of locks.
  */
 final class SessionOverview implements Overview<SessionOverview.Row> {
     /** Number of leases in a page; lock requests may wait while a page is read. */
@@ -47,7 +48,7 @@ final class SessionOverview implements Overview<SessionOverview.Row> {
     }
 
     static final class Row {
-        /** Maximum number of locks, and of waiting requests, that are named. */
+        /** Maximum number of locks, and of waiting requests, that a row lists. */
         private static final int MAX_SHOWN = 3;
 
         private final SessionClient client;

@@ -68,9 +68,9 @@ public record Caller(String name, String address, int port, Set<Role> roles, boo
         return remote.isUnresolved() ? named(remote.getHostString()) : remote.getAddress();
     }
 
-    /** Returns the address in a header, which may have a port; 0.0.0.0 if it is invalid. */
+    /** Parses an address from a forwarding header, which may include a port. Returns 0.0.0.0 if the text is invalid. */
     private static InetAddress named(String text) {
-        // The framework puts brackets around every text with a colon.
+        // Spring wraps any value that contains a colon in brackets, even an IPv4 address with a port.
         String host = text.replaceFirst("^\\[(.*)]$", "$1").replaceFirst("^([^:]*|\\[.*]):[0-9]+$", "$1");
         InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);
         return address == null ? new InetSocketAddress(0).getAddress() : address;

@@ -45,7 +45,10 @@ public record CredentialFilter(
     private static final Logger LOG = LoggerFactory.getLogger("io.flomd.admin.credential.CredentialFilter");
 
     private static final String BEARER = "Bearer";
-    /** Maximum time for the identity provider, because too many requests that wait for it would keep out probes. */
+    /**
+     * Timeout for the identity provider. Without it, requests that wait for the provider could use up the connections
+     * that health probes need.
+     */
     private static final Duration PROVIDER_TIMEOUT = Duration.ofSeconds(10);
 
     @Override
@@ -66,7 +69,10 @@ public record CredentialFilter(
                 .flatMap(Function.identity());
     }
 
-    /** Accepts more characters than the framework's own filter, see {@link Tokens.Source#TOKEN}. */
+    /**
+     * Authenticates a bearer token. Spring Security's own filter is not used, because it rejects characters that
+     * {@link Tokens.Source#TOKEN} allows.
+     */
     private Mono<Caller> authenticate(String credential, ServerWebExchange exchange) {
         if (!credential.startsWith(" ") || credential.isBlank()) {
             return Mono.error(new BadCredentialsException("there is no token"));
@@ -96,7 +102,8 @@ public record CredentialFilter(
     private Mono<Caller> check(String token, ServerWebExchange exchange) {
         return Mono.defer(() -> {
                     CompletableFuture<Set<Role>> roles = tokens.rolesOf(token);
-                    // Later work must not block the thread that read a file.
+                    // Switch threads, so that the rest of the request does not occupy the thread that read the token
+                    // file.
                     return roles.isDone()
                             ? Mono.just(roles.join())
                             : Mono.fromFuture(roles).publishOn(Schedulers.boundedElastic());
@@ -115,13 +122,13 @@ public record CredentialFilter(
                 .map(who -> {
                     Set<Role> roles = EnumSet.noneOf(Role.class);
                     who.getAuthorities().forEach(authority -> roles.add(Role.ofAuthority(authority.getAuthority())));
-                    // An identity provider may name no subject, for example for a program.
+                    // A token may have no subject, for example if it was issued to a program.
                     return Caller.known(
                             exchange, who.getName().isEmpty() ? "somebody without a name" : who.getName(), roles);
                 });
     }
 
-    /** Returns a provider that fails if this one does not answer in time. */
+    /** Wraps the provider so that authentication fails if it does not answer in time. */
     static ReactiveAuthenticationManager withTimeout(ReactiveAuthenticationManager provider, Duration limit) {
         return given -> provider.authenticate(given)
                 .timeout(

@@ -48,7 +48,10 @@ public final class LocalOperatorToken {
     private volatile @Nullable Path file;
     private int port;
 
-    /** @param folders the first writable one gets the file; empty if there is no such token */
+    /**
+     * @param folders directories for the token file, of which the first writable one is used; empty to disable the
+     *     token
+     */
     public LocalOperatorToken(List<Path> folders) {
         byte[] bytes = new byte[RANDOM_BYTES];
         random.nextBytes(bytes);
@@ -57,15 +60,18 @@ public final class LocalOperatorToken {
     }
 
     /**
-     * Returns the folders in which the command looks for the file. Home directories are not among them: hosts can share
-     * one and would replace each other's files.
+     * Returns the folders in which the command looks for the file. Home directories are not used, because several hosts
+     * may share one and would overwrite each other's files.
      */
     public static List<Path> defaultFolders() {
         Path ofUser = Path.of(System.getProperty("java.io.tmpdir"), "flomd-" + user());
         return Files.isDirectory(SYSTEMD_DIRECTORY) ? List.of(SYSTEMD_DIRECTORY, ofUser) : List.of(ofUser);
     }
 
-    /** Returns the user id if Java knows no name (a question mark), as in some pods. */
+    /**
+     * Returns the user name, or the numeric user id if the user has no name, as in some containers. Java reports that
+     * case as "?".
+     */
     private static String user() {
         String name = System.getProperty("user.name");
         try {
@@ -75,12 +81,14 @@ public final class LocalOperatorToken {
         }
     }
 
-    /** Returns the token, or an empty text while it is not in a file. Does not block. */
+    /** Returns the token, or an empty string if it has not been written to a file. Does not block. */
     public String token() {
         return file == null ? "" : token;
     }
 
-    /** Writes the file while HTTP is available. Logs how to use the token, but never the token. */
+    /**
+     * Writes the token file once the HTTP server has started. Logs how to use the token, but never the token itself.
+     */
     @EventListener
     void onHttp(WebServerInitializedEvent event) {
         boolean isOfManagement = event.getApplicationContext().getServerNamespace() != null;
@@ -137,13 +145,13 @@ public final class LocalOperatorToken {
 
     private Path write(Path folder, String name) throws IOException {
         if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
-            // Fails for a symbolic link, which another user may have made.
+            // This fails if the path is a symbolic link, which another user could have planted.
             Files.createDirectory(folder, OWN_FOLDER);
         }
         Path whole = folder.resolve(name);
         Path part = folder.resolve("." + name + "." + Long.toUnsignedString(random.nextLong()));
         try {
-            // The file is new, and opened before another user can replace it.
+            // CREATE_NEW creates and opens the file atomically, so another user cannot substitute it.
             try (SeekableByteChannel channel = Files.newByteChannel(
                     part, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OWN_FILE)) {
                 ByteBuffer text = ByteBuffer.wrap((token + "\n").getBytes(StandardCharsets.US_ASCII));

@@ -15,9 +15,9 @@ import org.springframework.web.server.ServerWebExchange;
 import reactor.netty.http.server.HttpServerRequest;
 
 /**
- * Decides what clients without a credential may do: programs on this host may see and take locks, unless that is
- * switched off. Requests of a proxy on this host look the same, so the log warns once if there seems to be one.
- * Thread-safe.
+ * Decides the roles of requests without a token. Programs on the local host may read and acquire locks, unless that is
+ * disabled. Requests that a local reverse proxy forwards look the same, so a warning is logged once if a request seems
+ * to come from a proxy. Thread-safe.
  */
 public final class LoopbackTrust {
     /** Keeps the name that earlier releases used, because logging settings may refer to it. */
@@ -26,8 +26,9 @@ public final class LoopbackTrust {
     private static final String FORWARDED_BY = "X-Forwarded-";
 
     /**
-     * The source addresses that Linux gives to connections within a host. Other loopback addresses have to be chosen on
-     * purpose, as an Istio sidecar does: it forwards all remote clients from 127.0.0.6.
+     * The source addresses that Linux uses by default for local connections. Other loopback addresses are not trusted,
+     * because a program must choose them deliberately. For example, an Istio sidecar forwards all remote clients from
+     * 127.0.0.6.
      */
     private static final Set<InetAddress> LOCAL_SOURCES = Set.of(NetUtil.LOCALHOST4, NetUtil.LOCALHOST6);
 
@@ -43,7 +44,8 @@ public final class LoopbackTrust {
 
     Caller caller(ServerWebExchange exchange) {
         ServerHttpRequest request = exchange.getRequest();
-        // If the framework takes the address from a header, it removes the header and does not resolve the address.
+        // When Spring takes the address from a forwarding header, it removes that header and leaves the address
+        // unresolved.
         boolean isFromHeader =
                 request.getRemoteAddress() != null && request.getRemoteAddress().isUnresolved();
         InetAddress address = Caller.addressOf(exchange);
@@ -78,7 +80,7 @@ public final class LoopbackTrust {
         return null;
     }
 
-    /** Returns what indicates that a proxy sent the request, or null. */
+    /** Returns a description of the evidence that a proxy sent the request, or null if there is none. */
     private @Nullable String signOfProxy(ServerHttpRequest request) {
         HttpServerRequest read = ServerHttpRequestDecorator.getNativeRequest(request);
         String given = request.getHeaders().getFirst(HttpHeaders.HOST);

@@ -8,16 +8,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Permissions of an HTTP client. An operator has all other roles. */
 public enum Role {
-    /** See health, info, meters and the files of the console. */
+    /** May read the health, info and metrics endpoints, and load the console's static files. */
     NONE,
-    /** See locks, sessions and events. */
+    /** May read locks, sessions and events. */
     READER,
-    /** Take locks over HTTP, and see only these. */
+    /** May acquire locks over HTTP, and see only its own locks. */
     CLIENT,
-    /** Release locks, end sessions, drain the service. */
+    /** May revoke locks and sessions, and drain the service. */
     OPERATOR;
 
-    /** Begins the names of roles at identity providers, such as {@code flomd.reader}. */
+    /** Prefix of role names at an identity provider, as in {@code flomd.reader}. */
     private static final String AUTHORITY = "flomd.";
     /** Prefixes that Spring adds to scopes and roles. */
     private static final List<String> PREFIXES = List.of("", "SCOPE_", "ROLE_");
@@ -36,12 +36,12 @@ public enum Role {
         return NONE;
     }
 
-    /** Whether a client with these roles may do what needs this role. */
+    /** Whether a client with the given roles has this role. An operator has every role. */
     boolean isIn(Set<Role> roles) {
         return this == NONE || roles.contains(this) || roles.contains(OPERATOR);
     }
 
-    /** Returns the first of operator, reader and client that is among the roles. */
+    /** Returns the role that represents the set in messages: operator if present, then reader, then client. */
     static Role first(Set<Role> roles) {
         return Stream.of(OPERATOR, READER, CLIENT)
                 .filter(roles::contains)

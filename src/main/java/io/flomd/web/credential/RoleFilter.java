@@ -18,8 +18,8 @@ import org.springframework.web.util.pattern.PathPatternParser;
 import reactor.core.publisher.Mono;
 
 /**
- * Restricts listings of locks and the management endpoints to readers, except health, info and meters. Routes of the
- * API check roles themselves.
+ * Requires the reader role for lock listings and for the management endpoints, except health, info and Prometheus
+ * metrics. API routes check their roles themselves.
  */
 @Order(Ordered.HIGHEST_PRECEDENCE + 20)
 public final class RoleFilter implements WebFilter {
@@ -45,7 +45,7 @@ public final class RoleFilter implements WebFilter {
                     .answer(exchange.getResponse());
         }
         if (needsReader) {
-            // The response is valid only now, and only for this client.
+            // The response depends on the caller and on the current state, so it must not be cached.
             exchange.getResponse().getHeaders().setCacheControl(CacheControl.noStore());
         }
         return chain.filter(exchange);

@@ -12,19 +12,25 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Slows down clients that guess tokens. Counts the different wrong tokens per minute from each source, an IPv4 address
- * or the first 64 bits of an IPv6 address.
+ * Slows down clients that guess tokens. It counts the distinct wrong tokens per minute from each source, which is an
+ * IPv4 address or an IPv6 /64 network.
  *
- * <p>Above the limit, answers to new tokens of the source are delayed. Valid tokens are delayed as well, because the
- * difference would reveal them, but never refused. Thread-safe.
+ * <p>Above the limit, responses to that source's tokens are delayed. Valid tokens are still accepted, but they are
+ * delayed too, because a faster response would reveal them. Thread-safe.
  */
 public final class TokenGuessLimiter {
     static final Duration PERIOD = Duration.ofMinutes(1);
     /** Maximum number of sources; the oldest are forgotten first. */
     static final int MAX_SOURCES = 10_000;
-    /** Maximum number of wrong tokens that are remembered for one source; others count each time. */
+    /**
+     * Maximum number of wrong tokens to remember per source. A token that is not remembered counts again each time it
+     * is sent.
+     */
     static final int MAX_TOKENS = 100;
-    /** Number of tokens of one source that are answered per pause, however many arrive at once. */
+    /**
+     * Maximum number of responses per pause for one source. Additional concurrent requests get proportionally longer
+     * delays.
+     */
     static final int MAX_PER_PAUSE = 10;
 
     private static final int NETWORK_BYTES = 8;
@@ -54,7 +60,10 @@ public final class TokenGuessLimiter {
         }
     }
 
-    /** Answers this many wrong tokens of a source at once, and further ones after this pause or a longer one. */
+    /**
+     * Creates a limiter that allows {@code max} wrong tokens per source and minute, and then delays responses by at
+     * least {@code pause}.
+     */
     public TokenGuessLimiter(int max, Duration pause, LongSupplier nanoTime) {
         this.max = max;
         this.pause = pause;

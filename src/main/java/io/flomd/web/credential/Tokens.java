@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.scheduler.Schedulers;
 
-/** Bearer tokens of the roles. Thread-safe. */
+/** The bearer tokens that are configured for each role. Thread-safe. */
 public record Tokens(List<Source> sources) {
     public Tokens {
         sources = List.copyOf(sources);
@@ -37,8 +37,8 @@ public record Tokens(List<Source> sources) {
     }
 
     /**
-     * Returns the roles that have this token; none if it is unknown. The time does not show how much of a token is
-     * right.
+     * Returns the roles that this token grants, which is none for an unknown token. The comparison takes constant time,
+     * so timing does not reveal how much of a token is correct.
      */
     public CompletableFuture<Set<Role>> rolesOf(String token) {
         byte[] digest = digest(token);
@@ -77,10 +77,10 @@ public record Tokens(List<Source> sources) {
      * Source of a role's token: the configuration, a file or the service itself. Thread-safe.
      *
      * @param token returns the current token; empty if there is none
-     * @param isSet whether the role is to have a token
+     * @param isSet whether a token is configured for the role, even if it cannot be read at the moment
      */
     public record Source(Role role, Supplier<CompletableFuture<String>> token, BooleanSupplier isSet) {
-        /** Form of a token: hard to guess, and allowed in a header. */
+        /** Valid tokens: long enough to be hard to guess, and made of characters that an HTTP header allows. */
         public static final Pattern TOKEN = Pattern.compile("[!-~]{16,256}");
 
         private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
@@ -120,8 +120,8 @@ public record Tokens(List<Source> sources) {
     }
 
     /**
-     * File with a token, which may be replaced at any time. While the disk does not answer, the last token stays valid,
-     * and only the first requests wait for the disk. Thread-safe.
+     * A token file, which may be replaced at any time. If the disk hangs, the last token that was read stays valid, and
+     * only the requests during the first timeout have to wait. Thread-safe.
      */
     static final class TokenFile {
         /** Keeps the name that earlier releases used, because logging settings may refer to it. */
@@ -133,14 +133,14 @@ public record Tokens(List<Source> sources) {
         private final Path path;
         private final Executor readers;
         private final Duration timeout;
-        /** Token at the last read; empty if it was invalid. */
+        /** The token that was read last; empty if the file had no valid token. */
         private volatile String token = "";
         /** Reason why the token is invalid; empty if it is valid or was not read yet. */
         private String problem = "";
         /** Result of the current read; null if there is none. */
         private @Nullable CompletableFuture<String> reading;
 
-        /** @param readers reads the file; a thread is blocked while the disk does not answer */
+        /** @param readers executor that reads the file; one of its threads is blocked while the disk hangs */
         TokenFile(Role role, Path path, Executor readers, Duration timeout) {
             this.role = role;
             this.path = path;

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
-/** Permissions for each route, from this host and from others. */
+/** Tests which roles may use each route, from the local host and from other hosts. */
 class ApiAccessTest {
     private final ApiServer api = new ApiServer();
 

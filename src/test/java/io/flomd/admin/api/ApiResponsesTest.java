@@ -122,7 +122,7 @@ class ApiResponsesTest {
                 .isEqualTo(tree.get("holders").get(8).get("token"));
     }
 
-    /** Some proxies decode slashes in a path, but none changes a query. */
+    /** The query form exists because some proxies decode slashes in a URL path, whereas none changes a query. */
     @Test
     void findsPathByNameInQueryParameter() {
         ApiServer.lock(api.session("192.0.2.1:1"), "/shop/a", LockMode.EX);
@@ -177,7 +177,7 @@ class ApiResponsesTest {
                 .isEqualTo(names.isEmpty() ? 0 : names.split(",").length);
     }
 
-    /** The path may be the last one of a large tree. */
+    /** The holders must be found even if the path is the last one in a large tree. */
     @Test
     void pathResponseIncludesHoldersThatBlockThePath() {
         LockSession others = api.session("192.0.2.1:1");
@@ -253,7 +253,7 @@ class ApiResponsesTest {
         assertThat(sessions("order=desc")).containsExactly(ids.get(3), ids.get(2), ids.get(1), ids.get(0));
     }
 
-    /** Returns the ids on all pages, each of which has one session. */
+    /** Returns the session ids from all pages, using a page size of one. */
     private List<String> sessions(String query) {
         List<String> ids = new ArrayList<>();
         String next = "";
@@ -473,8 +473,8 @@ class ApiResponsesTest {
         String description = ApiJson.write(OpenApi.of(api.table(), ApiRoutes.BASE, "test"));
         SwaggerParseResult read = new OpenAPIV3Parser().readContents(description);
         assertThat(read.getMessages()).isEmpty();
-        // Generated Java programs store numbers in 32 bits unless a format is given. In milliseconds, these are enough
-        // for 24 days.
+        // Generated Java clients use 32-bit integers unless the schema says int64. A duration in milliseconds would
+        // then overflow after 24 days.
         read.getOpenAPI().getComponents().getSchemas().forEach((name, schema) -> {
             Map<?, ?> properties = schema.getProperties();
             properties.forEach((property, type) -> {

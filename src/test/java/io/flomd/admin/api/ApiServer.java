@@ -78,10 +78,13 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
     public static final String OPERATOR = "operator-token-of-tests";
     public static final String LOOPBACK = "127.0.0.1";
     public static final String ELSEWHERE = "192.0.2.7";
-    /** Header with the address from which a request seems to come. */
+    /** Test-only header that sets the apparent remote address of a request. */
     private static final String PEER = "Test-Peer";
 
-    /** After a scan that seems slow, as on a busy machine, lists would not show the latest changes for a while. */
+    /**
+     * A clock whose monotonic time stands still. On a busy machine, a scan would seem slow, and the overview cache
+     * would then return stale lists.
+     */
     private static final EngineClock SCANS_TAKE_NO_TIME = new EngineClock() {
         @Override
         public long nowMicros() {
@@ -145,7 +148,7 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
         this(LockTable.NEWEST_LEVEL, new Tokens(List.of(Tokens.Source.ofText(Role.OPERATOR, OPERATOR))), cluster);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the channel counts its end itself
+    @SuppressWarnings("FutureReturnValueIgnored") // the listener counts the close; the future is not needed
     private ApiServer(int level, Tokens tokens, @Nullable ClusterPart cluster) {
         this.tokens = tokens;
         server = new TestServer(
@@ -222,7 +225,7 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
         return "http://127.0.0.1:" + http.port();
     }
 
-    /** A response; for a stream only its beginning. */
+    /** An HTTP response. For a stream, it has only the status and the headers. */
     public record Answer(int status, HttpHeaders headers, JsonNode body) {
         public String header(String name) {
             return headers.firstValue(name).orElse("");

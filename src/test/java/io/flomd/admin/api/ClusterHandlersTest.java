@@ -115,13 +115,13 @@ class ClusterHandlersTest {
         assertThat(log.members).hasSize(1);
     }
 
-    /** Cluster that makes every change. */
+    /** A fake cluster that applies changes in memory. */
     private static final class Log implements ClusterAdmin {
         private List<LogStatus.Member> members = List.of(new LogStatus.Member("n1", "host1:28016", true, null, null));
         private String leader = "n1";
         private String removal = "";
         private final CountDownLatch begun = new CountDownLatch(1);
-        /** What the next change waits for. */
+        /** The next change blocks until this latch is released. */
         private volatile CountDownLatch others = new CountDownLatch(0);
 
         @Override

@@ -16,7 +16,7 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.scheduler.Scheduler;
 
-/** Uses its own clock, and scans whose steps read one row in a given time. */
+/** Uses a manual clock and fake scans, in which each step reads one row and takes a configurable time. */
 class OverviewCacheTest implements Scheduler {
     private long nowNanos;
     private long stepNanos = 1_000;

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
-/** What the API announces before a lock is revoked, for each kind of resource and request. */
+/** Tests the preview that the API gives before a lock is revoked, for each kind of resource and request. */
 @MostlyWaits
 class ReleaseOutcomeTest {
     private ApiServer api = new ApiServer();
@@ -50,7 +50,7 @@ class ReleaseOutcomeTest {
         return get("/resource?name=" + resource).at("/holders/0/token").asString();
     }
 
-    /** Returns each list of the outcome that is not empty, with the names of its clients. */
+    /** Returns a summary of the preview: each non-empty list, followed by the names of its clients. */
     private String outcome(String token) {
         JsonNode outcome = get("/locks/" + token).get("outcome");
         List<String> lists = new ArrayList<>();

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Compares the preview of a revocation, which uses an excerpt, with the revocation in the whole table. */
+/** Checks that a preview, which is computed on a partial copy of the table, matches the real revocation. */
 class ReleasePreviewTest {
     private static final int TRACES = 20;
     /** Number of commands between two previews. */
@@ -67,7 +67,7 @@ class ReleasePreviewTest {
         assertThat(withGrants).hasPositiveValue();
     }
 
-    /** Returns whether a waiter gets a lock. */
+    /** Compares the preview with the real revocation. Returns whether the revocation grants a lock to a waiter. */
     private static boolean check(LockTable table, LockView.Holder lock) {
         byte[] before = WholeTable.snapshot(table);
         long now = table.nowMicros();
@@ -152,7 +152,7 @@ class ReleasePreviewTest {
     @Test
     void copyLimitCountsOnlyLocksThatRevocationCanAffect() {
         LockTable table = new LockTable(LockLimits.INITIAL, TableZone.UTC, 1);
-        // The resource counts, too.
+        // The resource itself counts as one item.
         for (int i = 1; i < ReleasePreview.MAX_COPIED; i++) {
             read(table, i, "shared");
         }

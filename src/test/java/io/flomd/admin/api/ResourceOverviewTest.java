@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** An overview that is updated with changes equals one that scans the whole table. */
+/** Checks that an incrementally updated overview equals a full scan of the table. */
 class ResourceOverviewTest {
     private static final int TRACES = 200;
 
@@ -95,7 +95,7 @@ class ResourceOverviewTest {
         Seeds.check(kind == Kind.MANY || kind == Kind.COMPOUND ? TRACES / 50 : TRACES, kind.traces, trace -> {
             Locks locks = new Locks(trace);
             Overview<ResourceRow> known = locks.whole(locks.journal);
-            // The changes of a journal can be read only once, so this scan has its own journal.
+            // Reading a journal's changes resets them, so the reference scan uses a second journal.
             Journal other = new Journal(new EffectRingBuffer(), locks.clock, locks.table::counts, 10, 0, limit -> {});
             int commands = 0;
             for (LockCommand command : trace.commands()) {

@@ -21,11 +21,11 @@ public final class TrackingEngine extends EngineDecorator {
 
     /** Refuses requests that need table level 3, as in a cluster that is being upgraded. */
     public volatile boolean isOld;
-    /** Number of handles that the engine still opens. */
+    /** Number of further lease handles that the engine will open before it refuses. */
     public final AtomicInteger handlesLeft = new AtomicInteger(Integer.MAX_VALUE);
 
     public final AtomicInteger renewals = new AtomicInteger();
-    /** Commands of operators that are not applied yet, as in a cluster; null if each is applied at once. */
+    /** If not null, operator commands are collected here instead of being applied, which simulates a slow cluster. */
     public volatile @Nullable Queue<LongFunction<LockCommand>> unapplied;
 
     public TrackingEngine(LockEngine engine) {

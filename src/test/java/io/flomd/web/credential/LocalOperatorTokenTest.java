@@ -111,7 +111,7 @@ class LocalOperatorTokenTest {
                 .hasMessageContaining("none/x");
     }
 
-    /** A process that may not write to files behaves as on a full disk. */
+    /** Simulates a full disk with a child process whose file size limit is zero. */
     @Test
     void leavesNoPartialFileWhenDiskIsFull() throws IOException {
         Process process = new ProcessBuilder(

@@ -72,7 +72,7 @@ class TokenGuessLimiterTest {
         assertThat(guesses.beginPause(one)).isEqualTo(PAUSE);
     }
 
-    /** Tokens above the maximum count each time they are sent. */
+    /** Tokens that are not remembered count again each time they are sent. */
     @Test
     void remembersLimitedNumberOfWrongTokensPerSource() {
         TokenGuessLimiter many = new TokenGuessLimiter(TokenGuessLimiter.MAX_TOKENS + 2, PAUSE, nanos::get);

@@ -154,7 +154,7 @@ class TokensTest {
         }
     }
 
-    /** A pipe without a writer behaves like a disk that does not answer. */
+    /** Simulates a hanging disk with a named pipe that has no writer. */
     @Test
     void usesLastTokenWhileDiskIsUnresponsive(CapturedOutput output) throws Exception {
         Path file = directory.resolve("token");
