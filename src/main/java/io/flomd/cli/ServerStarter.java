@@ -29,12 +29,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts a server on this host: {@code flomd.jar} as a detached process, with HTTP on a free port of loopback.
+ * Starts a server on this host, by running {@code flomd.jar} as a detached process with HTTP on a free loopback port.
  *
- * <p>If several commands need the same server, one starts it and the others wait for a lock on a file.
+ * <p>If several commands need the same server, a file lock ensures that only one of them starts it.
  */
 record ServerStarter(CommandSettings settings, CommandContext context) {
-    /** Environment variable and system property with the path of flomd.jar, if it is not beside flom.jar. */
+    /**
+     * The environment variable and the system property that give the path of flomd.jar, if it is not next to flom.jar.
+     */
     static final String JAR_VARIABLE = "FLOMD_JAR";
 
     static final String JAR_PROPERTY = "flomd.jar";
@@ -45,10 +47,11 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
     private static final FileAttribute<Set<PosixFilePermission>> OWN_FILE =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
     /**
-     * Variables of other services, often a Spring application on this host. The arguments are the complete
-     * configuration, and systemd expects no notifications from this server.
+     * Matches environment variables that the new server must not inherit. They are meant for other services, such as a
+     * Spring application, and would override its configuration or make it notify systemd.
      */
-    private static final Pattern OF_OTHERS = Pattern.compile("(FLOM|SPRING|SERVER|MANAGEMENT|LOGGING)_|NOTIFY_SOCKET$");
+    private static final Pattern FOREIGN_VARIABLES =
+            Pattern.compile("(FLOM|SPRING|SERVER|MANAGEMENT|LOGGING)_|NOTIFY_SOCKET$");
 
     private static final int MAX_PORT = 65_535;
     private static final int START_LIMIT_SECONDS = 60;
@@ -78,16 +81,7 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
                             + " where flomd.jar is",
                     null);
         }
-        if (settings.socketName == null && settings.unicastAddress != null && !isOfThisHost(settings.unicastAddress)) {
-            throw failure("address " + settings.unicastAddress + " is not of this host", null);
-        }
-        int port = settings.unicastAddress == null ? settings.multicastPort : settings.unicastPort;
-        if (settings.socketName == null && (port < 1 || port > MAX_PORT)) {
-            throw failure("port " + port + " is not between 1 and " + MAX_PORT, null);
-        }
-        if (settings.socketName != null && !hasDirectory(settings.socketName)) {
-            throw failure("the directory of socket " + settings.socketName + " does not exist", null);
-        }
+        checkAddress();
         try (FileChannel channel = FileChannel.open(
                         file("starting"),
                         Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS),
@@ -108,6 +102,23 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
         }
     }
 
+    /** Throws if a server on this host cannot listen at the configured address. */
+    private void checkAddress() {
+        if (settings.socketName != null) {
+            if (!hasDirectory(settings.socketName)) {
+                throw failure("the directory of socket " + settings.socketName + " does not exist", null);
+            }
+            return;
+        }
+        if (settings.unicastAddress != null && !isLocalHost(settings.unicastAddress)) {
+            throw failure("address " + settings.unicastAddress + " is not of this host", null);
+        }
+        int port = settings.unicastAddress == null ? settings.multicastPort : settings.unicastPort;
+        if (port < 1 || port > MAX_PORT) {
+            throw failure("port " + port + " is not between 1 and " + MAX_PORT, null);
+        }
+    }
+
     private void awaitServer(FlomClient client, Path jar) throws IOException {
         Process server = launch(jar);
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_LIMIT_SECONDS);
@@ -117,7 +128,7 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
                 return;
             }
             if (!alive && server.exitValue() == 0) {
-                // With a short lifespan the server may end before this client finds it.
+                // With a short lifespan, the server may exit before this client has connected. Start it again.
                 server = launch(jar);
             } else if (!alive) {
                 throw failure(
@@ -164,24 +175,24 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
         }
     }
 
-    /** Returns a file that all commands with the same server share. */
+    /** Returns the path of a temporary file that is shared by all flom commands that use the same server. */
     private Path file(String purpose) {
         return context.tempDirectory().resolve("flom-" + context.login() + "-" + targetId() + "." + purpose);
     }
 
     private Process launch(Path jar) throws IOException {
         Path port = file(HTTP);
-        // The server writes its port to this file. Created here, so that no other user can create or replace it.
+        // The server writes its HTTP port to this file. Create it now, so that no other user can create or replace it.
         Files.deleteIfExists(port);
         Files.createFile(port, OWN_FILE);
         List<String> words = new ArrayList<>();
         if (new File("/usr/bin/setsid").canExecute()) {
-            // A session of its own protects the server from hang-ups and Ctrl-C of this terminal.
+            // A separate session protects the server from this terminal's hang-up and Ctrl-C.
             words.add("/usr/bin/setsid");
         }
         words.addAll(Launcher.receivingSignals());
         words.add(System.getProperty("java.home") + "/bin/java");
-        // The C2 compiler would use most of the processor and finish too late for a server that lives for seconds.
+        // The C2 compiler would use much CPU time, and a server that lives for seconds would not benefit from it.
         words.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         words.add("-Djava.io.tmpdir=" + context.tempDirectory());
         words.add("-Dportfile=" + port);
@@ -189,7 +200,9 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
         words.add(jar.toString());
         words.addAll(arguments());
         ProcessBuilder builder = new ProcessBuilder(words).directory(new File("/"));
-        builder.environment().keySet().removeIf(name -> OF_OTHERS.matcher(name).lookingAt());
+        builder.environment()
+                .keySet()
+                .removeIf(name -> FOREIGN_VARIABLES.matcher(name).lookingAt());
         ProcessBuilder.Redirect log = ProcessBuilder.Redirect.DISCARD;
         if (settings.daemonTraceFile != null) {
             File file = Path.of(settings.daemonTraceFile).toFile();
@@ -272,7 +285,7 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
         return directory != null && directory.isDirectory();
     }
 
-    static boolean isOfThisHost(String host) {
+    static boolean isLocalHost(String host) {
         try {
             InetAddress address = InetAddress.getByName(host);
             return address.isAnyLocalAddress()

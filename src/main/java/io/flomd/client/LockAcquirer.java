@@ -3,7 +3,6 @@ package io.flomd.client;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.flomd.client.Refusals.Scope;
 import io.flomd.wire.FlomMessage;
-import io.flomd.wire.ReturnCode;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,9 +11,28 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Acquires locks: chooses a connection, and tries other servers if one fails. Thread-safe. */
+/**
+ * Acquires locks for a client without a lease, and opens the connections of every client.
+ *
+ * <p>{@link #acquire} is a retry loop. It takes a connection from the {@link ConnectionPool} or opens one, makes one
+ * attempt ({@link Acquisition}), and retries if the failure concerns the connection or the server rather than the lock.
+ * {@link RequestFailover} decides which server is next and when to give up.
+ *
+ * <p>Most of the difficulty comes from connections that also hold other locks:
+ *
+ * <ul>
+ *   <li>Closing a connection withdraws its request but also releases its locks. On a shared connection, a request is
+ *       therefore withdrawn with an unlock message.
+ *   <li>A refusal may apply to this request, to this connection or to the whole server ({@link Refusals.Scope}). Only
+ *       the first kind is final. Old servers do not say which it is, so the scope is then inferred.
+ *   <li>A server may fail after granting a lock and before answering. The retry then finds the lock held by this very
+ *       client, and must wait until the cluster has released it instead of reporting it as busy.
+ * </ul>
+ *
+ * <p>Thread-safe. The monitor guards only the sets of pending operations, which {@link #close} aborts.
+ */
 final class LockAcquirer {
-    /** How long a server that shuts down may take to close a connection on which it has refused a request. */
+    /** How long to wait for a server that may be shutting down to close the connection after a refusal. */
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(3);
 
     record Grant(LockHandle handle, FlomMessage.LockAnswer answer) {}
@@ -24,7 +42,7 @@ final class LockAcquirer {
     private final Connector connector;
     private final ConnectionPool pool;
     private final Heartbeat heartbeat;
-    final UnresponsiveServers silent;
+    final UnresponsiveServers unresponsive;
 
     @GuardedBy("this")
     private final Set<Connection> active = new LinkedHashSet<>();
@@ -42,19 +60,19 @@ final class LockAcquirer {
             ClientObserver observer,
             ConnectionPool pool,
             Heartbeat heartbeat,
-            UnresponsiveServers silent) {
+            UnresponsiveServers unresponsive) {
         this.settings = settings;
         this.observer = observer;
         this.connector = new Connector(settings, observer);
         this.pool = pool;
         this.heartbeat = heartbeat;
-        this.silent = silent;
+        this.unresponsive = unresponsive;
     }
 
-    /** Repeats the request until it is granted or has failed. */
-    Grant ask(LockRequest request, Call call) throws InterruptedException {
+    /** Acquires the lock, retrying on other connections and servers until it is granted or finally refused. */
+    Grant acquire(LockRequest request, Call call) throws InterruptedException {
         RequestFailover failover = new RequestFailover(request, settings, call);
-        Connection connection = pool.take(request, isAlone(request, call));
+        Connection connection = pool.take(request, isDedicated(request, call));
         while (true) {
             boolean isNew = connection == null;
             if (connection == null) {
@@ -67,49 +85,51 @@ final class LockAcquirer {
                     return grant;
                 }
             } catch (NoAnswerException e) {
-                failover.onSilence(connection.server(), connection.places(), System.nanoTime());
+                failover.onNoAnswer(connection.server(), connection.addressCount(), System.nanoTime());
             } catch (ConnectionEndedException e) {
                 onConnectionEnd(failover, connection, isNew, e.end());
             } catch (LockNotAcquiredException e) {
-                if (!failover.isItsOwn(e) || pool.carries(request.resource())) {
+                if (!failover.isBlockedByOwnGrant(e) || pool.holdsOrRequests(request.resource())) {
                     throw e;
                 }
-                pause(failover.pauseForItsOwn(System.nanoTime()), call);
-                next = pool.take(request, isAlone(request, call));
+                pause(failover.pauseForOwnGrant(System.nanoTime()), call);
+                next = pool.take(request, isDedicated(request, call));
             }
             connection = next;
         }
     }
 
-    /** Whether the request needs a connection of its own, so that the loss of another lock does not free its locks. */
-    private static boolean isAlone(LockRequest request, Call call) {
+    /**
+     * Whether the request needs a dedicated connection, because the loss of an unrelated lock must not release its
+     * locks.
+     */
+    private static boolean isDedicated(LockRequest request, Call call) {
         return request.isCompound() || call.isForSeveralLocks();
     }
 
-    /** Throws if the client is closed meanwhile. */
+    /** Sleeps before a retry, and throws if the client is closed meanwhile. */
     private void pause(long nanos, Call call) throws InterruptedException {
         if (changes.await(this::isClosed, System.nanoTime() + nanos, call.interruptible())) {
             throw closedException();
         }
     }
 
-    /** Handles a connection that ended before the grant. Throws if the request has failed. */
+    /** Handles a connection that closed before the grant. Throws if the request must not be retried. */
     private void onConnectionEnd(RequestFailover failover, Connection connection, boolean isNew, ConnectionEnd end) {
         failover.onUnanswered();
         String what = "resource '" + failover.request.resource() + "': " + end.detail();
         if (failover.isQueued()) {
-            if (end.isForeign()) {
+            if (end.isProtocolError()) {
                 throw new FlomException(end.code(), what);
             }
             String since = ", and no server took the request again within " + Times.millis(settings.reconnectTimeout())
                     + " ms";
             failover.onQueueLost(connection.server(), new FlomException(end.code(), what + since), System.nanoTime());
-        } else if (isNew || !connection.isFlomd() || end.isSentAway()) {
+        } else if (isNew || !connection.isFlomd() || end.isDraining()) {
             FlomException why = Refusals.ended(settings, connection, end, what);
-            failover.onTurnedAway(connection.server(), connection.places(), why, System.nanoTime());
+            failover.onRejected(connection.server(), connection.addressCount(), why, System.nanoTime());
         }
-        // Otherwise the connection has served locks before, so a new one may work, for example after a restart of the
-        // server.
+        // Otherwise a pooled connection has gone stale, for example after a server restart. Retry on a new one.
     }
 
     private Connection openFor(RequestFailover failover) throws InterruptedException {
@@ -136,7 +156,7 @@ final class LockAcquirer {
         }
     }
 
-    /** Opens an unused connection, without a time limit. */
+    /** Opens a connection that is not registered in the pool. Only the configured connect timeouts apply. */
     Connection open(Set<String> avoided) {
         try {
             return Objects.requireNonNull(open(avoided, Times.MAX_NANOS, null, false));
@@ -146,9 +166,9 @@ final class LockAcquirer {
     }
 
     /**
-     * Asks one server after the other until one answers, each on a new connection.
+     * Makes a call on a new connection, and tries the next server if it fails.
      *
-     * @throws FlomException if none answers within {@link ClientSettings#answerTimeout}
+     * @throws FlomException if no server answers within {@link ClientSettings#answerTimeout}
      */
     <T> T askAny(Function<Connection, T> call) {
         long untilNanos = System.nanoTime() + Times.nanos(settings.answerTimeout());
@@ -157,19 +177,19 @@ final class LockAcquirer {
             Connection connection = open(avoided);
             try {
                 T answer = call.apply(connection);
-                connection.closeInOrder(settings.closeTimeout());
+                connection.closeGracefully(settings.closeTimeout());
                 return answer;
             } catch (FlomException e) {
                 connection.close();
                 avoided.add(connection.server());
-                if (avoided.size() >= connection.places() || System.nanoTime() - untilNanos >= 0) {
+                if (avoided.size() >= connection.addressCount() || System.nanoTime() - untilNanos >= 0) {
                     throw e;
                 }
             }
         }
     }
 
-    /** Returns null if the deadline passed. */
+    /** Opens a connection to a server that is not avoided. Returns null if the deadline passes first. */
     private @Nullable Connection open(
             Set<String> avoided, long remainingNanos, @Nullable Long deadlineNanos, boolean interruptible)
             throws InterruptedException {
@@ -178,7 +198,7 @@ final class LockAcquirer {
             if (closed) {
                 throw closedException();
             }
-            connectAttempt = ConnectAttempt.start(connector, avoided, silent.all(), remainingNanos);
+            connectAttempt = ConnectAttempt.start(connector, avoided, unresponsive.all(), remainingNanos);
             connectAttempts.add(connectAttempt);
         }
         try {
@@ -188,7 +208,7 @@ final class LockAcquirer {
             }
             return connection;
         } catch (FlomException noServer) {
-            silent.onNoServer(noServer.getMessage());
+            unresponsive.onNoServer(noServer.getMessage());
             throw noServer;
         } finally {
             synchronized (this) {
@@ -198,44 +218,34 @@ final class LockAcquirer {
     }
 
     /**
-     * Sends the request on this connection. Returns null if only this connection refuses it, so that another one may
-     * work.
+     * Makes one attempt on this connection. Returns null if the refusal applies only to this connection, so that the
+     * request should be retried on another one.
      */
     private @Nullable Grant requestOn(Connection connection, RequestFailover failover)
             throws InterruptedException, ConnectionEndedException, NoAnswerException {
         LockRequest request = failover.request;
+        // Closing the connection withdraws the request, so it is the safe reaction to any unexpected failure.
         boolean mustClose = true;
         try {
             beginRequest(connection);
             FlomMessage.LockAnswer answer = new Acquisition(connection, failover, observer).run();
-            silent.onAnswer(connection.server());
+            unresponsive.onAnswer(connection.server());
             mustClose = false;
             return new Grant(
-                    new ConnectionLockHandle(connection, pool, request, isAlone(request, failover.call), settings),
+                    new ConnectionLockHandle(connection, pool, request, isDedicated(request, failover.call), settings),
                     answer);
         } catch (LockNotAcquiredException e) {
-            silent.onAnswer(connection.server());
+            unresponsive.onAnswer(connection.server());
             if (e.reason() == LockNotAcquiredException.Reason.TIMEOUT) {
                 mustClose = withdraw(connection, request);
                 throw e;
             }
             boolean isShared = pool.isShared(connection);
-            Scope refused = e.scope() == Scope.UNKNOWN ? guess(connection, isShared, failover) : e.scope();
-            if (isShared && (e.scope() == Scope.CONNECTION || e.scope() == Scope.SERVER)) {
-                pool.filled(connection);
-            }
-            // A server closes a connection whose first request has an invalid name (LK-210). A request that was sent
-            // on it before the reader noticed that would look as if a server had died after granting it.
-            boolean isClosing = !isShared && e.reason() == LockNotAcquiredException.Reason.INVALID_NAME;
-            mustClose = isClosing || pool.refused(connection, request.resource());
-            if (refused == Scope.SERVER) {
-                throw new ConnectionEndedException(new ConnectionEnd(
-                        LockLoss.Kind.CLOSED_BY_SERVER,
-                        ReturnCode.RECV_ERROR,
-                        "server " + connection.server() + " is shutting down and accepts no more requests",
-                        true));
-            }
-            if (refused == Scope.CONNECTION && isShared) {
+            Scope scope = e.scope() == Scope.UNKNOWN ? inferScope(connection, isShared, failover) : e.scope();
+            mustClose = returnAfterRefusal(connection, isShared, request, e);
+            if (scope == Scope.SERVER) {
+                throw new ConnectionEndedException(ConnectionEnd.draining(connection.server()));
+            } else if (scope == Scope.CONNECTION && isShared) {
                 return null;
             }
             throw e;
@@ -244,7 +254,7 @@ final class LockAcquirer {
             throw e;
         } catch (NoAnswerException e) {
             mustClose = withdraw(connection, request);
-            leave(connection);
+            avoidServer(connection);
             throw e;
         } catch (ConnectionEndedException | FlomException e) {
             if (isClosed()) {
@@ -254,26 +264,37 @@ final class LockAcquirer {
         } finally {
             endRequest(connection);
             if (mustClose) {
-                // The server withdraws the request when it notices that.
                 connection.close();
             }
         }
     }
 
-    /** Guesses the scope of a refusal by a server that does not say it, such as release b0aaaf1. */
-    private static Scope guess(Connection connection, boolean isShared, RequestFailover failover) {
+    /** Returns a connection to the pool after a refusal. Returns whether the caller must close it instead. */
+    private boolean returnAfterRefusal(
+            Connection connection, boolean isShared, LockRequest request, LockNotAcquiredException refusal) {
+        if (isShared && (refusal.scope() == Scope.CONNECTION || refusal.scope() == Scope.SERVER)) {
+            pool.markFull(connection);
+        }
+        // A server closes a connection whose first request has an invalid name (LK-210). If the connection were
+        // reused before the reader noticed that, it would look as if the server had died after granting the next lock.
+        boolean isClosedByServer = !isShared && refusal.reason() == LockNotAcquiredException.Reason.INVALID_NAME;
+        return isClosedByServer || pool.refused(connection, request.resource());
+    }
+
+    /** Infers the scope of a refusal from a server that does not state it, such as flomd 0.2. */
+    private static Scope inferScope(Connection connection, boolean isShared, RequestFailover failover) {
         if (!failover.isQueued()) {
             return isShared ? Scope.CONNECTION : Scope.REQUEST;
         } else if (!isShared) {
-            // The connection has no other locks, so a server that shuts down closes it now.
+            // A server that is shutting down closes a connection without locks right after the refusal.
             connection.awaitEnd(CLOSE_LIMIT);
         }
         return isShared || connection.end() != null ? Scope.SERVER : Scope.REQUEST;
     }
 
-    /** Avoids the server until it answers, but keeps the locks there. */
-    private void leave(Connection connection) {
-        silent.onSilence(connection);
+    /** Marks the server as unresponsive and closes its idle connections. Connections that hold locks stay open. */
+    private void avoidServer(Connection connection) {
+        unresponsive.onNoAnswer(connection);
         for (Connection idle : pool.takeIdle(connection.server())) {
             idle.close();
         }
@@ -304,8 +325,8 @@ final class LockAcquirer {
         active.remove(connection);
     }
 
-    /** For tests. */
-    synchronized int underWay() {
+    /** Returns the number of pending requests and connection attempts. Used by leak tests. */
+    synchronized int pendingCount() {
         return active.size() + connectAttempts.size();
     }
 

@@ -9,15 +9,20 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a lock from its holders for a lease. The request begins over HTTP, because only there operators have tokens.
- * The client then repeats it with the same number on its own connection, which also watches the lock.
+ * Implements {@link FlomClient#takeOver}. The request starts over HTTP, because only the HTTP API authenticates
+ * operators. The client then repeats it with the same request number on its lease's connection, so that it is notified
+ * if the lock is lost.
  */
 record TakeOver(
         URI service, @Nullable String token, @Nullable SSLContext tls, LeaseManager manager) {
-    /** @param number of the request in its lease */
-    record Begun(ClientLease lease, long number) {}
+    /** Identifies a request that was started over HTTP, by its lease and its number in that lease. */
+    record Started(ClientLease lease, long number) {}
 
-    /** @throws IllegalArgumentException if the request cannot take a lock over */
+    /**
+     * Validates a take-over.
+     *
+     * @throws IllegalArgumentException if the request is not suitable for one
+     */
     static void check(LockRequest request) {
         if (request.reason() == null
                 || request.isCompound()
@@ -30,15 +35,19 @@ record TakeOver(
         }
     }
 
-    /** @param group group in which the request replaces waiting ones, or null */
+    /**
+     * Takes the lock over.
+     *
+     * @param group the group whose waiting requests this one replaces, or null
+     */
     LockAcquirer.Grant acquire(LockRequest request, @Nullable String group, ClientObserver observer)
             throws InterruptedException {
         LeaseRenewer renewer = manager.current();
         renewer.awaitOpen();
-        Begun begun = new Begun(renewer.lease, renewer.lease.nextNumber());
+        Started begun = new Started(renewer.lease, renewer.lease.nextNumber());
         try {
             send("PUT", begun, "/take-over", form(request, group));
-            Call call = Call.begin(manager.servers.settings, true);
+            Call call = Call.begin(manager.acquirer.settings, true);
             return new LeaseAcquisition(request, call, manager, begun).await(observer);
         } catch (InterruptedException | RuntimeException | Error e) {
             undo(begun);
@@ -60,21 +69,21 @@ record TakeOver(
         return millis == 0 ? "" : "&" + parameter + "=" + millis + "ms";
     }
 
-    /** Releases a lock that the service may have granted without an answer. */
-    private void undo(Begun begun) {
+    /** Releases the lock after a failure, because the service may have granted it even though no answer arrived. */
+    private void undo(Started begun) {
         try {
             send("DELETE", begun, "", "");
         } catch (FlomException unanswered) {
-            // The lock ends with the lease.
+            // The lock is released when the lease expires.
             return;
         }
     }
 
-    private void send(String method, Begun begun, String action, String form) {
-        // Java sends no user and password of an address, and messages must not show them.
+    private void send(String method, Started begun, String action, String form) {
+        // Strip any user and password from the URL. Java would not send them, and error messages must not show them.
         String address = service.toString().replaceFirst("//[^/]*@", "//").replaceFirst("/$", "");
         String url = address + "/api/v1/lease/locks/" + begun.number + action;
-        int limitMillis = Times.socketMillis(manager.servers.settings.tryTimeout());
+        int limitMillis = Times.socketMillis(manager.acquirer.settings.tryTimeout());
         try {
             HttpCall.Response response = new HttpCall(method, URI.create(url).toURL(), false)
                     .timeout(limitMillis)

@@ -102,6 +102,6 @@ record LeaseLockHandlers(
     }
 
     private Mono<ApiRoute.Reply> acquire(ApiRequest request, @Nullable TakeOver takeOver, @Nullable String reason) {
-        return new LeaseAcquisition(engine, clock, settings, parameters, request, takeOver, reason).run(polls);
+        return new HttpAcquisition(engine, clock, settings, parameters, request, takeOver, reason).run(polls);
     }
 }

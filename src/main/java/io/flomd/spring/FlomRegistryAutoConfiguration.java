@@ -21,9 +21,10 @@ import org.springframework.integration.support.leader.LockRegistryLeaderInitiato
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
- * Lock registry and leader election for Spring Integration.
+ * Auto-configures the lock registry and leader election for Spring Integration.
  *
- * <p>Internal: public only for Spring Boot. Applications may name this class to exclude it or to order their own.
+ * <p>Internal: public only for Spring Boot. Applications may refer to this class to exclude it or to order their own
+ * auto-configurations.
  */
 @AutoConfiguration(after = FlomClientAutoConfiguration.class)
 @ConditionalOnClass(LockRegistry.class)
@@ -51,7 +52,10 @@ public class FlomRegistryAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @Conditional(HasRole.class)
     static class Leader {
-        /** The registry interrupts a leader that loses its lock, so that it stops before another one begins. */
+        /**
+         * Uses a registry that interrupts a leader when it loses its lock, so that it stops before another one takes
+         * over.
+         */
         @Bean
         @ConditionalOnMissingBean
         LockRegistryLeaderInitiator flomLeaderInitiator(

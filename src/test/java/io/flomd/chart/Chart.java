@@ -16,12 +16,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * The chart of this project, rendered by Helm as a release called {@code flomd} in the namespace {@code locking}.
+ * Renders the project's chart with the Helm library, as a release named {@code flomd} in the namespace {@code locking}.
+ * A <i>mode</i> is a set of values: either the defaults, or one of the files in the chart's examples directory.
  *
- * <p>Helm as a library does not tell what its hooks are. So a copy of the chart is rendered in which they are ordinary
- * objects, and the annotation is put back into what comes out. And its command {@code template} asks the cluster of the
- * user for objects, as Helm's own does not. The copy finds those that the value {@code global} has below their kind, by
- * their names. A list is there without a name.
+ * <p>The library differs from the helm command in two ways, so this class renders a modified copy of the chart. First,
+ * the library omits hooks from its output. The copy renames the hook annotation, and the name is restored after
+ * rendering. Second, the library's {@code lookup} function would query the user's real cluster. The copy reads existing
+ * objects from the value {@code global.KIND.NAME} instead, where an empty name stands for the list of all objects of
+ * that kind.
  */
 final class Chart {
     static final Path DIRECTORY = Path.of("helm", "flomd");
@@ -30,7 +32,7 @@ final class Chart {
 
     static final String KUBERNETES = "1.34.0";
 
-    /** The mode without any value of its own. */
+    /** The mode that uses only the chart's default values. */
     static final String DEFAULT = "default";
 
     private static final String HOOK = "helm.sh/hook";
@@ -43,7 +45,7 @@ final class Chart {
 
     private Chart() {}
 
-    /** {@link #DEFAULT}, and the name of each file of examples, in order. */
+    /** Returns {@link #DEFAULT}, followed by the names of the example files in alphabetical order. */
     static List<String> modes() {
         List<String> modes = new ArrayList<>(List.of(DEFAULT));
         try (Stream<Path> files = Files.list(EXAMPLES)) {
@@ -56,20 +58,20 @@ final class Chart {
         return modes;
     }
 
-    /** The values of a mode, as YAML. */
+    /** Returns the values of a mode as YAML. */
     static String values(String mode) {
         return mode.equals(DEFAULT) ? "{}\n" : read(EXAMPLES.resolve(mode + ".yaml"));
     }
 
-    /** The objects of a mode. */
+    /** Renders the chart in this mode, and caches the result. */
     static RenderedChart render(String mode) {
         return BY_MODE.computeIfAbsent(mode, absent -> renderValues(values(absent)));
     }
 
     /**
-     * The objects for these values.
+     * Renders the chart with these values.
      *
-     * @throws RuntimeException with Helm's message if it refuses them
+     * @throws RuntimeException with Helm's message if the values are rejected
      */
     static RenderedChart renderValues(String yaml) {
         String manifest = withValues(
@@ -84,7 +86,7 @@ final class Chart {
         return new RenderedChart(manifest.replace(NO_HOOK, HOOK));
     }
 
-    /** What {@code helm install} prints for these values, without a cluster. */
+    /** Returns the output of a client-side dry run of {@code helm install}, which includes the notes. */
     static String install(String yaml) {
         return withValues(
                 yaml,
@@ -101,7 +103,7 @@ final class Chart {
                         .getOutput());
     }
 
-    /** The strict lint of a copy of the chart whose own values are these. */
+    /** Runs {@code helm lint --strict} on a copy of the chart. */
     static LintResult lint(Path copy) {
         return new Helm(copy).lint().strict().call();
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Wrong values are refused with a message that names the key. */
+/** Checks that the chart rejects invalid values with a message that names the key. */
 class ChartRefusalsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -84,7 +84,7 @@ class ChartRefusalsTest {
             affinity: {zone: a}                                  | zone
             tests: {timeout: 0}                                  | /tests/timeout
             """)
-    void theSchemaRefuses(String values, String key) {
+    void schemaRejectsInvalidValues(String values, String key) {
         assertThatThrownBy(() -> Chart.renderValues(values))
                 .hasMessageContaining("values don't meet the specifications of the schema")
                 .hasMessageContaining(key);
@@ -139,11 +139,11 @@ class ChartRefusalsTest {
             config: {management: {server: {port: 1}}}            | config.management.server.port: not here; set service.managementPort
             config: {spring: {lifecycle: {timeout-per-shutdown-phase: 1s}}} | timeout-per-shutdown-phase: not here; set terminationGracePeriodSeconds
             """)
-    void theTemplatesRefuse(String values, String message) {
+    void templatesRejectConflictingValues(String values, String message) {
         assertThatThrownBy(() -> Chart.renderValues(values)).hasMessageContaining(message);
     }
 
-    /** Nothing that the service takes may be refused. */
+    /** The schema must not reject a spelling that the server would accept. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -157,17 +157,17 @@ class ChartRefusalsTest {
                 "{flom.locking: {max-overtakes: 7}}",
                 "{flom.locking.max-overtakes: 7}"
             })
-    void aSettingMayBeSpeltAsSpringAllows(String config) {
+    void acceptsEverySpellingThatSpringAccepts(String config) {
         assertThat(String.valueOf(
                         Chart.renderValues("config: " + config).plain().get("ConfigMap/flomd")))
                 .containsPattern("(?i)max[-_]?overtakes: .*7");
     }
 
     @Test
-    void everySettingOfOurListIsTaken() {
+    void acceptsTheDefaultsOfApplicationYml() {
         Map<String, Object> all = Yamls.load(Chart.read(Path.of("application.yml")));
         Map<String, Object> flom = Yamls.map(all.get("flom"));
-        // The chart decides these.
+        // These sections contain settings that the chart manages itself and therefore rejects.
         flom.keySet().removeAll(List.of("daemon", "discovery", "network", "http"));
         assertThat(String.valueOf(Chart.renderValues(Yamls.dump(Map.of("config", Map.of("flom", flom))))
                         .plain()
@@ -176,7 +176,7 @@ class ChartRefusalsTest {
     }
 
     @Test
-    void valuesThatAreNextToTheRefusedOnesAreTaken() {
+    void acceptsValidValuesThatResembleRejectedOnes() {
         String values = """
                 preStopSeconds: 20
                 terminationGracePeriodSeconds: 30

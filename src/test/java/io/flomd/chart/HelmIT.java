@@ -17,12 +17,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The program {@code helm} takes the chart and what people write for it, as the library of the other tests does. */
+/** Checks the chart with the real {@code helm} command, because the other tests use Helm as a library. */
 @Tag("system")
 @Tag("together")
 class HelmIT {
     private static final String CHART = Chart.DIRECTORY.toString();
-    /** Without a cluster each rendering makes other random texts. */
+    /** These Secrets are not compared, because each rendering generates new random values. */
     private static final List<String> RANDOM = List.of("Secret/flomd-tokens", "Secret/flomd-nodes");
 
     @TempDir
@@ -42,7 +42,7 @@ class HelmIT {
 
     @ParameterizedTest
     @MethodSource("modes")
-    void takesEachExample(String mode) throws IOException {
+    void helmCommandRendersEachExampleLikeTheLibrary(String mode) throws IOException {
         String values = Files.writeString(folder.resolve("values.yaml"), Chart.values(mode))
                 .toString();
         succeed("lint", "--strict", CHART, "-f", values);
@@ -55,9 +55,9 @@ class HelmIT {
                 .hasSizeGreaterThanOrEqualTo(ofLibrary.size() - RANDOM.size());
     }
 
-    /** The chart is packaged within another one, which leaves values empty and gives global ones. */
+    /** The parent chart leaves some values empty and sets a global registry. */
     @Test
-    void worksInAnUmbrellaChart() throws IOException {
+    void worksAsASubchart() throws IOException {
         Path charts = Files.createDirectories(folder.resolve("platform/charts"));
         succeed("package", CHART, "-d", charts.toString());
         String version = String.valueOf(

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Holds the commands that pages give for Kubernetes to what {@code operate-kubernetes.sh} found when it ran them, and
- * that script to the pages.
+ * Checks the documented Kubernetes commands for mistakes that {@code operate-kubernetes.sh} has found on real clusters.
+ * It also checks that this script still finds its commands in the documentation.
  */
 class OperatorCommandsTest {
     private static final Path PAGES = Path.of("src", "docs");
@@ -36,7 +36,7 @@ class OperatorCommandsTest {
     }
 
     @Test
-    void theScriptFindsItsCommandsOnThePages() {
+    void everyCommandThatTheScriptRunsExistsInTheDocs() {
         List<MatchResult> steps = STEP.matcher(Chart.read(Path.of("src/test/scripts/operate-kubernetes.sh")))
                 .results()
                 .toList();
@@ -46,44 +46,44 @@ class OperatorCommandsTest {
                         .isNotEmpty());
     }
 
-    /** The chart's own version is the tag of no image. */
+    /** The default tag is the chart's version, which need not exist in the user's registry. */
     @Test
-    void whoeverNamesAnImageNamesItsTag() {
+    void commandsThatSetTheImageRepositoryAlsoSetTheTag() {
         assertThat(commands.stream().flatMap(String::lines).filter(line -> line.contains("image.repository=")))
                 .hasSizeGreaterThan(3)
                 .allMatch(line -> line.contains("--set-string image.tag="));
     }
 
-    /** Helm keeps the tag of the earlier release, and would start that again. */
+    /** Otherwise, Helm reuses the previous tag and starts the old release again. */
     @Test
-    void whoeverLeavesAnEarlierReleaseNamesTheNextTag() {
+    void upgradeFromAnEarlierReleaseSetsTheNewImageTag() {
         assertThat(commands)
                 .filteredOn(block -> block.contains("delete deployment") && block.contains("helm upgrade"))
                 .isNotEmpty()
                 .allMatch(block -> block.contains("image.tag=NEW-TAG"));
     }
 
-    /** Helm returns before there is a pod, and the test fails without one. */
+    /** Without {@code --wait}, Helm returns before the pod exists, and {@code helm test} fails. */
     @Test
-    void aTestWaitsForTheInstallation() {
+    void installCommandWaitsBeforeHelmTest() {
         assertThat(commands)
                 .filteredOn(block -> block.contains("helm install") && block.contains("helm test"))
                 .isNotEmpty()
                 .allMatch(block -> block.contains(" --wait "));
     }
 
-    /** With {@code --wait} Helm 4.1 returns while pods still run. */
+    /** Even with {@code --wait}, Helm 4.1 returns while the pods are still running. */
     @Test
-    void theEndOfPodsIsAwaitedWithoutHelm() {
+    void uninstallCommandWaitsForPodsWithKubectl() {
         assertThat(commands)
                 .filteredOn(block -> block.contains("helm uninstall"))
                 .isNotEmpty()
                 .allMatch(block -> block.contains("kubectl wait --for=delete pod"));
     }
 
-    /** Helm 4 refuses each later upgrade, because the number of pods is no longer its own. */
+    /** After {@code kubectl scale}, Helm 4 no longer owns the replica count and rejects every later upgrade. */
     @Test
-    void onlyHelmChangesWhatIsItsOwn() {
+    void docsNeverUseKubectlScale() {
         assertThat(commands).noneMatch(block -> block.contains("kubectl scale"));
     }
 }

@@ -18,15 +18,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What the chart's README says of volumes and the secret in Kubernetes, with three processes: what Kubernetes does with
- * volumes, this test does with their folders.
+ * Runs the documented Kubernetes recovery procedures against three server processes, with directories in place of
+ * volumes.
  */
 @Tag("system")
 @Tag("release")
 class RestoredPodsIT {
     private static final String LEASE = "http://127.0.0.1:8080/api/v1/lease";
 
-    /** Secrets of a lease from before the restore, and of one from after it. */
+    /** The keys of two leases: one opened before the restore, and one opened after it. */
     private static final String BEFORE = "3f0c6c52-7f0a-4a52-9d70-5f5c6a0b7f11";
 
     private static final String AFTER = "3f0c6c52-7f0a-4a52-9d70-5f5c6a0b7f12";
@@ -34,7 +34,7 @@ class RestoredPodsIT {
     private static final Path PAGE = Chart.DIRECTORY.resolve("README.md");
 
     @Test
-    void aVolumeIsReplacedAllAreRestoredFromOneAndTheSecretIsChanged(@TempDir Path root) throws IOException {
+    void documentedStepsReplaceAVolumeRestoreABackupAndRotateTheSecret(@TempDir Path root) throws IOException {
         SystemRequirements.requireNamespaces("cp", "curl", "ip", "sed", "sysctl");
         String restore = PageBlocks.with("initContainers:", PAGE);
         RenderedChart chart = Chart.renderValues("cluster: {enabled: true}\n" + restore + "\n");
@@ -52,7 +52,7 @@ class RestoredPodsIT {
             pods.awaitClients();
             print("A lost volume is replaced", start);
 
-            // All that is on the disk at one moment, as a snapshot has it.
+            // Suspend the process while copying its directory, to imitate an atomic volume snapshot.
             start = System.nanoTime();
             Path backup = root.resolve("backup");
             run("kill", "-STOP", Long.toString(pods.pid("flomd-1")));
@@ -89,7 +89,7 @@ class RestoredPodsIT {
             pods.stop("flomd-2");
             pods.start("flomd-2");
             pods.await("has another secret (flom.cluster.secret)", "flomd-2");
-            // The leader calls the others, and they do not call each other.
+            // Only the leader contacts the other nodes, so only one of these two logs has the message.
             pods.await("flomd-2 has another secret (flom.cluster.secret)", "flomd-0", "flomd-1");
             start = System.nanoTime();
             pods.names().forEach(pods::stop);
@@ -102,7 +102,7 @@ class RestoredPodsIT {
         }
     }
 
-    /** Adds a pod with an empty volume, with the shell functions of the page. */
+    /** Adds a pod with an empty volume to the cluster, using the shell functions from the documentation. */
     private static void add(PodsOnHosts pods, String pod) {
         pods.await("an administrator has to add it", pod);
         String functions = PageBlocks.with("add() {", PAGE).replaceFirst("(?s).*?\n(?=change\\(\\))", "");

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The restricted profile of the Pod Security Standards (Linux pods), and beyond it what this chart promises: a
- * read-only root and no token.
+ * Checks a Linux pod against the restricted profile of the Pod Security Standards. It also requires a read-only root
+ * file system and no service account token, which the chart promises.
  */
 final class RestrictedProfile {
     private static final Set<String> SELINUX_TYPES =
@@ -28,7 +28,7 @@ final class RestrictedProfile {
         this.pod = pod;
     }
 
-    /** What in the pod goes against it, one line for each. */
+    /** Returns one line for each violation in the pod. */
     static List<String> violations(PodSpec pod) {
         RestrictedProfile profile = new RestrictedProfile(pod);
         profile.checkPod();

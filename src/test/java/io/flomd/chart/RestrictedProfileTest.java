@@ -12,7 +12,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The pods of the chart pass the restricted profile; in the host's network, with these exceptions and no other. */
+/**
+ * Checks that the chart's pods comply with the restricted profile. The only exceptions are the host network and host
+ * ports in host networking mode.
+ */
 class RestrictedProfileTest {
     static List<String> modes() {
         return Chart.modes();
@@ -20,7 +23,7 @@ class RestrictedProfileTest {
 
     @ParameterizedTest
     @MethodSource("modes")
-    void theServicePassesButForTheNetworkOfTheHost(String mode) {
+    void serverPodIsCompliantExceptForHostNetworking(String mode) {
         List<String> violations = RestrictedProfile.violations(server(Chart.render(mode)));
         List<String> ofTheHost = List.of(
                 "host network",
@@ -41,7 +44,7 @@ class RestrictedProfileTest {
 
     @ParameterizedTest
     @MethodSource("modes")
-    void thePodOfHelmTestPasses(String mode) {
+    void helmTestPodIsCompliant(String mode) {
         assertThat(RestrictedProfile.violations(
                         Chart.render(mode).one(Pod.class).getSpec()))
                 .isEmpty();
@@ -49,13 +52,13 @@ class RestrictedProfileTest {
 
     @ParameterizedTest
     @MethodSource("modes")
-    void theServiceAccountBringsNoToken(String mode) {
+    void serviceAccountDoesNotMountAToken(String mode) {
         assertThat(Chart.render(mode).one(ServiceAccount.class).getAutomountServiceAccountToken())
                 .isFalse();
     }
 
     @Test
-    void withoutAServiceAccountOfItsOwnItHasTheDefaultOneWithoutAToken() {
+    void usesDefaultServiceAccountWithoutTokenWhenNoneIsCreated() {
         RenderedChart chart = Chart.renderValues("serviceAccount: {create: false}");
         assertThat(chart.every(ServiceAccount.class)).isEmpty();
         assertThat(server(chart).getServiceAccountName()).isEqualTo("default");
@@ -63,14 +66,14 @@ class RestrictedProfileTest {
     }
 
     @Test
-    void openShiftMayChooseTheUser() {
+    void staysCompliantWhenOpenShiftChoosesTheUser() {
         PodSpec pod =
                 server(Chart.renderValues("podSecurityContext: {runAsUser: null, runAsGroup: null, fsGroup: null}"));
         assertThat(pod.getSecurityContext().getRunAsUser()).isNull();
         assertThat(RestrictedProfile.violations(pod)).isEmpty();
     }
 
-    /** The profile itself finds each thing that it forbids. */
+    /** Tests the checker itself, so that the tests above cannot pass by accident. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             podSecurityContext: {runAsUser: 0}                             | pod: user root
@@ -91,14 +94,14 @@ class RestrictedProfileTest {
             securityContext: {readOnlyRootFilesystem: false}               | flomd: root is written to
             extraVolumes: [{name: host, hostPath: {path: /}}]              | volume host
             """)
-    void findsWhatIsForbidden(String values, String violation) {
+    void checkerDetectsEachViolation(String values, String violation) {
         assertThat(RestrictedProfile.violations(server(Chart.renderValues(values))))
                 .containsExactly(violation);
     }
 
     @ParameterizedTest
     @CsvSource({"hostPID, host PID", "hostIPC, host IPC", "automountServiceAccountToken, token"})
-    void findsWhatTheChartHasNoValueFor(String key, String violation) {
+    void checkerDetectsViolationsThatValuesCannotCause(String key, String violation) {
         PodSpec pod = Chart.renderValues("{}")
                 .one(StatefulSet.class)
                 .getSpec()

@@ -10,7 +10,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * No form of a value makes the templates fail: the objects are YAML, or the chart refuses the value in its own words.
+ * Checks that unusual values never break a template. The chart must either render valid YAML or reject the value with
+ * its own message.
  */
 @Tag("slow")
 class ValueFormsTest {
@@ -20,13 +21,13 @@ class ValueFormsTest {
 
     @ParameterizedTest
     @MethodSource("values")
-    void aValueMayBeEmpty(ChartValue value) {
+    void emptyValueIsRenderedOrCleanlyRejected(ChartValue value) {
         assertRenderedOrRefused(value, "");
     }
 
     @ParameterizedTest
     @MethodSource("values")
-    void aValueMayBeATextThatYamlAndTheShellReadOtherwise(ChartValue value) {
+    void valueWithSpecialCharactersIsRenderedOrCleanlyRejected(ChartValue value) {
         assertRenderedOrRefused(value, "a: \"#{ 'b");
     }
 

@@ -1,4 +1,11 @@
 /**
- * The Helm chart in helm/flomd, rendered by Helm itself and held to what Kubernetes, Prometheus and the service accept.
+ * Tests of the Helm chart in helm/flomd.
+ *
+ * <p>The unit tests render the chart with the Helm library, and check the objects against the Kubernetes API, the
+ * values schema and a real server. They need no Kubernetes cluster. The integration tests use the real helm, kubectl
+ * and promtool commands, a fake API server ({@code KubernetesApi}), and servers in network namespaces
+ * ({@code PodsOnHosts}).
+ *
+ * <p>Start with {@code Chart}, which renders the chart, and {@code ChartGoldenTest}, whose files show the result.
  */
 package io.flomd.chart;

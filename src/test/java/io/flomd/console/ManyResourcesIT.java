@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the console's resource list with 100,000 resources. */
 @Tag("system")
+@Tag("release")
 class ManyResourcesIT extends ConsoleFixture {
     private static final int COUNT = 100_000;
     /** Number of attempts. A busy machine slows down some attempts, but a slow page would slow down all of them. */

@@ -1,0 +1,173 @@
+package io.flomd.chart;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.networking.v1.Ingress;
+import io.fabric8.kubernetes.api.model.networking.v1.IngressServiceBackend;
+import io.fabric8.kubernetes.api.model.networking.v1.IngressSpec;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyIngressRule;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests which peers can reach each port, and which pods and Services the chart's other objects select. */
+class NetworkAccessTest {
+    private static final String NAMESPACE_NAME = "kubernetes.io/metadata.name";
+
+    @Test
+    void limitsEachRoleToItsPortsWhenThereIsAManagementPort() {
+        NetworkPolicy policy = Chart.render("guarded").one(NetworkPolicy.class);
+        assertThat(portsFor(policy, peer -> inNamespace(peer, "flomd.io/client", "true")))
+                .containsExactly("locks");
+        assertThat(portsFor(policy, peer -> inNamespace(peer, NAMESPACE_NAME, "monitoring")))
+                .containsExactly("management");
+        assertThat(portsFor(policy, peer -> inNamespace(peer, NAMESPACE_NAME, "operations")))
+                .containsExactly("http", "management");
+        assertThat(portsFor(policy, NetworkAccessTest::isTestPod)).containsExactly("locks", "http", "management");
+        assertThat(policy.getSpec().getIngress()).hasSize(4);
+    }
+
+    @Test
+    void admitsScrapersToHttpPortWhenThereIsNoManagementPort() {
+        NetworkPolicy policy = Chart.renderValues("""
+                networkPolicy:
+                  enabled: true
+                  scrapeFrom: [{podSelector: {matchLabels: {app: prometheus}}}]
+                """).one(NetworkPolicy.class);
+        assertThat(portsFor(
+                        policy,
+                        peer -> peer.getPodSelector() != null
+                                && "prometheus"
+                                        .equals(peer.getPodSelector()
+                                                .getMatchLabels()
+                                                .get("app"))))
+                .containsExactly("http");
+        assertThat(portsFor(
+                        policy,
+                        peer -> peer.getPodSelector() != null
+                                && peer.getPodSelector().getMatchLabels().isEmpty()))
+                .containsExactly("locks");
+    }
+
+    @Test
+    void admitsPrometheusOperatorWhenServiceMonitorIsEnabled() {
+        NetworkPolicy policy = Chart.renderValues("{networkPolicy: {enabled: true}, serviceMonitor: {enabled: true}}")
+                .one(NetworkPolicy.class);
+        assertThat(portsFor(
+                        policy,
+                        peer -> peer.getNamespaceSelector() != null
+                                && "prometheus"
+                                        .equals(peer.getPodSelector()
+                                                .getMatchLabels()
+                                                .get("app.kubernetes.io/name"))))
+                .containsExactly("http");
+    }
+
+    @Test
+    void ingressRoutesToHttpPortWithTlsAndAnAllowedHost() {
+        RenderedChart chart = Chart.render("console");
+        IngressSpec ingress = chart.one(Ingress.class).getSpec();
+        assertThat(ingress.getTls())
+                .singleElement()
+                .satisfies(tls -> assertThat(tls.getHosts()).containsExactly("locks.example.com"));
+        assertThat(ingress.getRules()).singleElement().satisfies(rule -> {
+            IngressServiceBackend backend =
+                    rule.getHttp().getPaths().get(0).getBackend().getService();
+            assertThat(chart.named(Service.class, backend.getName()).getSpec().getPorts())
+                    .anyMatch(port -> port.getName().equals(backend.getPort().getName()));
+        });
+        assertThat(chart.one(ConfigMap.class).getData().get("application.yml")).contains("- locks.example.com\n");
+    }
+
+    /** The chart must omit the rule, because Kubernetes treats a rule without peers as admitting everyone. */
+    @Test
+    void emptyPeerListAdmitsOnlyTheTestPod() {
+        NetworkPolicy policy = Chart.renderValues("networkPolicy: {enabled: true, lockFrom: []}")
+                .one(NetworkPolicy.class);
+        assertThat(policy.getSpec().getIngress())
+                .singleElement()
+                .satisfies(rule -> assertThat(rule.getFrom()).allMatch(NetworkAccessTest::isTestPod));
+        assertThat(policy.getSpec().getPolicyTypes()).containsExactly("Ingress", "Egress");
+        assertThat(policy.getSpec().getEgress()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"guarded", "everything"})
+    void everyIngressRuleNamesItsPeersAndPorts(String mode) {
+        NetworkPolicy policy = Chart.render(mode).one(NetworkPolicy.class);
+        assertThat(policy.getSpec().getIngress()).allSatisfy(rule -> {
+            assertThat(rule.getFrom()).isNotEmpty();
+            assertThat(rule.getPorts()).isNotEmpty();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"guarded", "everything"})
+    void networkPolicyAndDisruptionBudgetSelectTheServerPods(String mode) {
+        RenderedChart chart = Chart.render(mode);
+        Map<String, String> selector =
+                chart.one(StatefulSet.class).getSpec().getSelector().getMatchLabels();
+        assertThat(chart.one(NetworkPolicy.class).getSpec().getPodSelector().getMatchLabels())
+                .isEqualTo(selector);
+        assertThat(chart.one(PodDisruptionBudget.class).getSpec().getSelector().getMatchLabels())
+                .isEqualTo(selector);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"monitored", "everything"})
+    void serviceMonitorSelectsExactlyOneInternalService(String mode) {
+        RenderedChart chart = Chart.render(mode);
+        ServiceMonitor monitor = chart.one(ServiceMonitor.class);
+        Map<String, String> selector = monitor.getSpec().getSelector().getMatchLabels();
+        List<Service> selected = chart.every(Service.class).stream()
+                .filter(service -> service.getMetadata().getLabels().entrySet().containsAll(selector.entrySet()))
+                .toList();
+        assertThat(selected).singleElement().satisfies(service -> {
+            assertThat(service.getSpec().getType()).isEqualTo("ClusterIP");
+            assertThat(service.getSpec().getPorts())
+                    .anyMatch(port -> port.getName()
+                            .equals(monitor.getSpec().getEndpoints().get(0).getPort()));
+            // A draining pod is not ready, but must still be scraped.
+            assertThat(service.getSpec().getPublishNotReadyAddresses()).isTrue();
+            if (mode.equals("monitored")) {
+                assertThat(Alerts.ONE_POD.rules().get(0).getExpr().getStrVal()).contains("job=\"flomd\"");
+                assertThat(monitor.getSpec().getEndpoints().get(0).getRelabelings())
+                        .anyMatch(rule -> rule.getTargetLabel().equals("job")
+                                && rule.getReplacement().equals("flomd"));
+            }
+        });
+        assertThat(monitor.getSpec().getEndpoints())
+                .singleElement()
+                .satisfies(endpoint -> assertThat(endpoint.getPath()).isEqualTo("/actuator/prometheus"));
+    }
+
+    private static List<String> portsFor(NetworkPolicy policy, Predicate<NetworkPolicyPeer> who) {
+        List<NetworkPolicyIngressRule> rules = policy.getSpec().getIngress().stream()
+                .filter(rule -> rule.getFrom().stream().anyMatch(who))
+                .toList();
+        return rules.stream()
+                .flatMap(rule -> rule.getPorts().stream())
+                .map(port -> port.getPort().getStrVal())
+                .toList();
+    }
+
+    private static boolean inNamespace(NetworkPolicyPeer peer, String label, String value) {
+        return peer.getNamespaceSelector() != null
+                && value.equals(peer.getNamespaceSelector().getMatchLabels().get(label));
+    }
+
+    private static boolean isTestPod(NetworkPolicyPeer peer) {
+        return peer.getPodSelector() != null
+                && "test".equals(peer.getPodSelector().getMatchLabels().get("app.kubernetes.io/component"));
+    }
+}
