@@ -240,7 +240,7 @@
   <target name="javadoc">
     <make.javadoc name="flomd-client" includes="io/flomd/client/*,io/flomd/lock/*,io/flomd/resource/*,io/flomd/tls/*,io/flomd/wire/*"/>
     <make.javadoc name="flomd-spring-boot-starter" includes="io/flomd/spring/*"/>
-    <make.javadoc name="flomd-spring-boot-test" includes="io/flomd/embedded/*,io/flomd/server/EmbeddedServer.java"/>
+    <make.javadoc name="flomd-spring-boot-test" includes="io/flomd/embedded/*"/>
   </target>
 
   <!-- Lays out the contents of the Debian packages in target/packages. Files in folders named bin become executable. -->

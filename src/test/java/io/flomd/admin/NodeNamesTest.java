@@ -19,9 +19,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class NodeNamesTest {
-    /** Users need the name of the node to end a client there. */
+    /** Operators need the node's name to find a client in a cluster. */
     @Test
-    void aClusterSaysWhichNodeAHolderIsConnectedTo() throws Exception {
+    void clusterListingShowsNodeOfEachHolder() throws Exception {
         try (LockEngine engine = SingleNode.start(
                 LockLimits.INITIAL, TableZone.UTC, EngineClock.WALL, (command, effects) -> {}, (where, cause) -> {
                     throw new AssertionError(where, cause);

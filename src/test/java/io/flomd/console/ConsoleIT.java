@@ -21,11 +21,11 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Who holds it, who waits, and how to end it: answered in Chromium about locks of real clients. */
+/** Checks in Chromium that the console shows the holders and waiters of real clients, and can revoke their locks. */
 @Tag("system")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsoleIT extends ConsoleFixture {
-    /** A busy machine makes single rounds slow, a slow page all of them. */
+    /** Number of attempts. A busy machine slows down some attempts, but a slow page would slow down all of them. */
     private static final int ROUNDS = 5;
 
     @Test
@@ -58,7 +58,7 @@ class ConsoleIT extends ConsoleFixture {
     }
 
     @Test
-    void theEndOfALockCutsItsHolderAndServesTheNextThatWasNamed() {
+    void releasingLockDisconnectsHolderAndGrantsAnnouncedWaiter() {
         RunningProcess holder = service().hold("ended");
         RunningProcess next = service().ask("ended");
         Page page = browser().open();
@@ -89,7 +89,7 @@ class ConsoleIT extends ConsoleFixture {
     }
 
     @Test
-    void leasesAndKeptLocksAreSeenAndEnded() throws Exception {
+    void showsAndRevokesLeasesAndKeptLocks() throws Exception {
         String secret = UUID.randomUUID().toString();
         service().lease(secret, "PUT", "/locks/1", "ttl=2h&name=nightly&resource=/leased");
         service().lease(secret, "PUT", "/locks/2", "resource=/kept&keep=3h");
@@ -128,12 +128,12 @@ class ConsoleIT extends ConsoleFixture {
     }
 
     @Test
-    void aLinkBringsItsTokenAlongAndNothingKeepsIt() {
+    void signsInWithTokenFromLinkAndRemovesItFromUrl() {
         Page page = browser().open();
         page.navigate(service().page("#token=no-token-of-this-service"));
         assertThat(page.getByRole(AriaRole.ALERT)).containsText("The token is nobody's");
         assertThat(button(page, "Read only")).hasCount(1);
-        // In the same tab, so that the page is not loaded again.
+        // Navigate in the same tab, so that the page is not reloaded.
         page.navigate(service().page("#token=" + ServiceWithClients.OPERATOR_TOKEN));
         assertThat(button(page, "Operator")).isVisible();
         assertThat(page.getByRole(AriaRole.DIALOG)).hasCount(0);
@@ -142,12 +142,12 @@ class ConsoleIT extends ConsoleFixture {
         assertThat(button(page, "Operator")).isVisible();
     }
 
-    /** The last one: all have one service(). */
+    /** Runs last, because the tests share one service. */
     @Order(Integer.MAX_VALUE)
     @Test
-    void onlyOperatorsMayHaveTheServiceEndInOrder() {
+    void onlyOperatorsCanDrainTheService() {
         try (ServiceWithClients other = new ServiceWithClients()) {
-            // Without a connection no client would have to finish.
+            // Hold a lock over a connection, so that the drain has a client to wait for.
             other.hold("finished");
             Page page = browser().open();
             page.navigate(other.page(""));
@@ -172,7 +172,7 @@ class ConsoleIT extends ConsoleFixture {
     @EnumSource(
             value = ColorScheme.class,
             names = {"LIGHT", "DARK"})
-    void nothingKeepsPeopleFromUsingIt(ColorScheme colours) throws IOException {
+    void pagesHaveNoSeriousAccessibilityViolations(ColorScheme colours) throws IOException {
         service().client("anna@web1 holds.sh[1]", "everybody");
         service().client("bob@web2 waits.sh[2]", "everybody");
         Page page = browser()

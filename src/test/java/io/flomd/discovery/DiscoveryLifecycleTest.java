@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Starting, failing to start, stopping. */
+/** Tests how the responder starts, fails to start, and stops. */
 class DiscoveryLifecycleTest {
     @Test
     void statusShowsGroupPortAndInterfacesWhileStarted() throws Exception {
@@ -53,7 +53,7 @@ class DiscoveryLifecycleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"192.0.2.1", "not an address", "223.255.255.255", "240.0.0.0", "fe80::1"})
-    void aGroupThatIsNoMulticastAddressStopsTheStart(String group) throws Exception {
+    void failsToStartWhenGroupIsNotMulticastAddress(String group) throws Exception {
         try (TestResponder server = new TestResponder(TestResponder.settings().withGroup(group))) {
             assertThatExceptionOfType(DiscoveryException.class)
                     .isThrownBy(server.responder::start)
@@ -64,7 +64,7 @@ class DiscoveryLifecycleTest {
     }
 
     @Test
-    void anInterfaceThatDoesNotExistStopsTheStart() throws Exception {
+    void failsToStartWhenInterfaceDoesNotExist() throws Exception {
         try (TestResponder server = new TestResponder(TestResponder.settings().withInterface("none7"))) {
             assertThatExceptionOfType(DiscoveryException.class)
                     .isThrownBy(server.responder::start)
@@ -77,7 +77,7 @@ class DiscoveryLifecycleTest {
     }
 
     @Test
-    void aPortThatIsHeldByAnotherProgramStopsTheStart() throws Exception {
+    void failsToStartWhenPortIsInUse() throws Exception {
         try (DatagramSocket other = new DatagramSocket(0, InetAddress.getByName("0.0.0.0"));
                 TestResponder server =
                         new TestResponder(TestResponder.settings().withPort(other.getLocalPort()))) {

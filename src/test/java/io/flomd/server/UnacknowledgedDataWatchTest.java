@@ -14,9 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * The test controls the clock. A peer counts as vanished when it owes an acknowledgement and has been silent for 8 s.
- */
+/** Uses a manual clock. A peer counts as vanished when it has unacknowledged data and has been silent for 8 seconds. */
 class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
     private long nowMillis;
     private long lastPacketMillis;
@@ -43,7 +41,7 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
 
     @ParameterizedTest
     @CsvSource({"0", "1", "4999", "5000", "7999", "8000", "9000"})
-    void countsFromTheLastPacketOfThePeerAndNotFromTheLastSend(long sentAfterMillis) {
+    void measuresSilenceFromLastPacketOfPeerNotFromLastSend(long sentAfterMillis) {
         pass(sentAfterMillis);
         send();
         pass(Math.max(0, 7999 - sentAfterMillis));
@@ -55,7 +53,7 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
     }
 
     @Test
-    void aPeerThatAcknowledgesIsLeftAloneHoweverLongItIsSilentThen() {
+    void doesNotReportSilentPeerThatAcknowledgedAllData() {
         pass(5000);
         send();
         pass(2999);
@@ -65,11 +63,11 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
     }
 
     @Test
-    void aPeerThatAnsweredGetsTheWholeTimeAgain() {
+    void restartsDetectionTimeWhenPeerSendsPacket() {
         pass(5000);
         send();
         pass(2999);
-        // For example the acknowledgement of a keepalive probe, while the data is still in transit.
+        // The peer sends some packet, such as the reply to a keepalive probe, but does not acknowledge the data.
         lastPacketMillis = nowMillis;
         pass(7999);
         assertThat(vanished).isZero();
@@ -78,7 +76,7 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
     }
 
     @Test
-    void whatIsSentAfterAnAcknowledgementIsWatchedAgain() {
+    void resumesWatchingWhenDataIsSentAfterAcknowledgement() {
         send();
         acknowledge();
         pass(8000);
@@ -94,13 +92,13 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
 
     @ParameterizedTest
     @CsvSource({"0, true", "5999, true", "6000, false", "8000, false"})
-    void aPeerThatAnsweredInTheFirstPartOfTheTimeIsAlive(long silentMillis, boolean there) {
+    void peerCountsAsAliveIfSilentForLessThanThreeQuartersOfDetectionTime(long silentMillis, boolean there) {
         pass(silentMillis);
         assertThat(watch.isPeerAlive()).isEqualTo(there);
     }
 
     @Test
-    void aClosedConnectionIsNotReported() {
+    void doesNotReportClosedConnection() {
         send();
         watch.cancel();
         pass(8000);
@@ -111,14 +109,14 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
     }
 
     @Test
-    void onlyTcpOverEpollIsWatched() {
+    void doesNotWatchChannelWithoutTcpInfo() {
         assertThat(UnacknowledgedDataWatch.of(channel, Duration.ofSeconds(8), () -> {}))
                 .isNull();
     }
 
     @ParameterizedTest
     @CsvSource({"-110, true", "-113, true", "-101, true", "-104, false", "-32, false"})
-    void aTimeoutIsAPeerTimeoutAResetOrABrokenPipeIsNot(int errno, boolean tooLong) {
+    void distinguishesPeerTimeoutFromResetAndBrokenPipe(int errno, boolean tooLong) {
         assumeTrue(Epoll.isAvailable(), "the native transport is not available: " + Epoll.unavailabilityCause());
         assertThat(SocketTransport.isPeerTimeout(new Errors.NativeIoException("read", errno)))
                 .isEqualTo(tooLong);

@@ -2,8 +2,8 @@ package io.flomd.server;
 
 import java.util.function.Consumer;
 
-/** Fails if a client shuts the server down. */
-final class ClosedGate implements Consumer<Boolean> {
+/** A shutdown callback that fails the test, for servers that no client should shut down. */
+final class UnexpectedShutdown implements Consumer<Boolean> {
     @Override
     public void accept(Boolean immediate) {
         throw new AssertionError("nobody may");
