@@ -53,7 +53,7 @@ serviceAccount.annotations: {}
 resources:
   requests:
     cpu: 100m
-    memory: 1Gi
+    memory: 256Mi
   limits:
     memory: 1Gi
 startupProbe.periodSeconds: 2

@@ -229,7 +229,7 @@ spec:
               memory: 1Gi
             requests:
               cpu: 100m
-              memory: 1Gi
+              memory: 256Mi
           volumeMounts:
             - mountPath: /config
               name: config

@@ -200,7 +200,7 @@ spec:
           memory: 1Gi
         requests:
           cpu: 100m
-          memory: 1Gi
+          memory: 256Mi
       volumeMounts:
         - mountPath: /tmp
           name: tmp
@@ -300,7 +300,7 @@ spec:
               memory: 1Gi
             requests:
               cpu: 100m
-              memory: 1Gi
+              memory: 256Mi
           volumeMounts:
             - mountPath: /config
               name: config

@@ -100,7 +100,7 @@ spec:
           memory: 1Gi
         requests:
           cpu: 100m
-          memory: 1Gi
+          memory: 256Mi
       volumeMounts:
         - mountPath: /tmp
           name: tmp
@@ -212,7 +212,7 @@ spec:
               memory: 1Gi
             requests:
               cpu: 100m
-              memory: 1Gi
+              memory: 256Mi
           volumeMounts:
             - mountPath: /config
               name: config
