@@ -20,11 +20,11 @@ final class SideBySide {
     }
 
     /**
-     * Prints how often a second both are done, and the ratio of the medians.
+     * Prints how often a second both are done, and the ratio of the medians, which it also returns.
      *
      * @param perRun how many things one run does
      */
-    static void compare(String what, int rounds, int perRun, Work before, Work after) throws Exception {
+    static double compare(String what, int rounds, int perRun, Work before, Work after) throws Exception {
         for (int i = 0; i < WARM_UP_ROUNDS; i++) {
             perSecond(before, perRun);
             perSecond(after, perRun);
@@ -44,6 +44,7 @@ final class SideBySide {
         System.out.printf(
                 "%-30s old %8.0f/s  new %8.0f/s  ratio of medians %.3f%n",
                 what, median(old), median(now), median(now) / median(old));
+        return median(now) / median(old);
     }
 
     private static double perSecond(Work work, int perRun) throws Exception {
