@@ -4,18 +4,21 @@ import java.time.Duration;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Shows administrators the state of the cluster, and changes its members. Thread-safe. */
+/** The administrative view of a cluster: its state, and operations that change its members. Thread-safe. */
 public interface ClusterAdmin {
-    /** Timeout for a silent node that is being added, and for draining a node that is being removed. */
+    /** How long to wait for a new node that does not respond, and for a node that is being removed to drain. */
     Duration CHANGE_LIMIT = Duration.ofMinutes(10);
 
     LogStatus status();
 
-    /** Why this node does not take part in its cluster, as text for users; null if it does. */
+    /** Returns why this node is not taking part in its cluster, as a message for users, or null if it is. */
     @Nullable
     String problem();
 
-    /** Compares this node's time with that of the other members, as of a few seconds ago. */
+    /**
+     * Returns the result of the last comparison of this node's clock with the other members, which may be a few seconds
+     * old.
+     */
     Clock clock();
 
     Storage storage();
@@ -23,21 +26,22 @@ public interface ClusterAdmin {
     Disk disk();
 
     /**
-     * Adds a node with an empty disk. A member of the same name is removed first. Waits until the node has the log and
-     * votes, which may take minutes.
+     * Adds a node that has an empty data directory. If a member of the same name exists, it is removed first. Blocks
+     * until the node has received the log and become a voter, which may take minutes.
      *
-     * @param address host and port of the node's log
+     * @param address the host and port on which the node listens for other nodes
      */
     void add(String name, String address) throws RefusedChangeException;
 
     /**
-     * Drains a node and removes it. A lost node is removed when its lease has expired. Waits until the other nodes have
-     * agreed.
+     * Drains a node and removes it from the cluster. An unreachable node is removed once its membership lease has
+     * expired. Blocks until the removal is committed.
      *
-     * <p>A node that the others need for their majority stays, with its clients. A removal cannot be undone once the
-     * node has begun to drain. If it fails after that, repeating the call completes it.
+     * <p>The removal is refused, and the node keeps its clients, if the remaining nodes would have no majority. Once
+     * the node has begun to drain, the removal cannot be undone. If the call fails after that point, repeating it
+     * completes the removal.
      *
-     * @param why who removes the node and the reason, in one line; shown by the removed node
+     * @param why who is removing the node and why, in one line; the removed node displays this
      */
     void remove(String name, String why) throws RefusedChangeException;
 
@@ -45,10 +49,10 @@ public interface ClusterAdmin {
     void lead(String name) throws RefusedChangeException;
 
     /**
-     * Time of a node.
+     * The state of a node's clock.
      *
-     * @param aheadMicros how far the node is ahead of the median of the members
-     * @param problem why the node must not lead; null if it may
+     * @param aheadMicros how far the clock is ahead of the median of all members
+     * @param problem why the clock disqualifies the node as the leader, or null if it does not
      */
     record Clock(long aheadMicros, @Nullable String problem) {}
 

@@ -7,17 +7,18 @@ import io.flomd.table.timestamp.TableZone;
 import java.time.Duration;
 
 /**
- * Settings of a cluster node.
+ * The settings of a cluster node's engine.
  *
- * @param node {@linkplain MemberIds member id} of this node
- * @param lease time without heartbeats after which the other nodes free the locks of this node's clients
- * @param renewInterval interval between heartbeats
- * @param limits used while this node leads
- * @param zone time zone of the lock table, if this node bootstraps the cluster
- * @param setsZone whether the zone was configured, and so replaces the table's when this node becomes leader
- * @param maxLevel maximum table level that this node allows
- * @param checkInterval interval between consistency checks; 0 for never
- * @param release release of this process, for error messages of earlier releases
+ * @param node the {@linkplain MemberIds member id} of this node
+ * @param lease the time without heartbeats after which the other nodes release the locks of this node's clients
+ * @param renewInterval the interval between heartbeats
+ * @param limits the table limits that apply while this node is the leader
+ * @param zone the time zone of the lock table, if this node bootstraps the cluster
+ * @param setsZone whether the zone was configured explicitly, in which case it replaces the table's zone when this node
+ *     becomes the leader
+ * @param maxLevel the highest table level that this node allows
+ * @param checkInterval the interval between consistency checks; 0 disables them
+ * @param release the release of this process, which nodes of earlier releases name in their error messages
  */
 public record ClusterSettings(
         String node,
@@ -29,9 +30,12 @@ public record ClusterSettings(
         int maxLevel,
         Duration checkInterval,
         String release) {
-    /** Minimum number of heartbeats in a lease, so that some may be lost. */
+    /** The minimum number of heartbeats per lease time, so that some of them can be lost without harm. */
     public static final int RENEWALS_IN_LEASE = 10;
-    /** Minimum number of election timeouts in a lease, so that no client loses its locks when the leader changes. */
+    /**
+     * The minimum number of election timeouts per lease time, so that clients keep their locks during a change of
+     * leader.
+     */
     public static final int ELECTIONS_IN_LEASE = 4;
 
     public static final int MAX_NAME_LENGTH = 63;
@@ -70,10 +74,10 @@ public record ClusterSettings(
     }
 
     /**
-     * Returns the settings for a new term of this node.
+     * Returns the settings that this node writes into the first entry of its term.
      *
-     * @param tableZone kept unless a zone is configured, because hosts may have different zones, and timestamps must
-     *     not change with the leader
+     * @param tableZone the table's current zone. It is kept unless a zone is configured, because hosts may have
+     *     different zones and timestamps must not change with the leader
      */
     TermStart termStart(TableZone tableZone) {
         return new TermStart(leaseMicros(), new LockCommand.Configure(0, 0, limits, setsZone ? zone : tableZone));

@@ -22,32 +22,43 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state: the lock table, and the nodes whose clients use it. Equal entries make equal states.
+ * The replicated state: the lock table, and a record of each node whose clients use it. It is deterministic, so nodes
+ * that apply the same entries have the same state. Not thread-safe.
  *
- * <p>Tables of level 1, from an earlier release, may differ between nodes. Such a table does not change until the first
- * leader of this release has shared its own with all nodes.
+ * <p>Each entry carries two times from the leader. The lock table uses the wall clock time. Membership leases use a
+ * monotonic time that advances only while there is a leader, so setting a clock cannot expire a lease.
  *
- * <p>Each entry carries two times of the leader. The lock table uses the wall clock. Leases of nodes use a monotonic
- * time that advances only while a node leads, so that setting a clock costs no client its locks. Not thread-safe.
+ * <p>A node numbers its commands consecutively within an <i>epoch</i>, which is a period in which it keeps its
+ * sessions. Only the command with the next number is applied, so nodes can safely resend commands. Starting a new epoch
+ * closes all sessions of the previous one.
+ *
+ * <p>Tables of level 1 come from releases before 0.3 and may differ between nodes. Such a table is frozen until the
+ * first upgraded leader has <i>shared</i> its own table, that is, sent it to all nodes through the log.
  */
 final class ClusterState {
     private static final String TITLE = "flomd cluster";
     private static final int VERSION = 2;
-    /** Earlier version, only read. It lacks {@link #levelRelease} and removals of nodes. */
+    /**
+     * The previous snapshot version, which is read but never written. It lacks {@link #levelRelease} and the removals
+     * of nodes.
+     */
     private static final int VERSION_1 = 1;
-    /** Table level of a new cluster, known to every release that can be a member. It rises when all nodes are there. */
+    /**
+     * The table level of a new cluster. Every release that can be a member supports it. The level is raised once all
+     * members have announced that they support a higher one.
+     */
     private static final int BOOTSTRAP_LEVEL = 2;
 
     private static final int LEASES_LEVEL = 2;
 
     private final Listener listener;
-    /** In order of their numbers, from 1. */
+    /** The known nodes, ordered by their numbers, which start at 1. */
     private final List<KnownNode> nodes = new ArrayList<>();
 
     private LockTable locks = new LockTable(BOOTSTRAP_LEVEL, LockLimits.INITIAL, TableZone.UTC, 1);
     /** Release of the leader that raised the table level; empty for the initial level. */
     private String levelRelease = "";
-    /** Settings to apply when the lock table has been shared; null afterwards. */
+    /** The settings to apply once the leader has shared its table, or null if no sharing is pending. */
     private LockCommand.@Nullable Configure settingsWhenShared;
 
     private final List<byte[]> shared = new ArrayList<>();
@@ -63,7 +74,7 @@ final class ClusterState {
     /** Receives every command with its effects, in order, and the events of consistency checks. */
     @FunctionalInterface
     interface Listener extends EngineObserver {
-        /** Called when the present entry asks for a digest of the table. */
+        /** Called when the current entry starts a consistency check. */
         default void onCheck(long number) {}
 
         default void onDigest(String node, long check, long digest) {}
@@ -122,7 +133,8 @@ final class ClusterState {
         out.writeLong(0);
         out.writeText(TITLE);
         out.writeInt(VERSION);
-        // Every release must find this here, to say why it cannot read a later version.
+        // The level and the release must stay at this position, so that any release can explain why it cannot read a
+        // later snapshot.
         out.writeInt(locks.level());
         out.writeText(levelRelease);
         out.writeLong(term);
@@ -136,11 +148,12 @@ final class ClusterState {
     }
 
     /**
-     * Applies the next entry. Ignores entries of an earlier leader, because their times come from other clocks.
+     * Applies the next entry. An entry that an earlier leader created is ignored, because its times come from another
+     * node's clocks.
      *
-     * @param logTerm term in which the log accepted the entry
-     * @return whether the entry had other operations than clients' commands
-     * @throws IllegalArgumentException if the entry is damaged, or of a later release
+     * @param logTerm the term in which the log accepted the entry
+     * @return whether the entry contained any operation other than client commands
+     * @throws IllegalArgumentException if the entry is damaged or comes from a later release
      */
     boolean apply(long logTerm, byte[] entry) {
         SnapshotReader in = new SnapshotReader(entry, EntryCodec.VERSION);
@@ -160,17 +173,20 @@ final class ClusterState {
         return EntryOperations.read(in, new OperationHandler(head.wallMicros(), previousTerm)) || start != null;
     }
 
-    /** Begins a leader's term. Each node gets a whole lease, because the time without a leader is unknown. */
+    /**
+     * Begins a leader's term. Every node gets a full lease, because it is unknown how long the cluster had no leader.
+     */
     private void begin(Head head, TermStart start) {
         if (term == 0) {
             LockCommand.Configure settings = start.settings();
             int level = head.version() == EntryCodec.VERSION_1 ? LockTable.FIRST_LEVEL : BOOTSTRAP_LEVEL;
-            // The time as first token, so that tokens exceed those of a lost table.
+            // Use the current time as the first fencing token, so that tokens exceed those of any earlier, lost table.
             locks = new LockTable(level, settings.limits(), settings.zone(), head.wallMicros());
         }
         term = head.term();
         termZeroMicros = monotonicMicros - head.elapsedMicros();
-        // Nodes that have not seen this entry yet use the previous lease.
+        // Nodes that have not seen this entry yet still rely on the previous lease time, so grant the longer of the
+        // two.
         long graceMicros = Math.max(leaseMicros, start.leaseMicros());
         leaseMicros = start.leaseMicros();
         nodes.forEach(node -> node.extendLease(monotonicMicros + graceMicros));
@@ -190,10 +206,10 @@ final class ClusterState {
     }
 
     /**
-     * Advances the time of the table. Clients' leases expire only after the leader has led for the time of a node's
-     * lease, so that every client can find the leader first.
+     * Advances the table's time. Client leases do not expire until the leader has been in office for one membership
+     * lease time, so that every client has a chance to reconnect after an election.
      *
-     * @param elapsedMicros time for which the leader has led
+     * @param elapsedMicros how long the leader has been in office
      */
     private void tick(long wallMicros, long elapsedMicros) {
         apply(
@@ -216,12 +232,12 @@ final class ClusterState {
         return Math.min(locks.nextDeadlineMicros(), nowMicros + Math.max(0, leftMicros));
     }
 
-    /** Number of the node whose commands are being applied; 0 if there is none. */
+    /** Returns the number of the node whose commands are being applied, or 0 if no command is being applied. */
     int originNode() {
         return originNode;
     }
 
-    /** Whether the lock table must not change until the leader has shared its own. */
+    /** Whether the lock table is frozen until the leader has shared its own table. */
     boolean isUnshared() {
         return settingsWhenShared != null;
     }
@@ -302,7 +318,8 @@ final class ClusterState {
         @Override
         public void onOpenNode(String id, long epoch, long process, long sentMicros, int level) {
             KnownNode node = node(id);
-            // A late or repeated operation must not end the sessions that were opened since.
+            // Accept only the next epoch, so that a late or duplicate operation cannot close sessions that were opened
+            // since.
             if (epoch != (node == null ? 0 : node.epoch) + 1
                     || isUnshared()
                     || !removal(id).isEmpty()) {
@@ -347,7 +364,8 @@ final class ClusterState {
         @Override
         public void onExpireNode(int number, long epoch) {
             KnownNode node = nodeInEpoch(number, epoch);
-            // A heartbeat may have come first.
+            // Check the lease again, because a heartbeat may have been applied since the leader decided to expire the
+            // node.
             if (node != null && node.leaseEndMicros <= monotonicMicros && !isUnshared()) {
                 lose(node);
             }
@@ -383,7 +401,8 @@ final class ClusterState {
 
         @Override
         public void onRecover(long lastTerm) {
-            // Leaders repeat this operation in each term. Only the first one counts.
+            // Every leader of a recovered cluster writes this operation. Only the first one after the recovery takes
+            // effect.
             if (previousTerm <= lastTerm && !isUnshared()) {
                 apply(new LockCommand.Recover(wallMicros));
             }
@@ -425,7 +444,7 @@ final class ClusterState {
             return node;
         }
 
-        /** Returns the node if this is its present epoch, or else null. */
+        /** Returns the node with this number if the given epoch is its current, open epoch, and null otherwise. */
         private @Nullable KnownNode nodeInEpoch(int number, long epoch) {
             KnownNode node = number >= 1 && number <= nodes.size() ? nodes.get(number - 1) : null;
             return node != null && node.open && node.epoch == epoch ? node : null;
@@ -440,7 +459,8 @@ final class ClusterState {
     }
 
     /**
-     * Thrown for a table level that this release does not know. A node that ignored it would have a different table.
+     * Thrown for a table level that this release does not support. A node that ignored the level would diverge from the
+     * others.
      */
     private static final class LaterReleaseException extends IllegalArgumentException {
         private static final long serialVersionUID = 1L;

@@ -4,13 +4,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * State of this node in its cluster.
+ * The state of this node's engine.
  *
- * @param unready why the node serves no clients, as text for users; null if it does
- * @param leaseLeftMicros remaining time of this node's lease
- * @param unappliedCommands number of its clients' commands that are not applied yet
- * @param openNodes number of nodes that may have clients
- * @param tables number of different lock tables in the last consistency check: 1 if all were equal, 0 before the first
+ * @param unready why the node is not serving clients, as a message for users, or null if it is
+ * @param leaseLeftMicros the remaining time of this node's membership lease
+ * @param unappliedCommands the number of commands from this node's clients that have not been applied yet
+ * @param openNodes the number of nodes that may have clients
+ * @param tables the number of distinct lock tables in the last consistency check: 1 if all were equal, and 0 before the
+ *     first check
  */
 public record ClusterStatus(
         @Nullable String unready,
@@ -21,10 +22,10 @@ public record ClusterStatus(
         Levels levels,
         int tables) {
     /**
-     * Table levels of the nodes.
+     * The table levels in the cluster.
      *
-     * @param table present level of the lock table
-     * @param nodes highest known level by member id
+     * @param table the current level of the lock table
+     * @param nodes the highest level that each member supports and allows, by member id
      */
     public record Levels(int table, Map<String, Integer> nodes) {
         public Levels {

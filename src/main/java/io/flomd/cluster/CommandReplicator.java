@@ -10,12 +10,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends this node's commands to the leader in messages or, while this node leads, writes the commands of all nodes to
- * the log in entries. One message or entry is under way at a time, and the next one gathers meanwhile, because it costs
- * much more than a command in it.
+ * Gets this node's commands into the replicated log. A follower sends them to the leader in messages. The leader writes
+ * the commands of all nodes to the log in entries. Only one message or entry is in flight at a time, and new commands
+ * are batched in the meantime, because a round trip costs much more than an additional command.
  *
- * <p>One thread at a time sends; others leave their work to it, which keeps the order without blocking. Thread-safe.
- * The monitor guards all fields.
+ * <p>Only one thread sends at a time. Other threads leave their work to that thread, which preserves the order without
+ * blocking them. Thread-safe: this object's monitor guards all fields.
  */
 final class CommandReplicator {
     private static final Logger LOG = LoggerFactory.getLogger(CommandReplicator.class);
@@ -30,11 +30,13 @@ final class CommandReplicator {
     final EntryBatcher batcher = new EntryBatcher();
     private final SnapshotWriter out = new SnapshotWriter();
     private TermStart termStart;
-    /** Whether to send what is pending as soon as possible. */
+    /** Whether pending commands should be sent as soon as possible. */
     private boolean urgent;
-    /** Whether to send nothing until the next {@link #sweep}, because the log may be refusing everything. */
+    /**
+     * Whether sending is paused after a failure. The pause lasts until the next {@link #sweep}, to avoid a busy loop.
+     */
     private boolean paused;
-    /** Number of the message or entry that is under way; 0 if there is none. */
+    /** The sequence number of the message or entry that is in flight, or 0 if there is none. */
     private long inFlight;
 
     private long lastSent;
@@ -107,7 +109,10 @@ final class CommandReplicator {
         run();
     }
 
-    /** Called when a new leader begins its term. Messages to the previous one are in the log by now, or lost. */
+    /**
+     * Called when a new leader's first entry is applied. By now, messages to the previous leader are either applied or
+     * lost.
+     */
     synchronized void onTermStarted(long term) {
         batcher.onTermStarted(term);
         pending.markAllUnsent();
@@ -119,9 +124,9 @@ final class CommandReplicator {
     }
 
     /**
-     * Called at intervals. Repeats what failed, and sends commands that could wait.
+     * Resends commands that have failed or timed out, and sends those that were delayed. Must be called periodically.
      *
-     * @param expirations operations that expire nodes without heartbeats
+     * @param expirations the operations that expire nodes whose lease has run out
      */
     void sweep(byte[] expirations) {
         synchronized (this) {
@@ -130,7 +135,7 @@ final class CommandReplicator {
                 pending.markAllUnsent();
             }
             if (now - sentMicros >= resendMicros) {
-                // The log may have lost it silently.
+                // The message or entry in flight may have been lost without an error, so stop waiting for it.
                 inFlight = 0;
             }
             paused = false;
@@ -166,7 +171,10 @@ final class CommandReplicator {
         return true;
     }
 
-    /** Called when the leader has received a message, an entry was applied, or the fate of either is unknown. */
+    /**
+     * Called when the leader has received a message, when an entry has been applied, or when either has failed with an
+     * unknown outcome.
+     */
     private void onSent(long number, boolean isSuccess) {
         synchronized (this) {
             if (number != inFlight) {
@@ -181,7 +189,7 @@ final class CommandReplicator {
         run();
     }
 
-    /** Forgets this node's applied commands, up to this number. */
+    /** Discards this node's commands up to this number, which have been applied. */
     synchronized void onApplied(long lastCommand) {
         pending.onApplied(lastCommand, clock.monotonicMicros());
     }
@@ -190,12 +198,15 @@ final class CommandReplicator {
         return batcher.isLeader();
     }
 
-    /** Returns how long this node has led; negative if its term has not begun. */
+    /**
+     * Returns how long this node has been the leader, or a negative value if it is not the leader or its first entry
+     * has not been applied.
+     */
     synchronized long elapsedMicros() {
         return batcher.isStarted() ? batcher.elapsedMicros(clock.monotonicMicros()) : Long.MIN_VALUE / 2;
     }
 
-    /** Receives a message from a node that takes this one for the leader. */
+    /** Receives a message from a node that believes this node to be the leader. */
     void onMessage(byte[] message) {
         boolean isUrgent;
         try {
@@ -207,7 +218,10 @@ final class CommandReplicator {
         enqueue(message, isUrgent);
     }
 
-    /** Writes the leader's own operations to the log, which may lose them. */
+    /**
+     * Adds operations of the leader itself to the next entry. They may be lost, so the caller must check for their
+     * effect.
+     */
     void propose(Consumer<SnapshotWriter> operations) {
         SnapshotWriter message = new SnapshotWriter();
         operations.accept(message);
@@ -224,7 +238,7 @@ final class CommandReplicator {
         run();
     }
 
-    /** Sends operations to the leader, which may not receive them. */
+    /** Sends operations to the leader, without any guarantee of delivery. */
     void sendToLeader(byte[] message) {
         if (isLeader()) {
             onMessage(message);

@@ -9,19 +9,23 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the lock tables of all nodes. At some entries every node sends a digest of its table to the others, which
- * reveals a node with a different table. Not thread-safe.
+ * Detects a node whose lock table has diverged. The leader periodically writes a check entry. Every node computes a
+ * digest of its table as of that entry and publishes it through the log. A node whose digest differs from that of a
+ * majority must stop. Not thread-safe.
  */
 final class ConsistencyCheck {
     private final String node;
-    /** 0 before the first check. */
+    /** The number of the current check, or 0 before the first one. */
     private long number;
-    /** Fingerprint of the first table. Digests are made of {@link SnapshotReplica}, the second one. */
+    /**
+     * The fingerprint of the live table at the check entry. The digest itself is computed from the
+     * {@link SnapshotReplica}.
+     */
     private long fingerprint;
 
     private boolean hasFingerprint;
     private final Map<String, Long> digests = new TreeMap<>();
-    /** Number of different tables in the last complete check; 0 before the first. */
+    /** The number of distinct digests in the last complete check, or 0 before the first one. */
     private int tables;
 
     ConsistencyCheck(String node) {
@@ -48,16 +52,19 @@ final class ConsistencyCheck {
         return true;
     }
 
-    /** Returns a digest for both tables of this node. */
+    /**
+     * Combines the digest of the snapshot replica with the fingerprint of the live table, so that the check covers
+     * both.
+     */
     long digestOf(long secondTable) {
         return secondTable ^ fingerprint;
     }
 
     /**
-     * Adds the digest of a node's table.
+     * Records a node's digest.
      *
-     * @param members nodes whose tables count
-     * @return why this node must stop, because most members have another table; null if it may continue
+     * @param members the ids of the current members; digests of other nodes are ignored
+     * @return why this node must stop, if a majority has another digest, and null otherwise
      */
     @Nullable
     String add(String from, long check, long digest, Set<String> members) {

@@ -7,14 +7,15 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Makes the leader's entries from messages of other nodes, its own commands, and expirations of nodes. Not thread-safe.
+ * Builds the leader's log entries from the messages of other nodes, the leader's own commands, and the expirations of
+ * nodes. Not thread-safe.
  */
 final class EntryBatcher {
-    /** Size of the messages in one entry; the last message may exceed it. */
+    /** The target size of the messages in one entry. The last message may exceed it. */
     static final int MAX_ENTRY_BYTES = 256 * 1024;
-    /** Maximum length of an entry, with the last message and the leader's own commands. */
+    /** The maximum length of an entry, including the last message and the leader's own commands. */
     static final int MAX_LOG_ENTRY_BYTES = 2 * MAX_ENTRY_BYTES;
-    /** Maximum size of waiting messages. Others are dropped, and their nodes send them again. */
+    /** The maximum total size of queued messages. Further messages are dropped, and their senders resend them. */
     static final int MAX_WAITING_BYTES = 16 * 1024 * 1024;
 
     private static final byte[] NOTHING = {};
@@ -37,7 +38,7 @@ final class EntryBatcher {
         zeroMicros = monotonicMicros;
     }
 
-    /** Ends this node's term. Other nodes send their waiting messages again. */
+    /** Ends this node's term and drops the queued messages, which their senders will resend to the next leader. */
     void end() {
         messages.clear();
         expirations = NOTHING;
@@ -54,7 +55,9 @@ final class EntryBatcher {
         return monotonicMicros - zeroMicros;
     }
 
-    /** Called when the first entry of a term is applied. If it is from this node, other entries may follow. */
+    /**
+     * Called when the first entry of a term is applied. If the term is this node's, it may now write further entries.
+     */
     void onTermStarted(long startedTerm) {
         started = isLeader && term == startedTerm;
     }
@@ -71,7 +74,7 @@ final class EntryBatcher {
         }
     }
 
-    /** @param operations operations that expire nodes without heartbeats */
+    /** @param operations the operations that expire nodes whose lease has run out */
     void setExpirations(byte[] operations) {
         expirations = operations;
     }
@@ -81,7 +84,10 @@ final class EntryBatcher {
         return isLeader && (!started || !messages.isEmpty() || expirations.length > 0);
     }
 
-    /** Writes the next entry. The first one of a term has only its settings, and reports a recovery. */
+    /**
+     * Writes the next entry. The first entry of a term contains only the term's settings and, in a recovered cluster,
+     * the recovery operation.
+     */
     void write(SnapshotWriter out, long monotonicMicros, long wallMicros, TermStart start, PendingCommands own) {
         long elapsedMicros = elapsedMicros(monotonicMicros);
         EntryCodec.writeHead(
@@ -92,7 +98,7 @@ final class EntryBatcher {
                 waitingBytes -= message.length;
                 out.append(message);
             }
-            // After the heartbeats, which may have come just in time.
+            // Expirations follow the messages, so that a heartbeat that arrived just in time still saves its node.
             out.append(expirations);
             expirations = NOTHING;
             if (own.hasUnsent()) {

@@ -7,22 +7,24 @@ import io.flomd.table.SnapshotWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Binary form of a log entry: a {@link Head}, then {@link EntryOperations}. Fields of a version never change; new
- * contents are new kinds of operations.
+ * The binary format of a log entry: a {@link Head} followed by {@link EntryOperations}. The fields of a version never
+ * change. New content is added as new kinds of operations.
  */
 final class EntryCodec {
     /** Version that this release writes. */
     static final int VERSION = 2;
-    /** Version of releases without table levels, which is only read. */
+    /** The version that releases before 0.3 write. This release only reads it. */
     static final int VERSION_1 = 1;
 
     private EntryCodec() {}
 
     /**
-     * @param term term of the leader that made the entry
+     * The header of an entry.
+     *
+     * @param term the term of the leader that created the entry
      * @param wallMicros the leader's wall clock, in microseconds since the epoch
-     * @param elapsedMicros monotonic time for which the leader had led
-     * @param start null in all entries but the first one of a term
+     * @param elapsedMicros how long the leader had been in office, by its monotonic clock
+     * @param start the term's settings in its first entry, and null in all other entries
      */
     record Head(
             int version,
@@ -32,9 +34,9 @@ final class EntryCodec {
             @Nullable TermStart start) {}
 
     /**
-     * Settings for a leader's term.
+     * The settings for a leader's term.
      *
-     * @param leaseMicros time that a node lives without a heartbeat
+     * @param leaseMicros the time after which a node without heartbeats is expired
      */
     record TermStart(long leaseMicros, LockCommand.Configure settings) {}
 

@@ -5,8 +5,9 @@ import io.flomd.table.SnapshotReader;
 import io.flomd.table.SnapshotWriter;
 
 /**
- * Binary form of the operations in a log entry. The leader copies most of them from messages of nodes, and makes some
- * itself. Fields of a kind never change. A new kind is written only from the table level on that introduces it.
+ * The binary format of the operations in a log entry. The leader copies most operations from the messages of nodes, and
+ * creates some itself. The fields of an operation never change. A new kind of operation may be written only once the
+ * table has reached the level that introduces it.
  */
 final class EntryOperations {
     private static final int OPEN_NODE = 1;
@@ -19,15 +20,18 @@ final class EntryOperations {
     private static final int DIGEST = 8;
     private static final int BAR_NODE = 9;
 
-    /** Occurs only in a recovered cluster, which no earlier release can join. */
+    /**
+     * This operation needs no table level, because it occurs only in a recovered cluster, which no earlier release can
+     * join.
+     */
     private static final int RECOVER = 10;
 
     private EntryOperations() {}
 
-    /** Handles operations. By default, refuses those that only the leader makes. */
+    /** Receives decoded operations. The default methods reject the operations that only the leader may create. */
     interface Handler {
         /**
-         * Opens an epoch of a node, which may then have clients.
+         * Starts a new epoch of a node, after which the node may accept clients.
          *
          * @param epoch the node's previous epoch plus one
          * @param process random number of the node's process
@@ -39,7 +43,7 @@ final class EntryOperations {
         void onRenew(int node, long epoch, long sentMicros);
 
         /**
-         * Applies commands of a node, which the handler has to read.
+         * Receives commands of a node. The handler must read all {@code count} of them from the reader.
          *
          * @param first number of the first command in the node's epoch
          */
@@ -67,7 +71,7 @@ final class EntryOperations {
             throw new IllegalArgumentException("only the leader raises the level");
         }
 
-        /** Makes every node compute a digest of its table as this entry leaves it. */
+        /** Starts a consistency check: every node computes a digest of its table as it is after this entry. */
         default void onCheck(long number) {
             throw new IllegalArgumentException("only the leader begins a check");
         }
@@ -77,14 +81,16 @@ final class EntryOperations {
         /**
          * Bars a member that is being removed from having clients.
          *
-         * @param why who removes it and the reason; empty if a leader of an earlier release lifts the bar
+         * @param why who is removing the member, and why; a leader of an earlier release sends an empty string to lift
+         *     the bar
          */
         default void onBarNode(String id, String why) {
             throw new IllegalArgumentException("only the leader removes nodes");
         }
 
         /**
-         * Tells the table that entries may be lost, in the first entry of a term.
+         * Tells the table that the cluster was recovered and committed entries may have been lost. Occurs in the first
+         * entry of a term.
          *
          * @param lastTerm see {@link ReplicatedLog#recoveredTerm}
          */
@@ -110,7 +116,8 @@ final class EntryOperations {
     }
 
     /**
-     * Writes the beginning of the operation. The caller must append the commands in the form of {@link CommandCodec}.
+     * Writes the header of a commands operation. The caller must append the commands in the format of
+     * {@link CommandCodec}.
      */
     static void writeCommands(SnapshotWriter out, int node, long epoch, long first, int count) {
         out.writeByte(COMMANDS);
@@ -163,11 +170,11 @@ final class EntryOperations {
     }
 
     /**
-     * Reads all remaining operations.
+     * Reads all remaining operations and passes them to the handler.
      *
-     * @return whether there were others than clients' commands
-     * @throws IllegalArgumentException if an operation is damaged or unknown. A node that skipped it would have a
-     *     different table
+     * @return whether there was any operation other than client commands
+     * @throws IllegalArgumentException if an operation is damaged or unknown. It must not be skipped, because this
+     *     node's table would then diverge
      */
     static boolean read(SnapshotReader in, Handler handler) {
         boolean hasOthers = false;

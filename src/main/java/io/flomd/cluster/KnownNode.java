@@ -3,25 +3,32 @@ package io.flomd.cluster;
 import io.flomd.table.SnapshotReader;
 import io.flomd.table.SnapshotWriter;
 
-/** Record of a member that has or had clients. A node that was replaced has one for each of its disks. */
+/**
+ * The replicated record of a member that has or had clients. A replaced node has a separate record for each of its
+ * member ids.
+ */
 final class KnownNode {
     /** See {@link MemberIds}. */
     final String id;
-    /** Node part of its sessions' ids, from 1. */
+    /** The node's number, starting at 1. It is part of the ids of the node's sessions. */
     final int number;
     /** Number of times that the node has started to serve clients. Each epoch begins without clients. */
     long epoch;
 
+    /** The random number of the process that started the current epoch. */
     long process;
     /** Whether the node may have clients. */
     boolean open;
     /** Highest table level that the node knows and allows. */
     int level;
-    /** Last applied command of the epoch. */
+    /** The number of the last applied command in the current epoch. */
     long lastCommand;
     /** Time of the last heartbeat, by the node's monotonic clock. */
     long sentMicros;
-    /** Time when its clients' locks are freed, by the monotonic time of {@link ClusterState}. */
+    /**
+     * When the node's lease expires and its clients' locks can be released, in the monotonic time of
+     * {@link ClusterState}.
+     */
     long leaseEndMicros;
     /** Who removed the node from the cluster, and why; empty if it was not removed. */
     String removal = "";
@@ -31,7 +38,7 @@ final class KnownNode {
         this.number = number;
     }
 
-    /** Extends the lease, but never shortens it: the node may not know of a shorter lease yet. */
+    /** Extends the lease. It is never shortened, because the node may still be relying on the longer lease. */
     void extendLease(long endMicros) {
         leaseEndMicros = Math.max(leaseEndMicros, endMicros);
     }

@@ -5,12 +5,15 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Shares the leader's table, raises the table level when all nodes know the next one, and starts consistency checks.
- * The caller must hold the engine's lock.
+ * The leader's background duties: it shares its table after an upgrade from level 1, raises the table level when all
+ * members support the next one, and starts consistency checks. The caller must hold the engine's lock.
  */
 final class LeaderMaintenance {
     private static final byte[] NOTHING = {};
-    /** Bits for the microseconds of two weeks. */
+    /**
+     * The number of bits of a check number that hold the leader's time in office. They are enough for about 13 days in
+     * microseconds.
+     */
     private static final int ELAPSED_BITS = 40;
 
     private final ClusterSettings settings;
@@ -18,11 +21,11 @@ final class LeaderMaintenance {
     private final CommandReplicator replicator;
     private long sharingTerm;
     private Iterator<byte[]> segments = Collections.emptyIterator();
-    /** Segment that was proposed last, and its number. */
+    /** The table segment that was proposed last. {@link #number} is its position. */
     private byte[] segment = NOTHING;
 
     private int number;
-    /** Whether {@link #segment} was already proposed at the last sweep, and so may be lost. */
+    /** Whether {@link #segment} was already outstanding at the previous sweep, in which case it may have been lost. */
     private boolean isLate;
 
     private long checkedMicros;
@@ -34,8 +37,10 @@ final class LeaderMaintenance {
     }
 
     /**
-     * @param hasNodeOperations whether the entry had other operations than clients' commands
-     * @param affectsOtherNodes whether clients of other nodes may wait for it
+     * Called after each entry. Does nothing unless this node is the leader.
+     *
+     * @param hasNodeOperations whether the entry contained any operation other than client commands
+     * @param affectsOtherNodes whether clients of other nodes may be waiting for the entry
      */
     void onApplied(ClusterState table, boolean hasNodeOperations, boolean affectsOtherNodes) {
         if (!replicator.isLeader()) {
@@ -46,7 +51,8 @@ final class LeaderMaintenance {
         }
         if (!table.isUnshared()) {
             if (hasNodeOperations && mayRaiseLevel(table)) {
-                // Before the clients of a new node get their first locks.
+                // Raise the level now rather than at the next sweep, so that it happens before a new node's clients get
+                // their first locks.
                 raiseLevel(table);
             }
             return;
@@ -105,7 +111,7 @@ final class LeaderMaintenance {
         replicator.propose(out -> EntryOperations.writeRaiseLevel(out, next, settings.release()));
     }
 
-    /** Whether every member knows the level. An absent member counts with its last announcement. */
+    /** Whether every member supports the level. For a member that is down, its last announcement counts. */
     private boolean allSupport(ClusterState table, int level) {
         List<LogStatus.Member> members = log.status().members();
         return !members.isEmpty()

@@ -10,33 +10,36 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
 /**
- * Decides which commands may wait briefly to share a log entry with the next command, without delaying a grant.
- * Thread-safe.
+ * Decides which commands may be delayed by up to a millisecond, so that they can share a log entry with the next
+ * command. A command is delayed only if that does not delay a grant. Thread-safe.
  *
- * @param isAwaited whether a client waits for the resource; called with the table's lock
+ * @param isAwaited whether any client is waiting for a resource; called while the table's lock is held
  * @param timer the engine's timer, whose callback sends delayed commands
  */
 record LingerPolicy(ReentrantLock tableLock, Predicate<ResourceName> isAwaited, EngineTimer timer, EngineClock clock) {
     private static final long MAX_MICROS = 1_000;
 
-    /** Whether the command, which is already submitted, may wait. */
+    /** Whether sending this command may be delayed. The command must already be among the pending commands. */
     boolean mayDelay(LockCommand command) {
         if (command instanceof LockCommand.Acquire acquire) {
-            // A request that is queued after others is granted sooner without an entry in between.
+            // This request will queue behind other waiters anyway, and they are granted sooner if it does not take an
+            // entry of its own.
             return acquire.request().mayWait()
                     && acquire.request().mode() == LockMode.EX
                     && acquire.resource().type() == ResourceType.SIMPLE
                     && delayIf(acquire.resource(), true);
         } else if (command instanceof LockCommand.Release release) {
-            // A client that locks again at once then waits for one entry instead of two.
+            // No client is waiting for this release. If its client locks again immediately, both commands share one
+            // entry.
             return delayIf(release.resource(), false);
         }
-        // No client waits for its result.
+        // No client waits for the result of an Identify command.
         return command instanceof LockCommand.Identify;
     }
 
     private boolean delayIf(ResourceName resource, boolean ifAwaited) {
-        // The thread that holds the lock is applying an entry. Other entries follow, so a delay gains nothing.
+        // If the lock is taken, another thread is applying an entry. More entries will follow, so a delay gains
+        // nothing.
         if (!tableLock.tryLock()) {
             return false;
         }

@@ -6,13 +6,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node knows of the replicated log and its members.
+ * One node's view of the replicated log and its members.
  *
- * @param term term of the leader that it follows, or of its candidacy
- * @param leader name of the leader; null if unknown
- * @param committedIndex last entry that is known to be on a majority of disks
- * @param appliedIndex last entry that this node has applied
- * @param members in order of their names
+ * @param term the node's current term
+ * @param leader the name of the leader, or null if it is unknown
+ * @param committedIndex the last entry that is known to be stored on a majority of the nodes
+ * @param appliedIndex the last entry that this node has applied
+ * @param members the members, sorted by name
  */
 public record LogStatus(
         Role role, long term, @Nullable String leader, long committedIndex, long appliedIndex, List<Member> members) {
@@ -33,14 +33,14 @@ public record LogStatus(
     }
 
     /**
-     * Member of the cluster.
+     * A member of the cluster.
      *
      * @param id see {@link MemberIds}
-     * @param address host and port of the member's log
-     * @param votes whether it counts towards a majority
-     * @param answers whether it answers the leader; null if unknown
-     * @param entriesBehind number of committed entries that it has not received, or that this node has not applied;
-     *     null if unknown
+     * @param address the host and port on which the member listens for other nodes
+     * @param votes whether the member counts towards a majority
+     * @param answers whether the member is responding to the leader, or null if that is unknown
+     * @param entriesBehind the number of committed entries that the member has not received (for this node: not
+     *     applied), or null if that is unknown
      */
     public record Member(
             String id,

@@ -3,10 +3,11 @@ package io.flomd.cluster;
 import java.util.HexFormat;
 
 /**
- * Member ids. An id identifies one data directory: the name of the node, {@code @}, and a random number, such as
- * {@code n3@5f0c6c527f0a4a52}. A node that gets an empty directory keeps its name, but is a new member.
+ * Creates and parses member ids. An id identifies one data directory. It consists of the node's name, {@code @} and a
+ * random number, as in {@code n3@5f0c6c527f0a4a52}. A node whose directory is emptied keeps its name but becomes a new
+ * member.
  *
- * <p>A member that joined under release a51e15c or earlier has its bare name as its id, until it is replaced.
+ * <p>A member that joined under release 0.4 or earlier has its bare name as its id until it is replaced.
  */
 public final class MemberIds {
 

@@ -5,25 +5,36 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Lease during which this node may assume that its clients have their locks. It begins when the node sends a heartbeat,
- * counts once that heartbeat was applied, and ends before the other nodes free the locks. The time between covers
- * clocks of different speed, pauses, and the closing of connections.
+ * The period in which this node may assume that its clients still hold their locks. It keeps a partitioned or frozen
+ * node from answering clients after the cluster has given their locks to others. It is unrelated to the leases that
+ * clients open.
  *
- * <p>The monotonic clock stands still while the host sleeps; the wall clock does not. So a heartbeat confirms the lease
- * only while the difference between the two stays the same. Otherwise the lease needs the next heartbeat.
+ * <p>The node sends heartbeats through the replicated log. The cluster releases the node's locks one lease time after
+ * it <i>applied</i> the last heartbeat. This class counts from when that heartbeat was <i>sent</i>, and expires after
+ * four fifths of the lease time. The node therefore always stops first. The remaining fifth allows for clock drift,
+ * pauses, and the time to close connections.
  *
- * <p>The engine's lock guards changes; any thread may read.
+ * <p>The monotonic clock stops while the host is suspended, so the lease could appear valid long after it has expired.
+ * The wall clock does not stop. A heartbeat therefore confirms the lease only while the offset between the two clocks
+ * is what it was when the heartbeat was sent. Setting the wall clock looks the same as a suspend, and only delays
+ * answers until the next heartbeat.
+ *
+ * <p>Note that "not expired" is weaker than "confirmed". A node keeps its sessions until {@link #isExpired}, but may
+ * deliver effects only while {@link #isConfirmed}. {@link Quiescence} uses that gap on purpose, through
+ * {@link #suspend}.
+ *
+ * <p>Changes require the engine's lock. Any thread may read.
  */
 final class MembershipLease {
-    /** Equal parts of a lease. During the last one the node must not serve clients. */
+    /** The lease time is divided into this many parts. During the last part, the node must no longer serve clients. */
     private static final int PARTS = 5;
-    /** The host may sleep unnoticed for one part in this number of a lease. */
+    /** A suspend or clock jump of up to the lease time divided by this number is tolerated. */
     private static final int SUSPEND_TOLERANCE_DIVISOR = 50;
 
     private static final Confirmation NONE = new Confirmation(Long.MIN_VALUE / 2, 0, 0, Long.MIN_VALUE / 2);
 
     private final SlewingClock clock;
-    /** Heartbeats from the last confirmed one on. */
+    /** The last confirmed heartbeat and all later ones, oldest first. */
     private final Deque<Heartbeat> heartbeats = new ArrayDeque<>();
 
     private volatile Confirmation confirmation = NONE;
@@ -38,7 +49,7 @@ final class MembershipLease {
         this.clock = clock;
     }
 
-    /** Ends the lease. Heartbeats that were already sent may begin the next one. */
+    /** Ends the lease. A heartbeat that has already been sent may still start the next one. */
     void reset() {
         confirmation = NONE;
     }
@@ -72,7 +83,7 @@ final class MembershipLease {
         return nowMicros;
     }
 
-    /** Renews the lease, because the heartbeat of that time was applied. */
+    /** Renews the lease after the heartbeat that was sent at {@code sentMicros} has been applied. */
     void onConfirmed(long sentMicros, long leaseMicros) {
         heartbeats.removeIf(heartbeat -> heartbeat.sentMicros < sentMicros);
         Heartbeat confirmed = heartbeats.peek();
@@ -89,14 +100,14 @@ final class MembershipLease {
         return remainingMicros() == 0;
     }
 
-    /** Whether the lease is valid, and the host has not slept since the last confirmed heartbeat. */
+    /** Whether the lease is valid, and the host has not been suspended since the last confirmed heartbeat. */
     boolean isConfirmed() {
         Confirmation last = confirmation;
         return clock.monotonicMicros() < last.endMicros
                 && Math.abs(clock.wallOffsetMicros() - last.wallOffsetMicros) <= last.toleranceMicros;
     }
 
-    /** Remaining time; 0 if the lease is over. */
+    /** Returns the remaining time, or 0 if the lease has expired. */
     long remainingMicros() {
         Confirmation last = confirmation;
         return Math.max(0, Math.max(last.endMicros, last.suspendedUntilMicros) - clock.monotonicMicros());

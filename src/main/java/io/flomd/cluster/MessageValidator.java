@@ -13,9 +13,10 @@ final class MessageValidator implements EntryOperations.Handler {
     private MessageValidator() {}
 
     /**
-     * Whether a client or node waits for the result.
+     * Validates a message, and returns whether a client or node is waiting for its result.
      *
-     * @throws IllegalArgumentException if a node must not send the message
+     * @throws IllegalArgumentException if the message is damaged, or contains an operation that only the leader may
+     *     create
      */
     static boolean isUrgent(byte[] message) {
         MessageValidator check = new MessageValidator();
@@ -30,7 +31,7 @@ final class MessageValidator implements EntryOperations.Handler {
 
     @Override
     public void onRenew(int node, long epoch, long sentMicros) {
-        // Not urgent: a heartbeat is in time with the next entry.
+        // A heartbeat is not urgent: it can wait for the next entry.
     }
 
     @Override
@@ -48,6 +49,6 @@ final class MessageValidator implements EntryOperations.Handler {
 
     @Override
     public void onDigest(int node, long check, long digest) {
-        // Not urgent.
+        // A digest is not urgent: it can wait for the next entry.
     }
 }

@@ -7,19 +7,19 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Commands of this node that are not applied yet, numbered without gaps from the beginning of the epoch. They are kept
- * to be sent again if their fate is unknown. Not thread-safe.
+ * The commands of this node that have not been applied yet, numbered consecutively from the start of the epoch. They
+ * are kept after sending, so that they can be resent if the outcome is unknown. Not thread-safe.
  */
 final class PendingCommands {
     /** Number of commands that makes {@link #isFull()} true. */
     static final int MAX_COMMANDS = 65_536;
     /** Size of commands that makes {@link #isFull()} true. */
     static final int MAX_BYTES = 16 * 1024 * 1024;
-    /** Maximum length of a command, whose names may be as long as a message of the protocol. */
+    /** The maximum length of a command. Its names can be as long as a whole protocol message. */
     static final int MAX_COMMAND_BYTES = 64 * 1024;
-    /** Maximum number of commands in one message, so that each node's commands fit into the same entry. */
+    /** The maximum number of commands in one message, so that the commands of several nodes fit into one entry. */
     static final int MAX_COMMANDS_PER_MESSAGE = 1_024;
-    /** Size of the commands in one message; the last command may exceed it. */
+    /** The target size of the commands in one message. The last command may exceed it. */
     static final int MAX_BYTES_PER_MESSAGE = 48 * 1024;
 
     private final SnapshotWriter writer = new SnapshotWriter();
@@ -29,7 +29,7 @@ final class PendingCommands {
     private long epoch;
     private long applied;
     private long bytes;
-    /** Time when a command was last applied, or the first one was sent. */
+    /** When a command was last applied or, if none was outstanding, when the next one was sent. */
     private long progressMicros;
 
     void begin(int nodeNumber, long newEpoch) {
@@ -41,7 +41,7 @@ final class PendingCommands {
         bytes = 0;
     }
 
-    /** 0 if no epoch has begun. */
+    /** Returns the current epoch, or 0 if none has begun. */
     long epoch() {
         return epoch;
     }
@@ -54,7 +54,7 @@ final class PendingCommands {
         return bytes;
     }
 
-    /** Whether only the ends of sessions may still be added. */
+    /** Whether a limit has been reached. Callers may then add only commands that close sessions. */
     boolean isFull() {
         return size() >= MAX_COMMANDS || bytes >= MAX_BYTES;
     }
@@ -115,7 +115,7 @@ final class PendingCommands {
             progressMicros = monotonicMicros;
         }
         for (; applied < last; applied++) {
-            // Commands may be applied although they were to be sent again.
+            // A command may be applied after it was marked for resending, so it can be in either queue.
             bytes -= (sent.isEmpty() ? unsent : sent).remove().length;
         }
     }

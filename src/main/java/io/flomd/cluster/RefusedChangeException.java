@@ -1,6 +1,6 @@
 package io.flomd.cluster;
 
-/** Thrown when a change of the members is refused. The message tells users why. */
+/** Thrown when a membership change is refused. The message tells users why. */
 public final class RefusedChangeException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -3,8 +3,8 @@ package io.flomd.cluster;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A list of entries that is the same on every node of a cluster. Each entry is on the disks of a majority. Thread-safe;
- * no call blocks.
+ * A log whose entries are the same on every node of a cluster. A committed entry is stored on a majority of the nodes.
+ * Thread-safe; no method blocks.
  */
 public interface ReplicatedLog extends AutoCloseable {
     /**
@@ -14,19 +14,20 @@ public interface ReplicatedLog extends AutoCloseable {
     void start(ReplicatedStateMachine machine);
 
     /**
-     * Proposes an entry, which succeeds only on the leader. An entry whose fate is unknown may still be applied later.
-     * A caller that must know waits for that, or proposes the entry again in a form that may be applied twice.
+     * Proposes an entry. This succeeds only on the leader. Even after a failure the entry may still be applied later,
+     * so a caller that retries must use an entry that is safe to apply twice.
      *
-     * @param entry at most {@link #maxEntryBytes()}; owned by the log from now on
-     * @return done when the entry is applied at this node; fails if it was refused or its fate is unknown
+     * @param entry at most {@link #maxEntryBytes()} bytes, which the caller must not modify afterwards
+     * @return a stage that completes when this node has applied the entry, and fails if the entry was refused or its
+     *     outcome is unknown
      */
     CompletionStage<Void> propose(byte[] entry);
 
     /**
-     * Sends a message to the leader's state machine, which may be this node's. The message may be lost, late or
-     * repeated.
+     * Sends a message to the leader's state machine, which may be this node's. The message may be lost, delayed or
+     * duplicated.
      *
-     * @return done when the leader has received it; fails if that is unknown
+     * @return a stage that completes when the leader has received the message, and fails if that is unknown
      */
     CompletionStage<Void> sendToLeader(byte[] message);
 
@@ -35,7 +36,7 @@ public interface ReplicatedLog extends AutoCloseable {
      * heartbeat.
      */
     default void reportCommit() {
-        // Some logs send the index soon in any case.
+        // An implementation that distributes the commit index promptly anyway need not do anything.
     }
 
     LogStatus status();
@@ -57,7 +58,7 @@ public interface ReplicatedLog extends AutoCloseable {
      */
     void markUnusable(String why);
 
-    /** Disconnects this node from the cluster, and applies nothing more. */
+    /** Disconnects this node from the cluster. No further entries are applied. */
     @Override
     void close();
 }

@@ -24,23 +24,26 @@ public interface ReplicatedStateMachine {
     void restore(long index, Iterator<byte[]> segments);
 
     /**
-     * Returns the present state. Another thread takes the segments, which are made one by one, while entries are
-     * applied. One snapshot is made at a time. The iterator throws an {@link IllegalStateException} if the snapshot is
-     * given up.
+     * Returns a snapshot of the current state. Another thread may read its segments, which are created lazily, while
+     * further entries are applied. Only one snapshot is in progress at a time. The iterator throws an
+     * {@link IllegalStateException} if the snapshot is aborted.
      */
     Iterator<byte[]> segments();
 
-    /** Table level, on which nodes of different releases agree. */
+    /** Returns the table level, which determines the features that all nodes of the cluster must support. */
     int level();
 
-    /** See {@link ClusterAdmin#remove}; empty if the member with this id is not barred. */
+    /**
+     * Returns the reason that was given to {@link ClusterAdmin#remove} for this member, or an empty string if the
+     * member is not barred.
+     */
     String removal(String id);
 
     /**
-     * Bars a member for good from having clients, as soon as it has none that rely on their locks. Works only on the
-     * leader, does not block, and may fail: {@link #removal} shows the result.
+     * Permanently bars a member from having clients, provided that it has none that still rely on their locks. Works
+     * only on the leader, does not block, and may fail silently: {@link #removal} shows the result.
      *
-     * @param why who removes the node and the reason, cut after 255 characters
+     * @param why who is removing the node and why; truncated to 255 characters
      */
     void setRemoval(String id, String why);
 
@@ -53,9 +56,13 @@ public interface ReplicatedStateMachine {
     /** Reports that a majority of the members has just agreed with this result of {@link #nowMicros}. */
     void confirmTime(long micros);
 
-    /** Called in order when this node becomes leader, or ceases to be. */
+    /**
+     * Called when this node becomes the leader or stops being the leader. Calls are made in the order of the changes.
+     */
     void onLeader(boolean leads, long term);
 
-    /** Receives a message for the leader, which this node was a moment ago. Must not block. */
+    /**
+     * Receives a message for the leader. This node was the leader a moment ago, but may no longer be. Must not block.
+     */
     void onMessage(byte[] message);
 }

@@ -18,15 +18,19 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A second copy of the state, some entries behind the first. Snapshots and digests are made of it, so that the first
- * need not wait. It takes as much memory as the first.
+ * A second copy of the {@link ClusterState} that applies the same entries in the background. Snapshots and digests are
+ * computed from this copy, so that the live state never has to pause. The price is twice the memory.
  *
- * <p>One thread at a time calls {@link #add}, {@link #begin} and {@link #segments}; any thread may take the segments.
+ * <p>While a snapshot is being read, this copy stops at the snapshot's last entry and later entries queue up. If the
+ * queue grows too large, the snapshot is aborted.
+ *
+ * <p>Only one thread at a time may call {@link #add}, {@link #begin} and {@link #segments}. Any thread may read the
+ * segments.
  */
 final class SnapshotReplica {
-    /** Bytes of waiting entries that start the background. */
+    /** The size of the queued entries at which a background task starts to apply them. */
     static final long LAZY_BYTES = 256 * 1024;
-    /** Bytes of waiting entries at which a snapshot is given up, to be made again later. */
+    /** The size of the queued entries at which a running snapshot is aborted. It is retried later. */
     static final long MAX_WAITING_BYTES = 64 * 1024 * 1024;
 
     private final Executor background;
@@ -37,7 +41,7 @@ final class SnapshotReplica {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicLong added = new AtomicLong();
     private volatile boolean isStopped;
-    /** The monitor guards this and the fields below. */
+    /** This object's monitor guards this field and those below. */
     private ClusterState table = new ClusterState(new TableListener());
     /** Digest to compute before the next entry is applied, if any. */
     private @Nullable TableDigest digest;
@@ -63,7 +67,7 @@ final class SnapshotReplica {
     private final class TableListener implements ClusterState.Listener {
         @Override
         public void onApplied(LockCommand command, List<LockEffect> effects) {
-            // Only the first copy notifies observers.
+            // Only the live state notifies observers.
         }
 
         @Override
@@ -79,7 +83,7 @@ final class SnapshotReplica {
         this.fatalErrors = fatalErrors;
     }
 
-    /** Replaces the state by that of the first copy. */
+    /** Replaces this copy with a snapshot of the live state. */
     synchronized void begin(Iterator<byte[]> segments) {
         waiting.clear();
         waitingBytes.set(0);
@@ -89,16 +93,16 @@ final class SnapshotReplica {
         table = ClusterState.restore(segments, new TableListener());
     }
 
-    /** Adds an entry that the first copy has applied. */
+    /** Queues an entry that the live state has applied. */
     void add(long term, byte[] entry) {
         waiting.add(new Entry(term, entry));
         added.incrementAndGet();
         long bytes = waitingBytes.addAndGet(entry.length);
         if (bytes > MAX_WAITING_BYTES) {
-            // The background or the reader of the snapshot is too slow, and the memory is needed.
+            // The background task or the snapshot's reader is too slow. Apply entries on this thread to free memory.
             abortSnapshot();
             while (waitingBytes.get() > MAX_WAITING_BYTES && applyNext()) {
-                // Only until enough memory is free.
+                // Stop as soon as the queue is below its limit.
             }
         }
         if (bytes > LAZY_BYTES) {
@@ -124,7 +128,7 @@ final class SnapshotReplica {
         scheduled.set(false);
         try {
             while (applyNext()) {
-                // One by one, so that a snapshot can begin in between.
+                // The monitor is released after each entry, so that a snapshot can start in between.
             }
         } catch (Throwable failure) {
             fatalErrors.onFatalError("the copy of the table for snapshots", failure);
@@ -132,8 +136,8 @@ final class SnapshotReplica {
     }
 
     /**
-     * Continues the digest, or applies the next entry. Returns false if no entry waits, or if the next one comes after
-     * a snapshot that is being read.
+     * Does one step of work: adds a segment to the pending digest, or applies the next entry. Returns false if no entry
+     * is queued, or if a snapshot is being read and the next entry comes after it.
      */
     private synchronized boolean applyNext() {
         TableDigest wanted = digest;
@@ -163,7 +167,7 @@ final class SnapshotReplica {
         digest = null;
     }
 
-    /** Returns the state after the last added entry. Gives up an earlier, unfinished snapshot. */
+    /** Returns a snapshot of the state after the last added entry, and aborts any unfinished snapshot. */
     synchronized Iterator<byte[]> segments() {
         Snapshot begun = new Snapshot(added.get());
         snapshot = isStopped ? null : begun;
@@ -171,8 +175,8 @@ final class SnapshotReplica {
     }
 
     /**
-     * Gives up all later snapshots. The log outlives a stopped engine by a moment, and would label the snapshot with
-     * entries that were never added here.
+     * Makes all later snapshots fail. The log shuts down slightly after the engine, and would otherwise label a
+     * snapshot with entries that were never added here.
      */
     void stop() {
         isStopped = true;
@@ -195,7 +199,7 @@ final class SnapshotReplica {
         /**
          * Returns the next segment.
          *
-         * @throws IllegalStateException if the snapshot was given up
+         * @throws IllegalStateException if the snapshot was aborted
          */
         @Override
         public byte[] next() {
@@ -217,7 +221,7 @@ final class SnapshotReplica {
                 if (!segments.hasNext()) {
                     ended = true;
                     snapshot = null;
-                    // Entries after the snapshot may ask for a digest.
+                    // Resume applying entries, because one of them may start a consistency check.
                     catchUp();
                 }
                 return segment;

@@ -2,7 +2,10 @@ package io.flomd.cluster;
 
 import io.flomd.engine.SlewingClock;
 
-/** Age of the lock table on a node that is cut off. One thread at a time records entries; any thread may read. */
+/**
+ * Tracks how outdated the lock table is on a node that has lost contact with its cluster. Only one thread at a time may
+ * record entries; any thread may read.
+ */
 final class TableAge {
     private final SlewingClock clock;
     private final MembershipLease lease;
@@ -11,7 +14,7 @@ final class TableAge {
 
     /**
      * @param monotonicMicros when this node applied the entry
-     * @param wallMicros when its leader made it; 0 if there is no entry
+     * @param wallMicros when its leader created the entry; 0 if there is no entry
      */
     private record Entry(long monotonicMicros, long wallMicros) {}
 
@@ -33,7 +36,7 @@ final class TableAge {
         if (!lease.isExpired() || silentMicros < 2 * renewMicros) {
             return 0;
         }
-        // A node that was stopped starts with an old table.
+        // After a restart the node replays old entries, so also consider when the last entry was created.
         return entry.wallMicros == 0 ? silentMicros : Math.max(silentMicros, clock.nowMicros() - entry.wallMicros);
     }
 }

@@ -10,16 +10,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rules by which handshakes decide to which cluster a node belongs.
+ * The rules that decide, from handshakes, to which cluster a node belongs.
  *
- * <p>Nodes with empty disks form a cluster in two phases. The first node by name is the founder. It proposes a cluster
- * id and the ids of all members when every listed node answers, may bootstrap, and has the same list. When all have
- * stored the proposal, the founder creates its log, and the others follow.
+ * <p>Nodes with empty disks form a cluster in two phases. The node whose name sorts first is the <i>founder</i>. Once
+ * every listed node responds, is allowed to bootstrap and has the same member list, the founder proposes a cluster id
+ * and the ids of all members. When all nodes have stored that proposal, the founder creates its log, and the others
+ * then create theirs.
  *
- * <p>A node without a log that hears from an existing cluster records that, and never takes part in a bootstrap. A
- * member that hears from a cluster that was recovered from its own leaves for good.
+ * <p>A node without a log that hears from an existing cluster records that fact and never takes part in a bootstrap. A
+ * member that hears from a cluster that was recovered from its own considers itself permanently removed.
  *
- * <p>Pure. The caller must store the returned record before other nodes see it.
+ * <p>All methods are pure functions. The caller must store the returned record before other nodes can see it.
  */
 final class ClusterBootstrap {
 
@@ -51,7 +52,10 @@ final class ClusterBootstrap {
         return isInvited && obstacle(self, List.of(peer)) == null ? own.prepared(cluster, other.founders()) : own;
     }
 
-    /** Updates this node's record after it has called all other nodes of its list. */
+    /**
+     * Returns this node's next record after a round of handshakes with all other listed nodes. Only the founder's
+     * record can change.
+     */
     static NodeRecord conclude(NodeHandshake self, Collection<NodeHandshake> answers, Supplier<UUID> ids) {
         NodeRecord own = self.record();
         if (own.hasLog() || !isFounder(self) || obstacle(self, answers) != null) {
@@ -59,12 +63,7 @@ final class ClusterBootstrap {
         }
         List<NodeRecord> all = new ArrayList<>(List.of(own));
         answers.forEach(answer -> all.add(answer.record()));
-        List<NodeAddress> founders = self.settings().stream()
-                .flatMap(listed -> all.stream()
-                        .filter(node -> node.node().equals(listed.name()))
-                        .limit(1)
-                        .map(node -> new NodeAddress(node.id(), listed.address())))
-                .toList();
+        List<NodeAddress> founders = withMemberIds(self.settings(), all);
         if (founders.size() < self.settings().size()) {
             return own;
         }
@@ -106,11 +105,11 @@ final class ClusterBootstrap {
     }
 
     /**
-     * Updates the record of a node whose log is from a release without table levels. The node continues once a majority
-     * runs this release, because the old release then has none.
+     * Returns the next record of a node whose log comes from a release before 0.3. The node resumes once a majority
+     * runs this release, because the old release can then no longer commit entries.
      *
-     * @param others records of the nodes that answered, all of this release
-     * @param members number of nodes in the cluster
+     * @param others the records of the nodes that responded, all of which run this release
+     * @param members the number of nodes in the cluster
      */
     static NodeRecord continueEarlierLog(NodeRecord own, Collection<NodeRecord> others, int members) {
         if (own.state() != State.EARLIER) {
@@ -120,6 +119,16 @@ final class ClusterBootstrap {
                 .filter(other -> other.hasLog() && Objects.equals(own.cluster(), other.cluster()))
                 .count();
         return 1 + there > members / 2 ? own.member() : own;
+    }
+
+    /** Replaces the name of each listed node with its member id, and omits the nodes that have no record. */
+    private static List<NodeAddress> withMemberIds(List<NodeAddress> listedNodes, List<NodeRecord> records) {
+        return listedNodes.stream()
+                .flatMap(listed -> records.stream()
+                        .filter(node -> node.node().equals(listed.name()))
+                        .limit(1)
+                        .map(node -> new NodeAddress(node.id(), listed.address())))
+                .toList();
     }
 
     private static boolean isFounder(NodeHandshake node) {

@@ -18,8 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Owns the {@link NodeRecord} of this node. It stores each change before other nodes see it, and opens or closes the
- * log when the node becomes a member or is removed. Thread-safe.
+ * Owns this node's {@link NodeRecord}, which says whether the node is a member and of which cluster.
+ *
+ * <p>The record changes in response to handshakes, to a leader's request to join, and to news of this node's removal.
+ * Most of the rules are in {@link ClusterBootstrap}. {@link #update} applies a rule, writes the new record to disk, and
+ * then opens the log if the node has become a member or closes it if the node has been removed.
+ *
+ * <p>Other nodes act on what they read in a handshake, so a record must be on disk before it appears in one. A failure
+ * to write it is therefore a fatal error. Thread-safe: changes are serialized by this object's monitor and may block on
+ * the disk, so they must not run on a network thread.
  */
 final class MembershipManager {
 
@@ -94,7 +101,7 @@ final class MembershipManager {
         return handshake(address).exceptionally(failure -> null).join();
     }
 
-    /** Takes note of another node's handshake, and returns that of this node. */
+    /** Updates this node's record from another node's handshake, and returns this node's handshake. */
     synchronized NodeHandshake merge(NodeHandshake other) {
         update(own -> ClusterBootstrap.merge(own, other));
         if (other.isMemberWith(record())) {
@@ -105,7 +112,9 @@ final class MembershipManager {
         return ownHandshake();
     }
 
-    /** Records that a cluster has called an earlier disk of this node, and so exists. */
+    /**
+     * Records that a cluster exists, because one of its members has sent a request to this node's previous member id.
+     */
     synchronized void onPredecessorCalled() {
         if (!record().hasLog()) {
             update(own -> own.record().withClusterSeen());
@@ -116,7 +125,7 @@ final class MembershipManager {
      * Joins the leader's cluster at an administrator's request, unless this node has a log.
      *
      * @return the handshake of this node
-     * @throws IllegalStateException if the leader would take the name of this node for its member id
+     * @throws IllegalStateException if the leader runs a release that does not support member ids
      */
     synchronized NodeHandshake join(NodeHandshake leader) {
         if (!leader.supportsMemberIds()) {
@@ -131,7 +140,10 @@ final class MembershipManager {
         return ownHandshake();
     }
 
-    /** Records that the leader removes this node. Returns false for a node that is no member, and so is not meant. */
+    /**
+     * Records that the leader has started to remove this node. Returns false if this node is not a member, in which
+     * case the request was meant for its predecessor.
+     */
     boolean onRemovalStarted(String why) {
         boolean isMember = record().state() == State.MEMBER;
         if (isMember) {
@@ -146,8 +158,8 @@ final class MembershipManager {
     }
 
     /**
-     * Returns addresses to try if the member does not answer at its address in the log: those in its own settings and
-     * in this node's.
+     * Returns the addresses to try if a member does not respond at its address in the log: the one that it reported in
+     * a handshake, and the one in this node's settings.
      */
     List<String> otherAddresses(String id) {
         return Stream.concat(

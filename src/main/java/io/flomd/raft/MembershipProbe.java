@@ -193,7 +193,8 @@ final class MembershipProbe {
             membership.update(own -> ClusterBootstrap.conclude(own, answers, UUID::randomUUID));
         }
         if (!hasIncompatibleNode) {
-            List<NodeRecord> records = answers.stream().map(NodeHandshake::record).toList();
+            List<NodeRecord> records =
+                    answers.stream().map(NodeHandshake::record).toList();
             membership.update(own -> ClusterBootstrap.continueEarlierLog(
                     own.record(), records, settings.members().size()));
         }

@@ -8,7 +8,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -82,7 +81,8 @@ final class NodeLink implements AutoCloseable {
     /** Returns a gRPC service configuration that retries these methods once if the connection is unavailable. */
     private static Map<String, ?> retryOnce(List<MethodDescriptor<byte[], byte[]>> methods) {
         List<Map<String, String>> names = methods.stream()
-                .map(method -> Map.of("service", NodeMessages.SERVICE, "method", String.valueOf(method.getBareMethodName())))
+                .map(method ->
+                        Map.of("service", NodeMessages.SERVICE, "method", String.valueOf(method.getBareMethodName())))
                 .toList();
         Map<String, ?> policy = Map.ofEntries(
                 Map.entry("maxAttempts", 2.0),

@@ -33,20 +33,38 @@ import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replicated log based on Apache Ratis. One port serves cluster formation, replication and messages to the leader's
- * state machine.
+ * The replicated log of a cluster node, based on Apache Ratis. This class is the entry point of its package: it creates
+ * the other components and delegates to them.
+ *
+ * <p>Startup has two steps. The constructor locks and checks the {@link DataDirectory}, which determines the member id
+ * that the engine needs. {@link #start} then binds the port and starts the background tasks. One port carries both the
+ * Raft protocol and the {@link NodeMessages}. The port is open even while the node has no log, so that the node can
+ * bootstrap a cluster, be added to one, or report its removal.
+ *
+ * <p>Winning an election does not immediately make this node the leader for the state machine. {@link MembershipProbe}
+ * must first have tried to reach the other nodes, and {@link MemberClocks} must have approved this node's clock.
+ *
+ * <p>Ratis and other nodes can call in before {@link #start} has finished, so callbacks must expect {@link #running} to
+ * be null. The methods of {@link ReplicatedLog} do not block. Membership changes are forwarded to the leader and may
+ * block for minutes. Thread-safe.
  */
 public final class RatisLog implements ReplicatedLog, ClusterAdmin {
-    /** Longer than a removal and an addition together, so that the leader can report what took too long. */
+    /**
+     * The timeout for a change that is forwarded to the leader. It exceeds a removal plus an addition, so that the
+     * leader's own timeout, which has a better message, comes first.
+     */
     private static final Duration CHANGE_TIMEOUT = CHANGE_LIMIT.multipliedBy(2).plusMinutes(1);
 
-    /** Time for which a change is repeated while leadership moves from one node to another. */
+    /** How long a change is retried while leadership is moving to another node. */
     private static final Duration LEADER_CHANGE_TIMEOUT = Duration.ofSeconds(15);
 
     private static final Duration LEADER_CHANGE_PAUSE = Duration.ofMillis(100);
 
     private static final String SEPARATOR = " ";
-    /** Kind of change, name of the node, and its address or the reason. Only the last may contain blanks. */
+    /**
+     * A forwarded change has three parts: its kind, the node's name, and the address or the reason. Only the last may
+     * contain spaces.
+     */
     private static final int PARTS = 3;
 
     private static final LogStatus NOT_A_MEMBER = new LogStatus(LogStatus.Role.FOLLOWER, 0, null, -1, -1, List.of());
@@ -115,45 +133,15 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         SnapshotManager snapshots = new SnapshotManager(machine, settings.snapshotBytes(), fatalErrors);
         try {
             checkPortIsFree();
-            NodeRecord record = directory.record();
             if (recovery != null) {
                 recovery.prepare();
             }
-            RatisStateMachine applying =
-                    new RatisStateMachine(machine, snapshots, fatalErrors, this::onElected, this::onClosedByRatis);
-            RatisNode node = new RatisNode(
-                    settings,
-                    identity,
-                    id,
-                    recovery == null && record.state() == NodeRecord.State.MEMBER ? record : null,
-                    directory.log(),
-                    applying,
-                    service(),
-                    this::onStaleCopy,
-                    this::onPredecessorCalled,
-                    fatalErrors);
-            MembershipManager membership =
-                    new MembershipManager(settings, directory, links, node, machine, fatalErrors);
-            MembershipProbe probe = new MembershipProbe(settings, links, node, membership, fatalErrors);
-            StaleConnectionMonitor connections =
-                    new StaleConnectionMonitor(node, links, membership, settings.electionTimeout());
-            MemberClocks clocks = new MemberClocks(node, links, machine, settings.maxClockDifference(), () -> {
-                if (probe.isFirstRoundDone()) {
-                    applying.lead();
-                }
-            });
-            MembershipChanges changes =
-                    new MembershipChanges(settings.electionTimeout(), node, links, membership, machine, clocks);
-            running = new Running(node, machine, snapshots, membership, probe, changes, connections, clocks);
+            Running started = createComponents(machine, snapshots);
+            running = started;
             if (recovery != null) {
-                recovery.complete(membership, node);
+                recovery.complete(started.membership, started.node);
             }
-            if (isClosedByRatis) {
-                probe.onLogClosed();
-            }
-            connections.start();
-            clocks.start(changes::transferLeadership);
-            probe.start(clocks::onElected);
+            startBackgroundTasks(started);
         } catch (IOException e) {
             snapshots.close();
             close();
@@ -161,7 +149,52 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         }
     }
 
-    /** Also prevents later processes from starting with this disk. */
+    /** Starts Ratis, which binds the port, and creates the components that use it. */
+    private Running createComponents(ReplicatedStateMachine machine, SnapshotManager snapshots) throws IOException {
+        RatisStateMachine adapter =
+                new RatisStateMachine(machine, snapshots, fatalErrors, this::onElected, this::onClosedByRatis);
+        RatisNode node = startRatis(adapter);
+        MembershipManager membership = new MembershipManager(settings, directory, links, node, machine, fatalErrors);
+        MembershipProbe probe = new MembershipProbe(settings, links, node, membership, fatalErrors);
+        StaleConnectionMonitor connections =
+                new StaleConnectionMonitor(node, links, membership, settings.electionTimeout());
+        MemberClocks clocks = new MemberClocks(node, links, machine, settings.maxClockDifference(), () -> {
+            if (probe.isFirstRoundDone()) {
+                adapter.lead();
+            }
+        });
+        MembershipChanges changes =
+                new MembershipChanges(settings.electionTimeout(), node, links, membership, machine, clocks);
+        return new Running(node, machine, snapshots, membership, probe, changes, connections, clocks);
+    }
+
+    private RatisNode startRatis(RatisStateMachine adapter) throws IOException {
+        NodeRecord record = directory.record();
+        // A recovery opens the log itself, once it has checked that no other member is running.
+        boolean opensLog = recovery == null && record.state() == NodeRecord.State.MEMBER;
+        return new RatisNode(
+                settings,
+                identity,
+                id,
+                opensLog ? record : null,
+                directory.log(),
+                adapter,
+                service(),
+                this::onStaleCopy,
+                this::onPredecessorCalled,
+                fatalErrors);
+    }
+
+    private void startBackgroundTasks(Running started) {
+        if (isClosedByRatis) {
+            started.probe.onLogClosed();
+        }
+        started.connections.start();
+        started.clocks.start(started.changes::transferLeadership);
+        started.probe.start(started.clocks::onElected);
+    }
+
+    /** Stops this node because its disk is a stale copy, and prevents later processes from starting with that disk. */
     private void onStaleCopy(String why) {
         markUnusable(why);
         fatalErrors.onFatalError("the data directory", new IllegalStateException(why));
@@ -169,7 +202,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
 
     private void onElected() {
         Running current = running;
-        // During the start, the first comparison of clocks notices the election.
+        // An election during startup is ignored here, because the first clock comparison will notice it.
         if (current != null) {
             current.clocks.onElected();
         }
@@ -191,13 +224,13 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         }
     }
 
-    /** Checks that the port is free. Ratis would report a failure in 200 lines and exit the process. */
+    /** Checks that the port is free. Otherwise Ratis would log 200 lines and exit the process. */
     private void checkPortIsFree() throws StartRefusedException {
         String host = settings.listenHost();
         int port = settings.listenPort();
         InetSocketAddress address = host == null ? new InetSocketAddress(port) : new InetSocketAddress(host, port);
         try (ServerSocket socket = new ServerSocket()) {
-            // Allows the port while old connections of a stopped node are in TIME_WAIT.
+            // Allow binding while connections of a previous process are in TIME_WAIT.
             socket.setReuseAddress(true);
             socket.bind(address);
         } catch (IOException e) {
@@ -209,7 +242,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     @Override
     public CompletionStage<Void> propose(byte[] entry) {
         if (entry.length > RatisSettings.MAX_ENTRY_BYTES) {
-            // Ratis would make this node give up leadership.
+            // Refuse the entry here, because Ratis would react to it by stepping down.
             return CompletableFuture.failedFuture(new IllegalArgumentException("an entry of " + entry.length
                     + " bytes is too long; allowed are " + RatisSettings.MAX_ENTRY_BYTES));
         }
@@ -276,17 +309,13 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         if (isSelf(peer)) {
             last = division.getInfo().getLastAppliedIndex();
         }
-        return new LogStatus.Member(
-                peer.getId().toString(),
-                peer.getAddress(),
-                votes,
-                follower == null
-                        ? null
-                        : (Boolean) !current.node
-                                .followers
-                                .silentFor(settings.electionTimeout())
-                                .contains(peer),
-                last == null ? null : (Long) Math.max(0, committed - last));
+        Boolean answers = follower == null ? null : (Boolean) !isSilent(current, peer);
+        Long entriesBehind = last == null ? null : (Long) Math.max(0, committed - last);
+        return new LogStatus.Member(peer.getId().toString(), peer.getAddress(), votes, answers, entriesBehind);
+    }
+
+    private boolean isSilent(Running current, RaftPeer follower) {
+        return current.node.followers.silentFor(settings.electionTimeout()).contains(follower);
     }
 
     @Override
@@ -391,7 +420,8 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
 
     /** Makes a change as the leader. Returns the reason for a refusal, or an empty text. */
     private String makeChange(String what) {
-        // A change continues when its caller is gone. In the caller's context, gRPC would cancel all its calls.
+        // A change must continue if its caller disconnects. In the caller's gRPC context, all outgoing calls would be
+        // cancelled.
         Context independent = Context.current().fork();
         Context previous = independent.attach();
         try {
@@ -488,7 +518,10 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         return true;
     }
 
-    /** Drains the clients of this node. Returns what it waits for, or an empty text. */
+    /**
+     * Starts or continues to drain this node's clients. Returns what it is still waiting for, or an empty string when
+     * it has finished.
+     */
     private String drainClients(String why) {
         return !requireRunning().membership.onRemovalStarted(why) || clients.test(why)
                 ? ""

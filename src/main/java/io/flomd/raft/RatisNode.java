@@ -42,11 +42,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Server of Ratis with its only log, which exists while this node is a member. Thread-safe. */
+/**
+ * Wraps the Ratis server and its single Raft group, which Ratis calls a division. The division exists only while this
+ * node is a member. Thread-safe.
+ */
 final class RatisNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RatisNode.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
-    /** Longest wait of a change of voters for a change of addresses. */
+    /** How long a change of the voters waits for a running change of addresses. */
     private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(30);
 
     private final RatisStateMachine machine;
@@ -160,7 +163,7 @@ final class RatisNode implements AutoCloseable {
     }
 
     private void setDivision(RaftServer.Division begun) {
-        // Ratis starts with the addresses at the cluster's formation. The log may contain newer ones.
+        // Ratis starts with the addresses from the cluster's bootstrap, but the log may contain newer ones.
         addresses.follow(begun.getRaftConf().getAllPeers());
         division = begun;
     }
@@ -183,7 +186,7 @@ final class RatisNode implements AutoCloseable {
         return division;
     }
 
-    /** Returns the log if this node leads and can change it; null otherwise. */
+    /** Returns the division if this node is the leader and ready to accept entries, and null otherwise. */
     RaftServer.@Nullable Division divisionIfLeader() {
         RaftServer.Division current = division;
         return current != null && current.getInfo().isLeaderReady() ? current : null;
@@ -342,8 +345,8 @@ final class RatisNode implements AutoCloseable {
     }
 
     /**
-     * Closes the log, or abandons it after the time limit. Ratis hangs if its log is closed while it evicts entries
-     * from the cache.
+     * Closes the log, but gives up after the timeout. Ratis hangs if its log is closed while it is evicting entries
+     * from its cache.
      */
     static void closeWithin(Duration limit, Closeable log) {
         Thread closing = new Thread(

@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  * A gRPC interceptor that rejects two kinds of Raft requests before Ratis sees them:
  *
  * <ul>
- * <li>Requests that are addressed to another member, whose former address this node now has. If Ratis processed them,
- * this node would count twice towards a majority.
- * <li>Requests that show that this node once had more entries than its disk has now. The disk is then a stale copy,
- * such as a restored virtual machine. This can be detected because leaders distribute the commit index of every node,
- * and all nodes remember it.
+ *   <li>Requests that are addressed to another member, whose former address this node now has. If Ratis processed them,
+ *       this node would count twice towards a majority.
+ *   <li>Requests that show that this node once had more entries than its disk has now. The disk is then a stale copy,
+ *       such as a restored virtual machine. This can be detected because leaders distribute the commit index of every
+ *       node, and all nodes remember it.
  * </ul>
  *
  * @param node the member id of this node

@@ -28,6 +28,7 @@ final class SelfSignedCertificate {
 
     /** The object id 1.2.840.10045.4.3.2. */
     private static final byte[] ECDSA_WITH_SHA256 = {0x2A, (byte) 0x86, 0x48, (byte) 0xCE, 0x3D, 0x04, 0x03, 0x02};
+
     private static final byte[] V3 = {2};
 
     private SelfSignedCertificate() {}

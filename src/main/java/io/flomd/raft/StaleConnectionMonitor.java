@@ -21,21 +21,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes Ratis reconnect to members that answer a probe but from which Ratis receives nothing. Probes go to the address
- * in the log and to those in the settings. If a member answers elsewhere, the leader writes its new address to the log.
+ * Replaces connections of Ratis that have died silently. If Ratis receives nothing from a member, this class probes the
+ * member with a handshake over a separate connection, at its address in the log and at those in the settings. If the
+ * member responds, Ratis is made to reconnect. If it responds at a new address, the leader writes that address to the
+ * log.
  *
- * <p>Ratis itself keeps the connection to a lost host for a quarter of an hour. It waits half a minute for an address
- * that is gone, and up to two minutes before it asks for a vote again.
+ * <p>On its own, Ratis keeps a connection to a lost host for 15 minutes, waits 30 seconds for an address that no longer
+ * exists, and backs off for up to two minutes before it requests a vote again.
  */
 final class StaleConnectionMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StaleConnectionMonitor.class);
 
-    /** Interval between checks, and so the time to find a node that is back. */
+    /** The interval between checks, which bounds how soon a returning node is noticed. */
     private static final long CHECK_MILLIS = 250;
-    /** Shortest silence before a probe. A node with a busy disk or processor may be silent as long. */
+    /** The minimum silence before a member is probed. A node with a busy disk or CPU may be silent for this long. */
     private static final Duration MIN_SILENCE = Duration.ofSeconds(2);
 
-    /** Silence before a probe, in election timeouts. An election takes one, and often two. */
+    /** The silence before a member is probed, in election timeouts. An election takes one timeout, and often two. */
     private static final int ELECTION_TIMEOUTS = 3;
 
     /** Longest pause between two reconnects, as a multiple of {@link #silence}, to give slow connections time. */
@@ -71,7 +73,7 @@ final class StaleConnectionMonitor implements AutoCloseable {
         watch.scheduleWithFixedDelay(this::check, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Catches exceptions, because they would silently end the schedule. */
+    /** Runs one check. It catches exceptions, because they would silently cancel the schedule. */
     private void check() {
         try {
             RaftServer.Division division = ratis.division();
@@ -94,7 +96,7 @@ final class StaleConnectionMonitor implements AutoCloseable {
         }
     }
 
-    /** Forgets nodes that are no longer silent, and returns the others. */
+    /** Discards the state of nodes that are responding again, and returns the nodes that are still silent. */
     private List<RaftPeer> update() {
         List<RaftPeer> silent = silent(ratis.division());
         silences.keySet().retainAll(silent.stream().map(RaftPeer::getId).toList());
@@ -178,13 +180,14 @@ final class StaleConnectionMonitor implements AutoCloseable {
                         membership.merge(answer);
                     }
                     update();
-                    // Another disk of that node is another member, even at the same address.
+                    // Check the member id, because a node with a new data directory is a different member, even at the
+                    // same address.
                     if (silences.get(node.getId()) == this
                             && membership.isFrom(node.getId().toString(), answer)) {
                         connect(node, address);
                     } else if (failure != null
                             && Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED) {
-                        // This connection may be dead, too.
+                        // The probe's own connection may be dead too, so replace it.
                         links.reconnect(address);
                     }
                 });

@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A stand-in for systemd's notification socket that records the messages it receives. */
-public final class SystemdNotifySocket extends SimpleChannelInboundHandler<DomainDatagramPacket> implements AutoCloseable {
+public final class SystemdNotifySocket extends SimpleChannelInboundHandler<DomainDatagramPacket>
+        implements AutoCloseable {
     private final EventLoopGroup thread = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
     private final List<String> messages = new CopyOnWriteArrayList<>();
 

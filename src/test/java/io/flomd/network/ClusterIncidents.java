@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  * only by the rules that cluster.md sets for operators:
  *
  * <ul>
- * <li>A majority of the voters keeps its disks, unless the cluster is recovered.
- * <li>Nodes that were declared lost in a recovery do not run where they cannot reach the survivor.
- * <li>A node that lists only itself can be reached by its cluster, or must not bootstrap.
- * <li>A cluster of one node has the right time.
+ *   <li>A majority of the voters keeps its disks, unless the cluster is recovered.
+ *   <li>Nodes that were declared lost in a recovery do not run where they cannot reach the survivor.
+ *   <li>A node that lists only itself can be reached by its cluster, or must not bootstrap.
+ *   <li>A cluster of one node has the right time.
  * </ul>
  */
 final class ClusterIncidents {

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A lock client that is controlled through its standard input, one command per line: {@code connect ID HOST PORT},
- * {@code lock ID NAME}, {@code unlock ID NAME}, or {@code later MILLIS COMMAND} to delay one of these. It prints {@code
- * connected ID}, {@code answer ID STEP RC} and {@code closed ID}.
+ * {@code lock ID NAME}, {@code unlock ID NAME}, or {@code later MILLIS COMMAND} to delay one of these. It prints
+ * {@code connected ID}, {@code answer ID STEP RC} and {@code closed ID}.
  */
 final class LockProbe {
     private static final int EXCLUSIVE = 5;

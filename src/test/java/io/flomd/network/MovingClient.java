@@ -11,8 +11,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A program that holds a lock in a cluster and requests it again whenever it is lost. It prints lines such as {@code
- * held 1 after 12 ms} and {@code lost 1: REASON}.
+ * A program that holds a lock in a cluster and requests it again whenever it is lost. It prints lines such as
+ * {@code held 1 after 12 ms} and {@code lost 1: REASON}.
  *
  * <p>Arguments: the comma-separated node addresses, the resource, and optionally the time to live of a lease.
  */

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Creates simulated hosts and switches from Linux network namespaces, without changing anything outside them. {@link
- * #close} removes them and kills their processes, and so does a shutdown hook if the test run is aborted.
+ * Creates simulated hosts and switches from Linux network namespaces, without changing anything outside them.
+ * {@link #close} removes them and kills their processes, and so does a shutdown hook if the test run is aborted.
  */
 public final class NetworkNamespaces implements AutoCloseable {
     private static final AtomicInteger SEQUENCE = new AtomicInteger();

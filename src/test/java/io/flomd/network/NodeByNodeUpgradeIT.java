@@ -29,8 +29,8 @@ import org.springframework.util.FileSystemUtils;
 @Tag("release")
 class NodeByNodeUpgradeIT {
     /**
-     * With more than one round, all nodes are first upgraded and rolled back repeatedly. Use {@code
-     * -Dcluster.rounds=10} for a long run.
+     * With more than one round, all nodes are first upgraded and rolled back repeatedly. Use
+     * {@code -Dcluster.rounds=10} for a long run.
      */
     private static final int ROUNDS = Integer.getInteger("cluster.rounds", 1);
 

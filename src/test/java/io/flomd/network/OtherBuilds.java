@@ -29,8 +29,8 @@ final class OtherBuilds {
     private OtherBuilds() {}
 
     /**
-     * Returns the build of an earlier commit. It is built from the Git history on first use and cached in {@code
-     * target}.
+     * Returns the build of an earlier commit. It is built from the Git history on first use and cached in
+     * {@code target}.
      */
     static List<String> earlier(String commit) {
         SystemRequirements.requirePrograms("git", "flock", "timeout");

@@ -91,8 +91,8 @@ class CertificatesTest {
     @Test
     void refusesCertificateThatNamesNoMember() throws Exception {
         SslContext stranger = certificates(earlier.files("n3")).identity().forLinks();
-        try (StubNode node = new StubNode(
-                "127.0.0.1", 0, certificates(earlier.files("n1")).identity(), "yes")) {
+        try (StubNode node =
+                new StubNode("127.0.0.1", 0, certificates(earlier.files("n1")).identity(), "yes")) {
             assertThatThrownBy(() -> ask(node, stranger)).isInstanceOf(StatusRuntimeException.class);
         }
     }

@@ -128,6 +128,22 @@ class ClusterBootstrapTest {
                 .isEqualTo(own);
     }
 
+    @Test
+    void logOfReleaseWithoutTableLevelsResumesOnlyWhenMajorityIsUpgraded() {
+        NodeRecord own = NodeRecord.of(Utf8.encode("format=1\nnode=n1\nstate=MEMBER\ncluster=" + CLUSTER + "\n"));
+        NodeRecord foreign =
+                NodeRecord.empty("n3").prepared(new UUID(7, 8), List.of()).member();
+
+        assertThat(own.state()).isEqualTo(State.EARLIER);
+        assertThat(ClusterBootstrap.continueEarlierLog(own, List.of(NodeRecord.empty("n2@02"), foreign), 3))
+                .isEqualTo(own);
+        assertThat(ClusterBootstrap.continueEarlierLog(own, List.of(member("n2")), 5))
+                .isEqualTo(own);
+        assertThat(ClusterBootstrap.continueEarlierLog(own, List.of(member("n2")), 3)
+                        .state())
+                .isEqualTo(State.MEMBER);
+    }
+
     /** A group of simulated nodes that process one event at a time. */
     private static final class Nodes {
         final List<NodeRecord> nodes = new ArrayList<>();

@@ -8,14 +8,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how a node opens and checks its data directory. */
 @MostlyWaits
@@ -126,6 +126,54 @@ class DataDirectoryTest {
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void refusesNodeRecordOfLaterRelease() throws IOException {
+        try (TestNodes nodes = new TestNodes(root, 1, null)) {
+            Files.writeString(Files.createDirectory(nodes.disk("n1")).resolve("node"), "format=4\nnode=n1\n");
+
+            assertThatThrownBy(() -> idOf(nodes.settings("n1")))
+                    .isInstanceOf(StartRefusedException.class)
+                    .hasMessageEndingWith(
+                            "its format is 4, and this release knows up to 3: a later release has written it");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "format=x\n", "format=3\nid=n1@01\nstate=LOST\n", "format=3\nid=n1@01\nstate=MEMBER\n"})
+    void reportsUnreadableNodeRecordAsDamaged(String content) throws IOException {
+        try (TestNodes nodes = new TestNodes(root, 1, null)) {
+            Path record =
+                    Files.writeString(Files.createDirectory(nodes.disk("n1")).resolve("node"), content);
+
+            assertThatThrownBy(() -> idOf(nodes.settings("n1")))
+                    .isInstanceOf(DamagedFileException.class)
+                    .hasMessageStartingWith(record + " is damaged");
+        }
+    }
+
+    @Test
+    void movesLogOfReleaseWithoutTableLevelsOnlyWhenNodeBecomesMember() throws IOException {
+        UUID cluster = new UUID(1, 2);
+        try (TestNodes nodes = new TestNodes(root, 3, null)) {
+            Path earlierLog = root.resolve("n1/log/" + cluster);
+            new LogFolder(earlierLog).create();
+            String content = "format=1\nnode=n1\nstate=MEMBER\ncluster=" + cluster + "\nmembers=\n";
+            Path record = Files.writeString(root.resolve("n1/node"), content);
+
+            try (DataDirectory directory = DataDirectory.open(nodes.settings("n1"))) {
+                assertThat(directory.record().state()).isEqualTo(NodeRecord.State.EARLIER);
+                assertThat(record).hasContent(content);
+                assertThat(earlierLog).exists();
+
+                directory.store(directory.record().member());
+
+                assertThat(earlierLog.getParent()).doesNotExist();
+                assertThat(directory.logOf(cluster).resolve("current/raft-meta"))
+                        .exists();
+            }
         }
     }
 }

@@ -7,8 +7,10 @@ import io.flomd.cluster.ClusterAdmin;
 import io.flomd.cluster.LogStatus;
 import io.flomd.cluster.RefusedChangeException;
 import io.flomd.testing.MostlyWaits;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -145,6 +147,39 @@ class MembershipChangesTest {
                             .call(NodeMessages.JOIN, leader.bytes(), Duration.ofMinutes(1)))
                     .hasMessageContaining("n1 leads with flomd a51e15c, which cannot add a node of flomd of the test");
             assertThat(nodes.log("n2").disk().cluster()).isNull();
+        }
+    }
+
+    @Test
+    void refusesToAddNodeWithWrongNameClusterOrLevelOrThatRunsTwice() throws Exception {
+        AtomicReference<NodeHandshake> answer = new AtomicReference<>();
+        try (StubNode stub = new StubNode(0, other -> answer.get());
+                TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
+            RatisLog leader = nodes.log(nodes.leader());
+            NodeRecord empty = NodeRecord.empty("n2@02");
+
+            answer.set(StubNode.handshake(empty));
+            assertThatThrownBy(() -> leader.add("n3", stub.address()))
+                    .hasMessage("the node at " + stub.address() + " is n2");
+
+            answer.set(
+                    StubNode.handshake(empty.prepared(new UUID(7, 8), List.of()).member()));
+            assertThatThrownBy(() -> leader.add("n2", stub.address()))
+                    .hasMessage("n2 belongs to another cluster; its data directory has to be empty");
+
+            answer.set(new NodeHandshake(empty, 0, new NodeSettings.Release("old", 1), List.of(), true, -1, ""));
+            assertThatThrownBy(() -> leader.add("n2", stub.address()))
+                    .hasMessageContaining("is of flomd old, which knows levels up to 1, and the cluster is at level 2");
+
+            NodeRecord copyOfLeader =
+                    NodeRecord.of(Files.readAllBytes(nodes.disk("n1").resolve("node")));
+            answer.set(StubNode.handshake(copyOfLeader));
+            assertThatThrownBy(() -> leader.add("n1", stub.address()))
+                    .hasMessage("n1 runs at " + nodes.address("n1") + ", too; stop it there first");
+
+            assertThat(leader.status().members())
+                    .extracting(LogStatus.Member::address)
+                    .containsExactly(nodes.address("n1"));
         }
     }
 }

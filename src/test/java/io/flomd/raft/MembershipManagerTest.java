@@ -49,7 +49,7 @@ class MembershipManagerTest {
         nodes.lists.clear();
         restart(nodes, "n1");
         for (String added : List.of("n2", "n3")) {
-            nodes.log(nodes.leader()).add(added, nodes.address(added));
+            nodes.add(added);
         }
     }
 
@@ -93,7 +93,7 @@ class MembershipManagerTest {
             assertThat(nodes.journal("n1").leaderships).isEmpty();
             nodes.lists.clear();
             restart(nodes, "n1");
-            nodes.log(nodes.leader()).add("n1", nodes.address("n1"));
+            nodes.add("n1");
             nodes.awaitEntries("n1", "before", "meanwhile");
         }
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flomd.cluster.ClusterAdmin;
 import io.flomd.cluster.LogStatus;
 import io.flomd.testing.MostlyWaits;
 import java.net.InetAddress;
@@ -126,6 +127,9 @@ class RatisLogTest {
                     .hasSize(61)
                     .startsWith(before.get(0))
                     .endsWith("after");
+            ClusterAdmin.Storage storage = nodes.log("n1").storage();
+            assertThat(storage.snapshotBytes()).isPositive().isLessThan(storage.logBytes());
+            assertThat(storage.snapshotMillis()).isPositive();
             assertThat(nodes.fatalErrors).isEmpty();
         }
     }
@@ -174,7 +178,7 @@ class RatisLogTest {
                     () -> String.valueOf(nodes.log(emptied).problem()).contains("an administrator has to add it"));
             nodes.commit("meanwhile");
             assertThat(nodes.journal(emptied).entries()).isEmpty();
-            nodes.log(nodes.leader()).add(emptied, nodes.address(emptied));
+            nodes.add(emptied);
             nodes.awaitEntries(emptied, "before", "meanwhile");
         }
     }

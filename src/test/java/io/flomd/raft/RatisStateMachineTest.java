@@ -1,17 +1,26 @@
 package io.flomd.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import io.flomd.engine.FatalErrorHandler;
 import io.flomd.testing.MostlyWaits;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.thirdparty.com.google.common.util.concurrent.Uninterruptibles;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
@@ -19,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Tests that {@link RatisStateMachine} does not deadlock if a node loses leadership during its first proposal. */
+/** Tests that failures in the state machine are fatal, and that changes of leadership cannot deadlock it. */
 @MostlyWaits
 class RatisStateMachineTest {
     /** The code injection point at which Ratis has accepted a proposal but not yet acquired its server lock. */
@@ -96,6 +105,36 @@ class RatisStateMachineTest {
             nodes.commit("more");
             nodes.await("more", () -> nodes.journal(next).entries().contains("more"));
             assertThat(nodes.journal(next).leaderships).last().asString().startsWith("false");
+        }
+    }
+
+    @Test
+    void failureToApplyEntryOrToWriteLogIsFatal() {
+        List<String> errors = new ArrayList<>();
+        FatalErrorHandler fatalErrors = (where, cause) -> errors.add(where + ": " + cause.getMessage());
+        RecordingStateMachine failing = new RecordingStateMachine() {
+            @Override
+            public synchronized void apply(long term, long index, byte[] entry) {
+                throw new IllegalStateException("bad entry");
+            }
+        };
+        try (SnapshotManager snapshots = new SnapshotManager(failing, 1, fatalErrors)) {
+            RatisStateMachine adapter = new RatisStateMachine(failing, snapshots, fatalErrors, () -> {}, () -> {});
+            TransactionContext transaction = TransactionContext.newBuilder()
+                    .setServerRole(RaftPeerRole.FOLLOWER)
+                    .setStateMachine(adapter)
+                    .setLogEntry(LogEntryProto.newBuilder()
+                            .setTerm(1)
+                            .setIndex(5)
+                            .setStateMachineLogEntry(StateMachineLogEntryProto.getDefaultInstance())
+                            .build())
+                    .build();
+
+            assertThatThrownBy(() -> adapter.applyTransaction(transaction)).hasMessage("bad entry");
+            adapter.notifyLogFailed(new IOException("disk full"), null);
+
+            assertThat(errors).containsExactly("the replicated lock table: bad entry", "the log on disk: disk full");
+            assertThat(adapter.getLastAppliedTermIndex().getIndex()).isNegative();
         }
     }
 }

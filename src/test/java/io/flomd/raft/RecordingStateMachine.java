@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
  * A state machine that records the entries as text. It ignores duplicates, because callers may repeat a proposal whose
  * result is unknown.
  */
-final class RecordingStateMachine implements ReplicatedStateMachine {
+class RecordingStateMachine implements ReplicatedStateMachine {
     final List<String> messages = new CopyOnWriteArrayList<>();
     final List<String> leaderships = new CopyOnWriteArrayList<>();
     private final Map<String, String> removals;

@@ -93,7 +93,7 @@ class RemovedNodeTest {
         nodes.stop(removed);
         nodes.emptyDisk(removed);
         nodes.start(removed);
-        leader.add(removed, nodes.address(removed));
+        nodes.add(removed);
         nodes.commit("after");
         nodes.awaitEntries(removed, "before", "after");
         assertThat(nodes.log(removed).problem()).isNull();
@@ -103,10 +103,10 @@ class RemovedNodeTest {
     void nodeRemovedWhileDownLearnsOfRemovalAtRestart() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
-            String leader = nodes.leader();
             String removed = nodes.follower();
             nodes.stop(removed);
-            nodes.log(leader).remove(removed, WHY);
+
+            nodes.remove(removed, WHY);
             assertThat(nodes.drainRequests).isEmpty();
             nodes.start(removed);
             awaitRemoved(nodes, removed);
@@ -348,8 +348,8 @@ class RemovedNodeTest {
             nodes.commit("before");
             nodes.stop("n1");
             NodeRecord own = NodeRecord.of(Files.readAllBytes(nodes.disk("n1").resolve("node")));
-            byte[] handshake = StubNode.handshake(NodeRecord.empty("n2@02").joined(own))
-                    .bytes();
+            byte[] handshake =
+                    StubNode.handshake(NodeRecord.empty("n2@02").joined(own)).bytes();
             UnaryOperator<byte[]> confirmLate = NodeService.ofText(id -> questions.incrementAndGet() > 3 ? WHY : "");
             try (StubNode other = new StubNode(
                     "127.0.0.1",

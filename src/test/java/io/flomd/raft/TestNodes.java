@@ -21,6 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -153,7 +154,8 @@ final class TestNodes implements AutoCloseable {
     RatisLog startPredecessor(String name) throws IOException {
         NodeSettings settings = new NodeSettings(
                 name, members, root.resolve(name), true, "127.0.0.1", portOf(name), ELECTION, CLOCKS, 16_384, RELEASE);
-        RatisLog log = new RatisLog(settings, null, why -> true, (where, cause) -> fatalErrors.add(where + ": " + cause));
+        RatisLog log =
+                new RatisLog(settings, null, why -> true, (where, cause) -> fatalErrors.add(where + ": " + cause));
         log.start(new RecordingStateMachine());
         replaced.add(log);
         return log;
@@ -278,6 +280,44 @@ final class TestNodes implements AutoCloseable {
                 return leader.equals(name);
             } catch (RefusedChangeException notYet) {
                 return false;
+            }
+        });
+    }
+
+    /** Adds a node at its listed address, through the current leader. */
+    void add(String name) {
+        change("the addition of " + name, log -> log.add(name, address(name)), " is a member already");
+    }
+
+    /** Removes a node through the current leader. */
+    void remove(String name, String why) {
+        change("the removal of " + name, log -> log.remove(name, why), " is not a member");
+    }
+
+    private interface Change {
+        void make(RatisLog leader) throws RefusedChangeException;
+    }
+
+    /**
+     * Makes a membership change, and repeats it if the leader steps down during it, as can happen on a busy machine.
+     *
+     * @param alreadyDone the end of the refusal that shows that an interrupted attempt has taken effect
+     */
+    private void change(String what, Change change, String alreadyDone) {
+        AtomicBoolean wasInterrupted = new AtomicBoolean();
+        await(what, () -> {
+            try {
+                change.make(log(leader()));
+                return true;
+            } catch (RefusedChangeException e) {
+                if (e.getMessage().contains("is not the leader")) {
+                    wasInterrupted.set(true);
+                    return false;
+                }
+                if (wasInterrupted.get() && e.getMessage().endsWith(alreadyDone)) {
+                    return true;
+                }
+                throw new AssertionError(what + " was refused", e);
             }
         });
     }

@@ -21,9 +21,9 @@ import org.apache.ratis.util.ProtoUtils;
  * addresses until its next start. This happens in three cases:
  *
  * <ul>
- * <li>The configuration arrives with entries that replace those of an earlier leader.
- * <li>The leader repeats entries that precede the configuration.
- * <li>An outdated snapshot arrives.
+ *   <li>The configuration arrives with entries that replace those of an earlier leader.
+ *   <li>The leader repeats entries that precede the configuration.
+ *   <li>An outdated snapshot arrives.
  * </ul>
  */
 record FollowerConfiguration(RaftServer server) {

@@ -11,8 +11,8 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * The gRPC transport of Ratis 3.3.0 with {@link ImmediateCommitAppender}, {@link SequentialAppends} and {@link
- * FollowerConfiguration}. Ratis instantiates this class by reflection.
+ * The gRPC transport of Ratis 3.3.0 with {@link ImmediateCommitAppender}, {@link SequentialAppends} and
+ * {@link FollowerConfiguration}. Ratis instantiates this class by reflection.
  */
 public final class PatchedGrpc implements RpcType {
     private static final String FOLLOWERS = Followers.class.getName();

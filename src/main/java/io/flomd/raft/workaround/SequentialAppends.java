@@ -18,10 +18,10 @@ import org.apache.ratis.util.ProtoUtils;
  * While Ratis 3.3.0 is writing entries, it mishandles other requests in two ways:
  *
  * <ul>
- * <li>It treats entries with the same first index as duplicates, even if they come from a new leader. It then
- * acknowledges an entry that it does not have, and the leader never resends that entry.
- * <li>It answers heartbeats with the leader's commit index instead of its own. If this node crashed at that moment, its
- * disk would later be mistaken for a stale copy.
+ *   <li>It treats entries with the same first index as duplicates, even if they come from a new leader. It then
+ *       acknowledges an entry that it does not have, and the leader never resends that entry.
+ *   <li>It answers heartbeats with the leader's commit index instead of its own. If this node crashed at that moment,
+ *       its disk would later be mistaken for a stale copy.
  * </ul>
  */
 final class SequentialAppends {

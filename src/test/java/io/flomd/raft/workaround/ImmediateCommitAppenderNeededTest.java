@@ -31,8 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Fails when Ratis no longer needs a part of {@link ImmediateCommitAppender}. A {@link FakePeer} relays the requests
- * of a real leader to a real follower. The only entry is the one with which the leader begins its term.
+ * Fails when Ratis no longer needs a part of {@link ImmediateCommitAppender}. A {@link FakePeer} relays the requests of
+ * a real leader to a real follower. The only entry is the one with which the leader begins its term.
  */
 @Isolated("one test observes the requests of all leaders in this process")
 class ImmediateCommitAppenderNeededTest {
