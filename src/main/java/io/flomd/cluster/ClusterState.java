@@ -56,7 +56,7 @@ final class ClusterState {
     private final List<KnownNode> nodes = new ArrayList<>();
 
     private LockTable locks = new LockTable(BOOTSTRAP_LEVEL, LockLimits.INITIAL, TableZone.UTC, 1);
-    /** Release of the leader that raised the table level; empty for the initial level. */
+    /** The release of the leader that last raised the table level, or an empty string if it was never raised. */
     private String levelRelease = "";
     /** The settings to apply once the leader has shared its table, or null if no sharing is pending. */
     private LockCommand.@Nullable Configure settingsWhenShared;
@@ -121,9 +121,9 @@ final class ClusterState {
     }
 
     /**
-     * Returns the whole state, in the form of {@link LockTable#segments()}.
+     * Returns a snapshot of the whole state, in the format of {@link LockTable#segments()}.
      *
-     * @throws IllegalStateException if the lock table is not shared yet
+     * @throws IllegalStateException if the leader has not finished sharing its table
      */
     Iterator<byte[]> segments() {
         if (isUnshared()) {
@@ -219,9 +219,9 @@ final class ClusterState {
     }
 
     /**
-     * Returns when the leader must apply the table's next deadline, by the wall clock.
+     * Returns the wall clock time at which the leader must write an entry, because a deadline in the table is due.
      *
-     * @param elapsedMicros time for which this node has led; negative if it does not lead
+     * @param elapsedMicros how long this node has been the leader; negative if it is not the leader
      */
     long nextDeadlineMicros(long nowMicros, long elapsedMicros) {
         long lease = locks.nextLeaseDeadlineMicros();
@@ -429,7 +429,7 @@ final class ClusterState {
                 node = add(id);
             }
             if (node.open && !why.isEmpty()) {
-                // Until its lease is over, the node may have clients that rely on their locks.
+                // Do not bar the node before its lease has expired, because its clients may still rely on their locks.
                 if (node.leaseEndMicros > monotonicMicros || isUnshared()) {
                     return;
                 }

@@ -12,18 +12,21 @@ final class KnownNode {
     final String id;
     /** The node's number, starting at 1. It is part of the ids of the node's sessions. */
     final int number;
-    /** Number of times that the node has started to serve clients. Each epoch begins without clients. */
+    /**
+     * The node's current epoch, which counts how often it has started to serve clients. Each epoch begins without
+     * sessions.
+     */
     long epoch;
 
     /** The random number of the process that started the current epoch. */
     long process;
     /** Whether the node may have clients. */
     boolean open;
-    /** Highest table level that the node knows and allows. */
+    /** The highest table level that the node supports and allows. */
     int level;
     /** The number of the last applied command in the current epoch. */
     long lastCommand;
-    /** Time of the last heartbeat, by the node's monotonic clock. */
+    /** When the node sent its last applied heartbeat, by its own monotonic clock. */
     long sentMicros;
     /**
      * When the node's lease expires and its clients' locks can be released, in the monotonic time of

@@ -94,8 +94,8 @@ final class LeaderMaintenance {
             raiseLevel(table);
         } else if (checkMicros > 0 && elapsedMicros >= 0 && nowMicros - checkedMicros >= checkMicros) {
             checkedMicros = nowMicros;
-            // The number must be unique, whichever node leads and whatever the clocks do. Otherwise nodes would compare
-            // digests of different moments, and healthy nodes would stop.
+            // The check number must be unique across leaders and clock changes. Otherwise digests from different points
+            // in the log could be compared, and healthy nodes would stop.
             long check = (table.term() << ELAPSED_BITS) + elapsedMicros;
             replicator.propose(out -> EntryOperations.writeCheck(out, check));
         }

@@ -25,7 +25,7 @@ public final class MemberIds {
         return end < 0 ? id : id.substring(0, end);
     }
 
-    /** Whether the id is a bare name, which several data directories may have had. */
+    /** Whether the id is just a node name, without the random part. Such an id is not unique to one data directory. */
     public static boolean isBareName(String id) {
         return id.indexOf(SEPARATOR) < 0;
     }

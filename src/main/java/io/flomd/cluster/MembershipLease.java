@@ -72,9 +72,9 @@ final class MembershipLease {
     }
 
     /**
-     * Records a heartbeat. Must be called before it is sent.
+     * Records a heartbeat. Must be called before the heartbeat is sent.
      *
-     * @return its monotonic time
+     * @return the monotonic time to put into the heartbeat
      */
     long beginHeartbeat(long leaseMicros) {
         long nowMicros = clock.monotonicMicros();

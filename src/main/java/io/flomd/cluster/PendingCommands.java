@@ -11,9 +11,9 @@ import java.util.Deque;
  * are kept after sending, so that they can be resent if the outcome is unknown. Not thread-safe.
  */
 final class PendingCommands {
-    /** Number of commands that makes {@link #isFull()} true. */
+    /** The number of pending commands at which the queue is full. */
     static final int MAX_COMMANDS = 65_536;
-    /** Size of commands that makes {@link #isFull()} true. */
+    /** The total size of the pending commands at which the queue is full. */
     static final int MAX_BYTES = 16 * 1024 * 1024;
     /** The maximum length of a command. Its names can be as long as a whole protocol message. */
     static final int MAX_COMMAND_BYTES = 64 * 1024;

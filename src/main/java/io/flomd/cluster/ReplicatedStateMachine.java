@@ -16,10 +16,10 @@ public interface ReplicatedStateMachine {
     void apply(long term, long index, byte[] entry);
 
     /**
-     * Replaces the state by a snapshot, which {@link #segments} has made on this or another node.
+     * Replaces the state with a snapshot that {@link #segments} created on this or another node.
      *
-     * @param index last entry in the snapshot
-     * @throws IllegalArgumentException if the segments are not a snapshot, or are of a later release
+     * @param index the last entry in the snapshot
+     * @throws IllegalArgumentException if the segments are not a snapshot, or come from a later release
      */
     void restore(long index, Iterator<byte[]> segments);
 
@@ -48,12 +48,15 @@ public interface ReplicatedStateMachine {
     void setRemoval(String id, String why);
 
     /**
-     * Returns the time that this node would use as leader, in microseconds since the epoch. This includes a jump that
-     * waits for {@link #confirmTime}.
+     * Returns the time that this node would use as the leader, in microseconds since the epoch. If the wall clock has
+     * jumped forward, this is the new time, even before {@link #confirmTime} has approved it.
      */
     long nowMicros();
 
-    /** Reports that a majority of the members has just agreed with this result of {@link #nowMicros}. */
+    /**
+     * Reports that the clocks of a majority of the members agree with this value, which {@link #nowMicros} has just
+     * returned.
+     */
     void confirmTime(long micros);
 
     /**

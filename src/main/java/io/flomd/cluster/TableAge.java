@@ -32,7 +32,7 @@ final class TableAge {
     long cutOffMicros() {
         Entry entry = last;
         long silentMicros = clock.monotonicMicros() - entry.monotonicMicros;
-        // A reachable cluster sends an entry with each heartbeat.
+        // Each heartbeat produces an entry, so a node that applied one recently is still in contact with its cluster.
         if (!lease.isExpired() || silentMicros < 2 * renewMicros) {
             return 0;
         }

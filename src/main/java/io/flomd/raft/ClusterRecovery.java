@@ -36,7 +36,7 @@ final class ClusterRecovery {
     private final List<RaftPeer> voters;
     private final NodeRecord recovered;
 
-    /** @throws StartRefusedException if this node has no log to continue with */
+    /** @throws StartRefusedException if this node has no log from which to recover */
     ClusterRecovery(NodeSettings settings, DataDirectory directory) throws IOException {
         this.settings = settings;
         this.directory = directory;

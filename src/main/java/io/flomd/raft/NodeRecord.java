@@ -95,7 +95,7 @@ record NodeRecord(
         REMOVED
     }
 
-    /** Whether the node has a log, and thus must never start with an empty one. */
+    /** Whether the node has created a log. If that log is missing later, the node must refuse to start. */
     boolean hasLog() {
         return state == State.MEMBER || state == State.EARLIER || state == State.REMOVED;
     }

@@ -95,9 +95,10 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     /**
      * Opens the data directory.
      *
-     * @param identity null for plain connections, which suit only nodes on one host
-     * @param clients drains the clients of this node before its removal: refuses new ones, lets the current ones
-     *     finish, and returns whether all have. Receives who removes the node, and why. Must not block; may be called
+     * @param identity the TLS credentials, or null for unencrypted connections, which are suitable only for nodes on
+     *     one host
+     * @param clients drains this node before its removal. It receives who is removing the node and why, refuses new
+     *     clients, and returns whether all current clients have finished. It must not block and may be called
      *     repeatedly
      * @throws StartRefusedException if the directory belongs to another node or cannot be used
      * @throws DamagedFileException if the log is damaged
@@ -401,7 +402,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         }
     }
 
-    /** Passes a change to the leader. Returns the reason for a refusal, or an empty text. */
+    /** Passes a change to the leader. Returns the reason for a refusal, or an empty string on success. */
     private String forwardToLeader(String what) {
         RatisNode node = requireRunning().node;
         RaftPeer leader = node.leader();
@@ -418,7 +419,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         }
     }
 
-    /** Makes a change as the leader. Returns the reason for a refusal, or an empty text. */
+    /** Makes a change as the leader. Returns the reason for a refusal, or an empty string on success. */
     private String makeChange(String what) {
         // A change must continue if its caller disconnects. In the caller's gRPC context, all outgoing calls would be
         // cancelled.

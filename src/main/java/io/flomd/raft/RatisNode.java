@@ -218,7 +218,9 @@ final class RatisNode implements AutoCloseable {
         return last == null && snapshot != null ? snapshot.getTermIndex() : last;
     }
 
-    /** Returns whether this id belongs to a member, or may belong to one because a change is not committed. */
+    /**
+     * Returns whether this id belongs to a member. While a membership change is uncommitted, the answer is always true.
+     */
     boolean isMember(String id) {
         RaftServer.Division current = division;
         return current != null

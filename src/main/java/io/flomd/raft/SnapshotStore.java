@@ -198,7 +198,7 @@ final class SnapshotStore implements StateMachineStorage {
 
     @Override
     public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) {
-        // Ratis calls this after every batch of entries, but add() has already deleted old snapshots.
+        // There is nothing to do, because add() deletes old snapshots. Ratis calls this after every batch of entries.
     }
 
     @Override

@@ -56,8 +56,8 @@ final class StaleConnectionMonitor implements AutoCloseable {
     private long leaderSeenNanos = System.nanoTime();
 
     /**
-     * @param links independent of Ratis, to probe nodes
-     * @param electionTimeout longest silence of a leader
+     * @param links the connections for probes, which are separate from those of Ratis
+     * @param electionTimeout the longest time that a follower waits for the leader
      */
     StaleConnectionMonitor(RatisNode ratis, NodeLinks links, MembershipManager membership, Duration electionTimeout) {
         this.ratis = ratis;
@@ -121,8 +121,9 @@ final class StaleConnectionMonitor implements AutoCloseable {
     }
 
     /**
-     * Returns the silent followers. Without a leader, returns all other nodes, because their votes are needed. Includes
-     * this node if it leads and the log has an old address of it.
+     * Returns the members to probe. On the leader, these are the silent followers, and the leader itself if its address
+     * in the log is outdated. If there has been no leader for a while, they are all other members, because their votes
+     * are needed.
      */
     private List<RaftPeer> silent(RaftServer.@Nullable Division current) {
         if (current == null || current.getInfo().getLeaderId() != null) {

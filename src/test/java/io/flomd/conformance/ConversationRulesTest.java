@@ -81,7 +81,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-205")
-    void aWaiterIsRefusedAtStep32() {
+    void refusalOfWaitingRequestHasStep32() {
         Peer waiter = peer();
         assertThat(waiter.ask("late[3]", "wait=1 quantity=4 create=0")).isEqualTo(WAITING_FOR_CREATION);
         assertThat(peer().ask("late[3]", "wait=1 quantity=1 create=1")).isEqualTo(GRANTED);

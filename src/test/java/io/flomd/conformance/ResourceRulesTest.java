@@ -48,7 +48,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-314")
-    void anUnusedResourceLivesForItsLifespanAndOneSecond() {
+    void unusedResourceExpiresOneSecondAfterItsLifespan() {
         Peer peer = peer();
         assertThat(peer.ask("_s_l314[1]", "create=1 lifespan=3000")).isEqualTo(GRANTED + " 1");
         peer.leave();

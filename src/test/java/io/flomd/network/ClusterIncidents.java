@@ -35,7 +35,7 @@ final class ClusterIncidents {
     private final Random random;
     private final Path root;
 
-    /** The list with which the cluster was bootstrapped. Outdated settings still have it. */
+    /** The member list with which the cluster was bootstrapped. Hosts with outdated settings still use it. */
     private List<NodeAddress> firstList = List.of();
 
     /** The host of the last incident. It is more likely than the others to be chosen again. */
@@ -53,7 +53,7 @@ final class ClusterIncidents {
         this.root = root;
     }
 
-    /** Starts a cluster of three or five nodes, or one of a single node that grows to three. */
+    /** Bootstraps a cluster of three or five nodes, or a single-node cluster that then grows to three. */
     void bootstrap() {
         int founders = any(List.of(1, 1, 3, 3, 3, 5));
         operator.note(founders + " founders");

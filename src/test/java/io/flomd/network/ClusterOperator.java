@@ -176,8 +176,8 @@ final class ClusterOperator implements AutoCloseable {
     }
 
     /**
-     * Brings the cluster into the wanted state with the documented commands. It never recovers the cluster, because a
-     * majority of the voters always has its disks.
+     * Restores the intended membership with the documented commands. It never uses a recovery, because a majority of
+     * the voters always has its disks.
      */
     void repair() {
         note("repair");

@@ -91,7 +91,7 @@ class DiscoveryNetworkIT {
 
     @ParameterizedTest
     @CsvSource({"2, 500", "7, 300"})
-    void withoutAServerAClientGivesUpAfterItsAttempts(int attempts, int timeoutMillis) {
+    void clientGivesUpAfterConfiguredAttemptsWhenNoServerAnswers(int attempts, int timeoutMillis) {
         Switch lan = networks.network("lan");
         Host client = host(lan, "one", "10.77.0.1");
         double expectedMillis = (double) attempts * timeoutMillis;

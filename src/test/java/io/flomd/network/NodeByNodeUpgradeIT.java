@@ -150,7 +150,7 @@ class NodeByNodeUpgradeIT {
     }
 
     @Test
-    void aClusterOfTheLastReleaseIsUpgradedAndThenChangesItsMembers() throws Exception {
+    void clusterOfPreviousReleaseCanBeUpgradedAndThenChangeMembers() throws Exception {
         List<String> last = OtherBuilds.earlier(LAST_RELEASE);
         startNodes(last);
         level = nodes.level("n1");
@@ -201,7 +201,7 @@ class NodeByNodeUpgradeIT {
 
     /** Members that run the previous release mistake the new member's id for its name. */
     @Test
-    void aNodeIsReplacedWhileAnotherStillRunsTheLastRelease() throws Exception {
+    void nodeCanBeReplacedWhileAnotherStillRunsPreviousRelease() throws Exception {
         startNodes(OtherBuilds.earlier(LAST_RELEASE));
         level = nodes.level("n1");
         restart("upgraded from the last release", "n1", present);
@@ -212,7 +212,7 @@ class NodeByNodeUpgradeIT {
         // Only an upgraded leader finds the new member by its name.
         operate("n1", "PUT", "/leader?node=n3&reason=test");
 
-        // The majority is now the new member and the node of the last release, with either as the leader.
+        // Stop n1, so that the majority consists of the new member and the old-release node. Each must be able to lead.
         nodes.stop("n1");
         for (String leader : List.of("n3", "n2")) {
             await().atMost(LIMIT)

@@ -119,7 +119,8 @@ class StoredDataIT {
                     .contains("\"ttlMillis\":86400000")
                     .containsSubsequence("\"/leased\"", "\"held\"", '"' + was("lease.1") + '"')
                     .containsSubsequence("\"pool[5]\",", "\"quantity\":2", "\"held\"", '"' + was("lease.3") + '"');
-            // Requests with a priority and a reason, for several locks, and for several elements.
+            // Some data sets also contain a request with a priority and a reason, one for several locks, and one for
+            // several elements.
             for (String request : List.of("lease.5", "lease.6", "lease.7")) {
                 if (was.containsKey(request)) {
                     assertThat(content).as(request).contains('"' + was(request) + '"');
@@ -134,7 +135,7 @@ class StoredDataIT {
             requireElement(resource, areThere ? "" : null);
         }
         requireElement("red.green.blue", areThere ? "green" : null);
-        // Its last value was rolled back, so it comes again.
+        // The sequence's last value was rolled back, so it must be issued again.
         requireElement("_S_tx[1]", areThere ? was("rolledback") : null);
         requireNextNumbers("_s_plain[1]", areThere);
         requireLaterTime("_t_%Y%m%d%H%M%S[1]", areThere);

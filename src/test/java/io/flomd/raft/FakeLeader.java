@@ -95,7 +95,7 @@ final class FakeLeader implements AutoCloseable, StreamObserver<AppendEntriesRep
         return reply().getNextIndex();
     }
 
-    /** Waits for the only reply. */
+    /** Waits until exactly one reply has arrived, and removes it. */
     AppendEntriesReplyProto reply() {
         nodes.await("a reply", () -> replies.size() == 1);
         return replies.remove(0);

@@ -94,7 +94,7 @@ class MembershipChangesTest {
         }
     }
 
-    /** Ratis would wait ten minutes for the node, and refuse other changes meanwhile. */
+    /** On its own, Ratis would wait ten minutes for the node and refuse other changes during that time. */
     @Test
     void cancelsAdditionWhenNewNodeLosesItsDisk() throws Exception {
         NodeHandshake empty = StubNode.handshake(NodeRecord.empty("n4@04"));

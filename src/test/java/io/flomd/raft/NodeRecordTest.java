@@ -33,7 +33,7 @@ class NodeRecordTest {
      * to the node.
      */
     @Test
-    void earlierReleasesCanReadTheHandshakeButNotTheFileOfAMemberWithAnId() {
+    void fileUsesNewFormatWhileHandshakeStaysReadableForEarlierReleases() {
         assertThat(Utf8.decode(MEMBER.bytes())).startsWith("format=3\n");
         assertThat(MEMBER.forHandshake()).startsWith("format=2\nnode=n1\n");
     }

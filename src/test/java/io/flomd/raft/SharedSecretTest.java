@@ -48,7 +48,7 @@ class SharedSecretTest {
         assertThat(output.getAll()).containsOnlyOnce("n7 has another secret (flom.cluster.secret)");
     }
 
-    /** Any program that reaches the port can send a certificate. */
+    /** Any program that reaches the port can send a certificate, so its subject could forge log lines. */
     @Test
     void doesNotLogCertificateSubjectThatIsNotANodeName(CapturedOutput output) {
         NodeIdentity member = SharedSecret.identity("n1", SECRET);

@@ -41,7 +41,7 @@ class ElectionTimeoutNeededTest {
         }
     }
 
-    /** Returns an upper bound, which includes the rest of the current election. */
+    /** Returns an upper bound for the duration of the next election. It includes the rest of the current one. */
     private static Duration timeOfNextElection(DivisionInfo info) {
         long start = System.nanoTime();
         long term = info.getCurrentTerm();

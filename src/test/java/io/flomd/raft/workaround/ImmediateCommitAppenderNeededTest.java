@@ -38,7 +38,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 class ImmediateCommitAppenderNeededTest {
     private static final Duration SHORT_HEARTBEAT = Duration.ofMillis(200);
     private static final Duration LONG_HEARTBEAT = Duration.ofSeconds(1);
-    /** Number of attempts between two heartbeats that only a busy loop reaches. */
+    /** The number of send attempts between two heartbeats above which the leader must be in a busy loop. */
     private static final int BUSY_ATTEMPTS = 1_000;
 
     private final RaftPeer leaderMember = member("n1");

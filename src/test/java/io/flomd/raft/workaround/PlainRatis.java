@@ -122,7 +122,7 @@ final class PlainRatis implements AutoCloseable {
                 .build();
     }
 
-    /** Begins a request to this server from a leader that has committed nothing. */
+    /** Returns a builder for a request to this server from a leader that has committed nothing. */
     AppendEntriesRequestProto.Builder requestFrom(RaftPeer leader, long term) {
         return AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(header(leader, division.getPeer()))
