@@ -8,50 +8,57 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Current lease of a client; creates a new one when it has ended. Thread-safe. */
+/**
+ * Owns the current lease of a client, and opens a new one on demand after the previous one was closed or lost.
+ * Thread-safe.
+ */
 final class LeaseManager {
-    static final int MAX_GIVEN_UP = 16;
+    static final int MAX_ABANDONED = 16;
 
-    final LockAcquirer servers;
+    final LockAcquirer acquirer;
     final LeaseRpc rpc;
     final Duration ttl;
     final SleepDetector sleep;
 
     @GuardedBy("this")
-    private final Deque<String> givenUp = new ArrayDeque<>();
+    private final Deque<String> abandoned = new ArrayDeque<>();
 
     @GuardedBy("this")
     private @Nullable LeaseRenewer renewer;
 
     @GuardedBy("this")
-    private Set<LockHandle> leftLocks = Set.of();
-    /** How long the lease outlives the client, 0 to end with it; null while the client is open. */
+    private Set<LockHandle> detachedLocks = Set.of();
+    /** How long the lease outlives the client: null while the client is open, and zero after an ordinary close. */
     @GuardedBy("this")
-    private @Nullable Duration left;
+    private @Nullable Duration detachTime;
 
-    LeaseManager(LockAcquirer servers, LeaseRpc rpc, Duration ttl, SleepDetector sleep) {
-        this.servers = servers;
+    LeaseManager(LockAcquirer acquirer, LeaseRpc rpc, Duration ttl, SleepDetector sleep) {
+        this.acquirer = acquirer;
         this.rpc = rpc;
         this.ttl = ttl;
         this.sleep = sleep;
     }
 
-    /** @throws IllegalStateException if the client is closed */
+    /**
+     * Returns the renewer of the current lease, and starts a new lease if there is none.
+     *
+     * @throws IllegalStateException if the client is closed
+     */
     synchronized LeaseRenewer current() {
-        if (left != null) {
+        if (detachTime != null) {
             throw LockAcquirer.closedException();
         }
         LeaseRenewer present = renewer;
         if (present == null || present.lease.isOver()) {
             present = new LeaseRenewer(this);
-            // Start first: if the system allows no more threads, the next call must try again.
+            // Start before publishing the renewer, so that the next call retries if no thread can be created.
             present.start();
             renewer = present;
         }
         return present;
     }
 
-    /** Defers work to the thread of the current lease; returns false if the client is closed. */
+    /** Queues a task for the renewer thread of the current lease. Returns false if the client is closed. */
     boolean defer(Runnable work) {
         try {
             boolean isTaken = false;
@@ -65,63 +72,64 @@ final class LeaseManager {
     }
 
     synchronized @Nullable Duration leaseLeft() {
-        return renewer == null ? null : renewer.lease.left(sleep.wokenNanos());
+        return renewer == null ? null : renewer.lease.left(sleep.lastWakeNanos());
     }
 
     synchronized @Nullable String secret() {
         return renewer == null || renewer.lease.isOver() ? null : renewer.lease.secret;
     }
 
-    synchronized Set<LockHandle> leftLocks() {
-        return leftLocks;
+    synchronized Set<LockHandle> detachedLocks() {
+        return detachedLocks;
     }
 
-    synchronized boolean isEnding() {
-        return left != null;
+    synchronized boolean isClosing() {
+        return detachTime != null;
     }
 
-    synchronized long leftMillis() {
-        return left == null ? 0 : Times.millis(left);
+    synchronized long detachMillis() {
+        return detachTime == null ? 0 : Times.millis(detachTime);
     }
 
     /**
-     * Remembers a lease that this client has abandoned, to end it on the next connection. Until then its locks block
-     * other clients.
+     * Remembers a lease that this client has abandoned, so that it is revoked on the next connection. Until then its
+     * locks block other clients.
      */
-    synchronized void giveUp(String secret) {
-        givenUp.add(secret);
-        if (givenUp.size() > MAX_GIVEN_UP) {
-            givenUp.remove();
+    synchronized void abandon(String secret) {
+        abandoned.add(secret);
+        if (abandoned.size() > MAX_ABANDONED) {
+            abandoned.remove();
         }
     }
 
-    synchronized List<String> givenUp() {
-        return List.copyOf(givenUp);
+    synchronized List<String> abandoned() {
+        return List.copyOf(abandoned);
     }
 
     synchronized void forget(String secret) {
-        givenUp.remove(secret);
+        abandoned.remove(secret);
     }
 
     /**
-     * Ends the lease, or detaches it for this time with these locks. Waits for the confirmation, at most
-     * {@link ClientSettings#closeTimeout}, or {@link ClientSettings#answerTimeout} if locks stay.
+     * Revokes the lease if the time is zero. Otherwise leaves it at the server for this time, with the given locks.
+     * Waits for the server's confirmation, up to {@link ClientSettings#closeTimeout} in the first case and
+     * {@link ClientSettings#answerTimeout} in the second.
      */
     void end(Duration time, Set<LockHandle> locks) {
         LeaseRenewer present;
         synchronized (this) {
-            if (left == null) {
-                left = time;
-                leftLocks = locks;
+            if (detachTime == null) {
+                detachTime = time;
+                detachedLocks = locks;
             }
             present = renewer;
         }
         if (present != null) {
             if (time.isZero() && !present.lease.hasUnconfirmedReleases()) {
-                // No server has to learn anything, so do not wait for a connection.
-                servers.close();
+                // There are no releases to deliver, so abort any attempt to connect.
+                acquirer.close();
             }
-            present.awaitEnd(time.isZero() ? servers.settings.closeTimeout() : servers.settings.answerTimeout());
+            present.awaitEnd(time.isZero() ? acquirer.settings.closeTimeout() : acquirer.settings.answerTimeout());
         }
     }
 }

@@ -4,19 +4,22 @@ import java.text.Normalizer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects trailing blanks and decomposed accents in a resource name, which are invisible but make it a different name.
+ * Detects trailing spaces and decomposed accents in a resource name. They are invisible, but make it a different name.
  */
 public final class InvisibleCharacterCheck {
     private static final int FIRST_BEYOND_ASCII = 0x80;
 
     private InvisibleCharacterCheck() {}
 
-    /** Returns what was found, as text after "with"; null if there is nothing. */
+    /**
+     * Describes the invisible characters in the name, as a phrase that can follow "with" in a warning. Returns null if
+     * there are none.
+     */
     public static @Nullable String of(String name) {
         if (!name.equals(name.stripTrailing())) {
             return "blanks at its end, which make another name of it";
         }
-        // Most names are ASCII, and the normalizer loads its tables slowly.
+        // Check for ASCII first, because the normalizer is slow to load its tables.
         return isAscii(name) || Normalizer.isNormalized(name, Normalizer.Form.NFC)
                 ? null
                 : "accents apart from their letters, as macOS saves them, which make another name of it";

@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.util.List;
 
-/** A Certificate of cert-manager, with the keys of its API that the chart uses. */
+/** A model of cert-manager's Certificate resource, with only the fields that the chart uses. */
 @JsonDeserialize(using = JsonDeserializer.None.class)
 final class Certificate implements HasMetadata {
     private static final long serialVersionUID = 1;

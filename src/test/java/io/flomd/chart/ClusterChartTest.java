@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the chart makes for several nodes. */
+/** Tests the objects that the chart renders for a cluster. */
 class ClusterChartTest {
     private static final String VALUES =
             "cluster: {enabled: true, secretName: between-nodes}\nnetworkPolicy: {enabled: true}\n";
@@ -33,7 +33,7 @@ class ClusterChartTest {
     private final RenderedChart chart = Chart.renderValues(VALUES);
 
     @Test
-    void threePodsWithVolumesAndStableNamesBeginTogether() {
+    void startsThreePodsInParallelWithVolumesAndStableNames() {
         StatefulSetSpec spec = chart.one(StatefulSet.class).getSpec();
         assertThat(spec.getReplicas()).isEqualTo(3);
         assertThat(spec.getPodManagementPolicy()).isEqualTo("Parallel");
@@ -49,7 +49,7 @@ class ClusterChartTest {
     }
 
     @Test
-    void eachPodKnowsItsNameAndTheSecretAndAllKnowTheMembers() {
+    void configuresNodeNameSecretAndMembers() {
         Container container = chart.one(StatefulSet.class)
                 .getSpec()
                 .getTemplate()
@@ -69,9 +69,9 @@ class ClusterChartTest {
                         "flomd-2=flomd-2.flomd-nodes.locking.svc.cluster.local"));
     }
 
-    /** The names lead to the hosts, because the pods have their addresses. */
+    /** With host networking, a pod has its host's address, so the members' DNS names resolve to the hosts. */
     @Test
-    void inTheHostsNetworkEachPodHasAHostOfItsOwnAndTellsItsAddress() {
+    void hostNetworkModeRunsOnePodPerHostAndAdvertisesTheHostsAddress() {
         RenderedChart chart = Chart.render("host-network-cluster");
         PodSpec pod = chart.pods().getSpec();
         assertThat(pod.getHostNetwork()).isTrue();
@@ -91,9 +91,9 @@ class ClusterChartTest {
                         variable.getValueFrom().getFieldRef().getFieldPath().equals("status.hostIP"));
     }
 
-    /** A rule for nodes says nothing about pods. */
+    /** A user's nodeAffinity keeps the default podAntiAffinity. Only a podAntiAffinity replaces it. */
     @Test
-    void affinityOfTheUserAddsToThatOfTheChartUnlessItIsAboutTheSame() {
+    void mergesUserAffinityWithTheDefaultAntiAffinity() {
         String values = "cluster: {enabled: true, secretName: s}\naffinity: ";
         Affinity both = Chart.renderValues(values + "{nodeAffinity: {}}")
                 .pods()
@@ -113,7 +113,7 @@ class ClusterChartTest {
 
     @ParameterizedTest
     @CsvSource({"3, 0, 1", "5, 0, 1", "5, 2, 2", "7, 3, 3"})
-    void aMajorityStaysWhenPodsAreEvicted(int nodes, int value, int expected) {
+    void disruptionBudgetPreservesTheQuorum(int nodes, int value, int expected) {
         RenderedChart chart = Chart.renderValues(
                 "{cluster: {enabled: true, nodes: %d, secretName: s}, podDisruptionBudget: {maxUnavailable: %d}}"
                         .formatted(nodes, value));
@@ -125,7 +125,7 @@ class ClusterChartTest {
     }
 
     @Test
-    void aSingleNodeMayHaveADisk() {
+    void supportsSingleNodeWithDisposableVolume() {
         StatefulSetSpec spec = Chart.renderValues(
                         "cluster: {enabled: true, nodes: 1, secretName: s, keepVolumes: false}")
                 .one(StatefulSet.class)
@@ -135,9 +135,9 @@ class ClusterChartTest {
                 .isEqualTo("Delete");
     }
 
-    /** Their volumes stay in any case. */
+    /** Scaling down never deletes volumes, regardless of cluster.keepVolumes. */
     @Test
-    void allNodesCanBeSwitchedOff() {
+    void retainsVolumesWhenScaledToZero() {
         StatefulSetSpec spec = Chart.renderValues("{cluster: {enabled: true, secretName: s}, replicaCount: 0}")
                 .one(StatefulSet.class)
                 .getSpec();
@@ -149,7 +149,7 @@ class ClusterChartTest {
     }
 
     @Test
-    void nodesSpreadOverZonesUnlessTheUserSaysHow() {
+    void spreadsPodsAcrossZonesByDefault() {
         assertThat(chart.pods().getSpec().getTopologySpreadConstraints())
                 .singleElement()
                 .satisfies(zones -> {
@@ -167,9 +167,9 @@ class ClusterChartTest {
                         assertThat(racks.getLabelSelector().getMatchLabels()).isEqualTo(chart.selector()));
     }
 
-    /** The alerts that only a cluster has. */
+    /** SeriesTest checks the other alerts against a running standalone server. */
     @Test
-    void itsAlertsAreOfMetersThatThereAre() {
+    void clusterAlertsUseOnlyExistingMetrics() {
         List<Rule> rules = Chart.renderValues(VALUES + "prometheusRule: {enabled: true}\n")
                 .one(PrometheusRule.class)
                 .getSpec()
@@ -197,7 +197,7 @@ class ClusterChartTest {
             cluster: {enabled: true, nodes: 4, secretName: s}                               | /cluster/nodes
             {cluster: {enabled: true, secretName: s, port: 8080}}                           | service.httpPort: 8080 is the port of cluster.port already
             """)
-    void whatWouldNotWorkIsRefused(String values, String reason) {
+    void rejectsEvenNodeCountAndConflictingPort(String values, String reason) {
         assertThatThrownBy(() -> Chart.renderValues(values)).hasMessageContaining(reason);
     }
 }

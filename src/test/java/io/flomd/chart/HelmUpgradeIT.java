@@ -16,13 +16,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Upgrades with {@code helm} and {@code kubectl}, and the commands that the pages give for them. */
+/** Tests upgrades with the real {@code helm} and {@code kubectl}, including the commands in the documentation. */
 @Tag("system")
 @Tag("release")
 class HelmUpgradeIT {
-    /** The last commit whose chart runs a single server as a Deployment. */
+    /** The last commit whose chart runs a standalone server as a Deployment. */
     private static final String EARLIER = "3db6ca8";
-    /** The last commit whose nodes have no levels. */
+    /** The first release with clusters. Its nodes do not have feature levels yet. */
     private static final String FIRST = "b0aaaf1";
 
     private static final String OPTIONS = " --disable-openapi-validation ";
@@ -49,7 +49,7 @@ class HelmUpgradeIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "--set cluster.enabled=true", "--set fullnameOverride=others"})
-    void theServerOfAnEarlierChartHasToEndFirst(String values) {
+    void requiresDeletingTheOldDeploymentBeforeUpgrading(String values) {
         installEarlier("");
 
         Run refused = command.shell("helm upgrade flomd helm/flomd" + OPTIONS + values);
@@ -64,10 +64,10 @@ class HelmUpgradeIT {
                 .anyMatch(name -> name.startsWith("StatefulSet/"));
     }
 
-    /** Kubernetes would refuse a change of the fields that a StatefulSet keeps. */
+    /** The new chart must not change any immutable field of the StatefulSet. */
     @ParameterizedTest
     @ValueSource(strings = {"cluster", "host-network-cluster"})
-    void aClusterOfAnEarlierChartIsUpgraded(String mode) {
+    void upgradesClusterInstalledByAnEarlierChart(String mode) {
         String values = " -f " + Chart.DIRECTORY.resolve("examples/" + mode + ".yaml");
         installEarlier(values);
         succeed("helm upgrade flomd helm/flomd" + OPTIONS + values);
@@ -76,9 +76,9 @@ class HelmUpgradeIT {
                 .noneMatch(change -> change.startsWith("DELETE"));
     }
 
-    /** The first release with clusters cannot share a log with later ones, so no pod of it may be left. */
+    /** The first release with clusters cannot share a Raft log with later ones, so all its pods must stop first. */
     @Test
-    void allPodsOfTheFirstReleaseEndBeforeTheNextOneStarts() {
+    void upgradeFromTheFirstClusterReleaseScalesToZeroFirst() {
         installEarlier(FIRST, " --set cluster.enabled=true --set cluster.secretName=nodes");
         String commands = block("helm/flomd/README.md", "replicaCount=0 --set-string image.tag=NEW-TAG");
         int switchedOff = commands.indexOf("\n") + 1;
@@ -107,7 +107,7 @@ class HelmUpgradeIT {
     }
 
     @Test
-    void aSingleServerBecomesAClusterWhenItHasEnded() {
+    void convertsStandaloneServerToClusterOnlyAfterItIsDeleted() {
         succeed("helm install flomd helm/flomd" + OPTIONS);
         Run refused = command.shell("helm upgrade flomd helm/flomd --set cluster.enabled=true" + OPTIONS);
         assertThat(refused.status()).isNotZero();
@@ -116,9 +116,9 @@ class HelmUpgradeIT {
         assertThat(replicas()).isEqualTo(3);
     }
 
-    /** Each installation has its own, and upgrades must not change it. */
+    /** Each installation generates its own secrets, and an upgrade must not replace them. */
     @Test
-    void upgradesKeepTheRandomSecrets() {
+    void upgradesKeepTheGeneratedSecrets() {
         succeed("helm install flomd helm/flomd --set cluster.enabled=true" + OPTIONS);
         Object tokens = api.objects().get("Secret/flomd-tokens").get("data");
         Object nodes = api.objects().get("Secret/flomd-nodes").get("data");
@@ -127,9 +127,9 @@ class HelmUpgradeIT {
         assertThat(api.objects().get("Secret/flomd-nodes").get("data")).isEqualTo(nodes);
     }
 
-    /** Nodes with another secret refuse each other, so the pods have to restart together. */
+    /** Nodes with different secrets reject each other, so a rollback must not restore the old secret. */
     @Test
-    void helmMakesAnotherSecretWhenTheOldOneIsDeletedAndARollbackKeepsIt() {
+    void regeneratesDeletedNodeSecretAndKeepsItOnRollback() {
         succeed("helm install flomd helm/flomd --set cluster.enabled=true" + OPTIONS);
         Object nodes = api.objects().get("Secret/flomd-nodes").get("data");
         succeed(block("helm/flomd/README.md", "kubectl delete secret flomd-nodes"));
@@ -141,7 +141,7 @@ class HelmUpgradeIT {
     }
 
     @Test
-    void theRunbookMakesVolumesLarger() {
+    void runbookCommandsResizeTheVolumes() {
         succeed("helm install flomd helm/flomd --set cluster.enabled=true" + OPTIONS);
         api.add("""
                 {apiVersion: v1, kind: PersistentVolumeClaim,
@@ -155,14 +155,14 @@ class HelmUpgradeIT {
     }
 
     /**
-     * The commands of a page that have this among them. The API has no description of its objects by which Helm could
-     * check them.
+     * Returns the page's code block that contains this text. It disables Helm's validation, because the fake API has no
+     * OpenAPI schema.
      */
     private static String block(String page, String part) {
         return PageBlocks.with(part, Path.of(page)).replace("helm upgrade", "helm upgrade" + OPTIONS);
     }
 
-    /** The command that a refusal names. */
+    /** Extracts the kubectl command that the chart's error message tells the user to run. */
     private static String command(String output) {
         Matcher command = Pattern.compile("kubectl -n locks delete \\S+ \\S+ --cascade=\\S+")
                 .matcher(output);

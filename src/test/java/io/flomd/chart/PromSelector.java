@@ -9,17 +9,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * PromQL of this chart, as far as a test has to read it: every selector has braces.
+ * A series selector in a PromQL expression. The parser handles only the chart's expressions, in which every selector
+ * has braces.
  *
- * @param series name of a series
- * @param matchers its label matchers, without those that scraping adds
+ * @param series the metric name
+ * @param matchers the label matchers, except those for labels that Prometheus adds when it scrapes
  */
 record PromSelector(String series, List<Matching> matchers) {
     /**
-     * A matcher.
+     * A label matcher.
      *
-     * @param label name of the label
-     * @param regex whether the value is a pattern
+     * @param regex whether the value is a regular expression
      */
     record Matching(String label, boolean regex, String value) {}
 
@@ -49,7 +49,7 @@ record PromSelector(String series, List<Matching> matchers) {
             "le",
             "__rate_interval");
 
-    /** The selectors of an expression. */
+    /** Returns all selectors in the expression. */
     static List<PromSelector> selectors(String expression) {
         List<PromSelector> selectors = new ArrayList<>();
         Matcher selector = SELECTOR.matcher(expression);
@@ -66,7 +66,7 @@ record PromSelector(String series, List<Matching> matchers) {
         return selectors;
     }
 
-    /** The labels that an expression groups by or that a legend shows, without those of the scrape. */
+    /** Returns the labels that the expression groups by or the legend shows, except those that Prometheus adds. */
     static Set<String> labels(String expression, String legend) {
         Set<String> labels = new TreeSet<>();
         Matcher grouping = GROUPING.matcher(expression);
@@ -81,7 +81,10 @@ record PromSelector(String series, List<Matching> matchers) {
         return labels;
     }
 
-    /** Words of an expression that are neither a selector with braces nor of the language. */
+    /**
+     * Returns the words that are neither part of a selector nor known PromQL keywords, such as a metric name without
+     * braces.
+     */
     static List<String> unread(String expression) {
         String rest = SELECTOR.matcher(expression).replaceAll(" ").replaceAll("\\[[^]]*]", " ");
         rest = GROUPING.matcher(rest).replaceAll("by");
@@ -92,7 +95,7 @@ record PromSelector(String series, List<Matching> matchers) {
                 .toList();
     }
 
-    /** Whether a series with these labels is meant. */
+    /** Whether this selector matches a series with this name and these labels. */
     boolean matches(String name, Map<String, String> labels) {
         return series.equals(name)
                 && matchers.stream().allMatch(matcher -> {

@@ -10,8 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * An upgrade is refused if its rollout would stop a node that the majority needs. The pods are written by ordinal: R is
- * ready, u is unready, and a hyphen is missing.
+ * Checks that the chart rejects an upgrade whose rollout would stop a node that the quorum needs. A string such as
+ * {@code uRR} gives the state of each pod by ordinal: R is ready, u is unready, and a hyphen is missing.
  */
 class RolloutRefusalsTest {
     @ParameterizedTest
@@ -21,7 +21,7 @@ class RolloutRefusalsTest {
             uRuRR | 5 | flomd-4 | flomd-0, flomd-2
             uRR   | 5 | flomd-2 | flomd-0
             """)
-    void anUnreadyPodThatKubernetesIgnoresRefusesTheUpgrade(String pods, int nodes, String stopped, String unready) {
+    void rejectsUpgradeThatWouldStopANodeTheQuorumNeeds(String pods, int nodes, String stopped, String unready) {
         assertThatThrownBy(() -> upgrade(pods, nodes, "", ""))
                 .hasMessageContaining("would stop %s, which the majority", stopped)
                 .hasMessageContaining("not ready: %s. Repair them first", unready);
@@ -40,12 +40,12 @@ class RolloutRefusalsTest {
             uRR   | 3 | updateStrategy: {type: OnDelete} | the operator replaces the pods
             uRR   | 3 | updateStrategy: {rollingUpdate: {partition: 3}} | the partition excludes all pods
             """)
-    void otherUpgradesAreAccepted(String pods, int nodes, String values, String reason) {
+    void acceptsUpgradeThatCannotCostTheQuorum(String pods, int nodes, String values, String reason) {
         assertThat(upgrade(pods, nodes, values, "").plain()).as(reason).containsKey("StatefulSet/flomd");
     }
 
     @Test
-    void anUpgradeThatReplacesNoPodIsAccepted() {
+    void acceptsUpgradeThatReplacesNoPod() {
         String checksum = checksum(upgrade("RRR", 3, "", ""));
         assertThat(upgrade("uRR", 3, "networkPolicy: {enabled: true}", checksum).plain())
                 .containsKey("NetworkPolicy/flomd");
@@ -54,7 +54,7 @@ class RolloutRefusalsTest {
     }
 
     @Test
-    void theReturnToRollingUpdatesIsChecked() {
+    void checksQuorumWhenSwitchingBackToRollingUpdates() {
         String checksum = checksum(upgrade("uRR", 3, "updateStrategy: {type: OnDelete}", ""));
         assertThatThrownBy(() -> upgrade("uRR", 3, "", checksum)).hasMessageContaining("would stop flomd-2");
     }

@@ -10,7 +10,7 @@ import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.representer.Representer;
 
-/** YAML as plain maps, lists and values. A key that is there twice is an error. */
+/** Reads and writes YAML as plain maps, lists and scalars. A duplicate key is an error. */
 final class Yamls {
     private Yamls() {}
 
@@ -18,7 +18,7 @@ final class Yamls {
         return map(yaml().load(text));
     }
 
-    /** The documents that are not empty. */
+    /** Returns the non-empty documents in the text. */
     static List<Object> loadAll(String text) {
         List<Object> documents = new ArrayList<>();
         yaml().loadAll(text).forEach(document -> {
