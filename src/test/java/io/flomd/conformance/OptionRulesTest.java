@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the rules LK-36x: request options, which FLoM does not have. */
 class OptionRulesTest extends ServerUnderTest {
-    private static final String LEASE = "option-rules-0000000000";
     private static final String LEASE_REQUEST = Peer.EX + " request=";
     private static final String PROCESS = " process=anna@web1/job[7]";
 
@@ -38,6 +37,11 @@ class OptionRulesTest extends ServerUnderTest {
         Peer peer = peer(server);
         assertThat(peer.lock("own" + peer.hashCode())).isEqualTo(GRANTED);
         return peer;
+    }
+
+    /** Returns a lease secret that only one test uses, because leases outlive a test on the shared server. */
+    private static String secret(String test) {
+        return test + "-0000000000000000000000";
     }
 
     private static String send(Peer peer, String name, String attributes) {
@@ -66,7 +70,7 @@ class OptionRulesTest extends ServerUnderTest {
                 .isEqualTo(GRANTED);
         assertThat(peer().ask("+c361", "priority=10")).isEqualTo(INVALID_NAME + " bad-value");
 
-        assertThat(peer.say(Peer.lease(LEASE, "ttl=60000"))).isEqualTo(OK + " opened");
+        assertThat(peer.say(Peer.lease(secret("a361"), "ttl=60000"))).isEqualTo(OK + " opened");
         assertThat(peer.ask("+d361", LEASE_REQUEST + "1 priority=10")).isEqualTo(INVALID_OPTION + " bad-value 1");
         assertThat(peer.ask("+d361", LEASE_REQUEST + "2 priority=9")).isEqualTo(GRANTED + " held 2");
     }
@@ -108,7 +112,7 @@ class OptionRulesTest extends ServerUnderTest {
         Peer old = peer();
         assertThat(old.ask("+a365", Peer.EX + " group=deploy")).isEqualTo(ENQUEUED);
         Peer leased = peer();
-        leased.say(Peer.lease(LEASE, "ttl=60000"));
+        leased.say(Peer.lease(secret("a365"), "ttl=60000"));
         Peer other = peer();
         assertThat(other.ask("+a365", Peer.EX + " group=other")).isEqualTo(ENQUEUED);
         assertThat(leased.ask("+a365", LEASE_REQUEST + "5 group=deploy")).isEqualTo(ENQUEUED + " waiting 5");
@@ -154,7 +158,7 @@ class OptionRulesTest extends ServerUnderTest {
         assertThat(send(first, "?a364", "mode=5")).endsWith(" position=\"1\"/></msg>");
         assertThat(send(holder, "?a364", "mode=5")).doesNotContain("position");
         Peer leased = peer();
-        leased.say(Peer.lease(LEASE, "ttl=60000"));
+        leased.say(Peer.lease(secret("a364"), "ttl=60000"));
         assertThat(leased.ask("a364", LEASE_REQUEST + "3")).isEqualTo(ENQUEUED + " waiting 3");
         assertThat(send(leased, "?a364", "mode=5")).endsWith(" position=\"3\"/></msg>");
         first.leave();
@@ -173,7 +177,7 @@ class OptionRulesTest extends ServerUnderTest {
         assertThat(send(peer, "c366.d", Peer.EX)).doesNotContain("warning");
         assertThat(send(peer, "c366.d.e", Peer.EX)).contains(" warning=\"'c366.d' is held, too");
         assertThat(send(peer(), "a366[4]", Peer.EX)).doesNotContain("warning");
-        peer.say(Peer.lease(LEASE, "ttl=60000"));
+        peer.say(Peer.lease(secret("a366"), "ttl=60000"));
         assertThat(send(peer, "a366[5]", LEASE_REQUEST + "4")).contains(" warning=\"'a366[2]' is held, too");
     }
 

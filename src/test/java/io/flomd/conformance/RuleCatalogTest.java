@@ -78,7 +78,11 @@ class RuleCatalogTest {
     }
 
     private static List<String> testedIds() throws IOException, URISyntaxException, ClassNotFoundException {
-        Path root = directory("/");
+        Path root = Path.of(RuleCatalogTest.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
         List<Path> classes;
         try (Stream<Path> files = Files.walk(root.resolve("io").resolve("flomd"))) {
             classes =
