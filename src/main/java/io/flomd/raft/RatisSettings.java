@@ -14,7 +14,7 @@ import org.apache.ratis.server.RaftServerConfigKeys.Log;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** Settings of Ratis. ADR-14 gives the measurement or failure behind each. */
+/** The configuration of Ratis. ADR-14 gives the measurement or failure that motivates each setting. */
 final class RatisSettings {
     /** Longest entry in bytes. Ratis adds less than a kilobyte. */
     static final int MAX_ENTRY_BYTES = 1_048_576;
@@ -25,8 +25,8 @@ final class RatisSettings {
     private static final long WRITE_BUFFER_BYTES = APPEND_BYTES + 8;
 
     /**
-     * Divisor of the heap size for the cache. Entries of a single lock take five times their length on the heap, so the
-     * cache and the last file take an eighth.
+     * The log cache is limited to the heap size divided by this number. Small entries take five times their length on
+     * the heap, so the cache and the open log file together use an eighth of the heap.
      */
     private static final int CACHES_IN_HEAP = 64;
 
@@ -34,7 +34,8 @@ final class RatisSettings {
     private static final long MIN_CACHE_BYTES = 1L << 20;
     private static final int MAX_FILES = 1_000_000;
     /**
-     * Pauses of a leader between attempts to reach a follower. The default grows to 7 s, even if the follower is back.
+     * The leader's retry policy for an unreachable follower. The default delay grows to 7 s, which delays a follower
+     * that is back.
      */
     private static final String RETRIES = "1ms,10, 250ms," + (Integer.MAX_VALUE - 10);
 
@@ -81,10 +82,11 @@ final class RatisSettings {
         RaftServerConfigKeys.Rpc.setTimeoutMax(settings, millis(electionMillis));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(settings, millis(electionMillis / 2));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(settings, millis(electionMillis));
-        // Otherwise a node whose disk needs more than 3 s for a vote could not elect a leader.
+        // With the default timeout of 3 s, nodes whose disks need longer to store a vote could never elect a leader.
         RaftServerConfigKeys.Rpc.setRequestTimeout(settings, millis(ElectionTimeout.MAX_MILLIS));
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(settings, millis(2 * electionMillis));
-        // A suspended host may continue. Leases and terms protect against outdated state.
+        // Do not let Ratis shut down after a long pause, such as a suspend. Leases and terms protect against outdated
+        // state.
         RaftServerConfigKeys.setCloseThreshold(settings, NEVER);
         // A node with a slow disk does not answer while it installs its first snapshot.
         RaftServerConfigKeys.setStagingTimeout(settings, millis(ClusterAdmin.CHANGE_LIMIT.toMillis()));
@@ -92,7 +94,7 @@ final class RatisSettings {
         RaftServerConfigKeys.RetryCache.setExpiryTime(settings, TimeDuration.ONE_SECOND);
     }
 
-    /** Size of the cached part of the log for this heap, in bytes on disk. */
+    /** Returns the size of the log cache for this heap size, measured in bytes on disk. */
     static long cacheBytes(long heapBytes) {
         return Math.max(MIN_CACHE_BYTES, Math.min(MAX_CACHE_BYTES, heapBytes / CACHES_IN_HEAP));
     }
@@ -113,7 +115,9 @@ final class RatisSettings {
         GrpcConfigKeys.setMessageSizeMax(settings, SizeInBytes.valueOf("8MB"));
     }
 
-    /** Lets Ratis ask after every entry; {@link SnapshotManager} decides. */
+    /**
+     * Makes Ratis request a snapshot after every entry, so that {@link SnapshotManager} can decide when to write one.
+     */
     private static void snapshots(RaftProperties settings) {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(settings, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(settings, 1);
