@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Leases and kept locks in the listing that {@code flom --show} prints. */
+/** Tests how leases and kept locks appear in the listing that {@code flom --show} prints. */
 class LeaseListingTest {
     private static final long SECOND = 1_000_000;
     private static final long NOW = 1_800_000_000 * SECOND;
@@ -30,7 +30,7 @@ class LeaseListingTest {
     private final LockTable table = new LockTable(LockLimits.INITIAL.with(TableLimit.LEASES, 10), TableZone.UTC, 1);
 
     @Test
-    void aLeaseSaysWhatIsLeftOfItAndAKeptLockWhenItIsFree() {
+    void showsRemainingTimeOfLeasesAndKeptLocks() {
         SessionInfo info = new SessionInfo("http", "192.0.2.7", null, null, "nightly", NOW);
         table.apply(new LeaseCommand.Open(KEY, NOW, info, 42 * SECOND));
         acquire(1, "/held", 0);
@@ -57,7 +57,7 @@ class LeaseListingTest {
     }
 
     @Test
-    void aNodeThatIsCutOffSaysHowOldItsLocksAre() {
+    void partitionedNodeShowsAgeOfItsListing() {
         LockPages.Page report = new LockPages.Page(table.view(ViewQuery.all(100)), NOW, 15 * SECOND, Map.of(), null);
         assertThat(ListingFormat.TEXT.listing(List.of(report, report).iterator()))
                 .toIterable()

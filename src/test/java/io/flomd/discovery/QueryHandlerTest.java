@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Decides which queries are answered, without a network. Senders on other hosts are simulated. */
+/** Tests which queries are answered. It uses no network; senders on other hosts are simulated. */
 class QueryHandlerTest {
     private static final String OWN = "192.0.2.2";
     private static final String OTHER = "192.0.2.77";
@@ -31,11 +31,11 @@ class QueryHandlerTest {
     private final MockTicker ticker = Ticker.newMockTicker();
     private final List<Throwable> broken = new ArrayList<>();
     private int readLimitReached;
-    /** Thrown when the handler asks for the address of the lock listener; null for none. */
+    /** If not null, this is thrown when the handler asks for the address of the lock listener. */
     private @Nullable Throwable fault;
 
     @Test
-    void aForbiddenClientGetsNoAnswerAndUsesNoLimit() throws Exception {
+    void deniedQueryGetsNoReplyAndDoesNotCountTowardsLimit() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withReplies(1, 1), OWN);
         query(channel, REFUSED);
@@ -44,7 +44,7 @@ class QueryHandlerTest {
     }
 
     @Test
-    void aListenerOnLoopbackIsSentToThisHostOnly() throws Exception {
+    void advertisesLoopbackListenerOnlyToLocalClients() throws Exception {
         EmbeddedChannel channel = channel("", "127.0.0.1");
         query(channel, "127.0.0.1");
         query(channel, OWN);
@@ -55,7 +55,7 @@ class QueryHandlerTest {
     }
 
     @Test
-    void aListenerOnAnAddressIsSentToAllHosts() throws Exception {
+    void advertisesNonLoopbackListenerToRemoteClients() throws Exception {
         EmbeddedChannel channel = channel("", OWN);
         query(channel, OTHER);
         assertThat(outcomes).containsExactly(Outcome.ANSWERED);
@@ -63,7 +63,7 @@ class QueryHandlerTest {
     }
 
     @Test
-    void anAdvertisedAddressIsSentToAllHosts() throws Exception {
+    void sendsAdvertisedAddressToRemoteClients() throws Exception {
         EmbeddedChannel channel = channel(OWN, "127.0.0.1");
         query(channel, OTHER);
         DatagramPacket reply = channel.readOutbound();
@@ -74,7 +74,7 @@ class QueryHandlerTest {
     }
 
     @Test
-    void anErrorOfTheSocketLeavesItOpen() throws Exception {
+    void keepsSocketOpenAfterIoError() throws Exception {
         EmbeddedChannel channel = channel("", OWN);
         channel.pipeline().fireExceptionCaught(new java.net.PortUnreachableException("Connection refused"));
         query(channel, OTHER);
@@ -83,7 +83,7 @@ class QueryHandlerTest {
     }
 
     @Test
-    void aFaultOfItsOwnIsCountedAndLoggedAsAnErrorAndTheNextQueryIsAnswered() throws Exception {
+    void logsAndCountsExceptionAndAnswersNextQuery() throws Exception {
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         Logger logger = (Logger) LoggerFactory.getLogger(QueryHandler.class);
@@ -108,7 +108,7 @@ class QueryHandlerTest {
     }
 
     @Test
-    void anErrorBreaksTheServer() throws Exception {
+    void treatsJavaErrorAsFatal() throws Exception {
         EmbeddedChannel channel = channel("", OWN);
         fault = new OutOfMemoryError("planted");
         query(channel, OTHER);
@@ -116,9 +116,9 @@ class QueryHandlerTest {
         channel.finishAndReleaseAll();
     }
 
-    /** With 160 per second, 16 are read at once and another one every 6.25 ms. */
+    /** At a limit of 160 datagrams per second, the burst size is 16, and one more datagram is allowed every 6.25 ms. */
     @Test
-    void readsAsManyDatagramsAsAllowedAndThenLetsThemLie() throws Exception {
+    void pausesReadingWhenDatagramLimitIsReached() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withDatagrams(160), OWN);
         query(channel, 15);
@@ -138,7 +138,7 @@ class QueryHandlerTest {
 
     /** Datagrams that one system call reads beyond the limit lengthen the next pause. */
     @Test
-    void whatIsReadBeyondTheLimitIsOwed() throws Exception {
+    void datagramsReadAboveLimitLengthenThePause() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withDatagrams(160), OWN);
         call(channel, 18);
@@ -150,9 +150,11 @@ class QueryHandlerTest {
         channel.finishAndReleaseAll();
     }
 
-    /** With 1600 per second, 160 are read at once, then 16 every 10 ms, as many as one call reads. */
+    /**
+     * At a limit of 1,600 datagrams per second, the burst size is 160. After that, one batch of 16 is read every 10 ms.
+     */
     @Test
-    void readsInCallsOnceTheBurstIsUsedUp() throws Exception {
+    void readsInBatchesAfterBurstIsUsedUp() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withDatagrams(1600), OWN);
         query(channel, 144);
@@ -167,7 +169,7 @@ class QueryHandlerTest {
     }
 
     @Test
-    void closesWhileDatagramsLie() throws Exception {
+    void doesNotResumeReadingAfterClose() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withDatagrams(1), OWN);
         query(channel, OTHER);
@@ -226,7 +228,7 @@ class QueryHandlerTest {
         }
     }
 
-    /** Sends this many queries that one system call reads. */
+    /** Delivers this many queries in one batch, as if one system call had read them. */
     private static void call(EmbeddedChannel channel, int queries) throws Exception {
         for (int i = 0; i < queries; i++) {
             write(channel, OTHER);

@@ -31,7 +31,10 @@ class JournalTest {
         tape.onApplied(command, table.apply(command));
     }
 
-    /** Locks and lets go: the resource is created once, and each time there are a grant and a release. */
+    /**
+     * Acquires and releases a lock. Each call causes a grant and a release event, and the first call also creates the
+     * resource.
+     */
     private void lock(String name) {
         SessionId id = new SessionId(0, ++sessions);
         apply(new LockCommand.OpenSession(id, nowMicros, new SessionInfo("tcp", "192.0.2.1:" + sessions, null, 0)));
@@ -41,7 +44,7 @@ class JournalTest {
     }
 
     @Test
-    void eventsAreNumberedAndSayWhoItWas() {
+    void numbersEventsAndRecordsTheirClient() {
         lock("a");
         journal.read();
         List<JournalEvent> events = journal.eventsFrom(0, 10);
@@ -57,7 +60,7 @@ class JournalTest {
     }
 
     @Test
-    void onlySoManyAreKept() {
+    void dropsOldestEventsAboveLimit() {
         while (journal.nextEventId() < KEPT) {
             lock("a");
             journal.read();
@@ -70,7 +73,7 @@ class JournalTest {
     }
 
     @Test
-    void whatIsNotReadInTimeIsLostAndTheNumbersTell() {
+    void skipsEventIdsWhenRingBufferOverflows() {
         long commands = 0;
         while (commands <= EffectRingBuffer.CAPACITY) {
             lock("a");
@@ -82,7 +85,7 @@ class JournalTest {
     }
 
     @Test
-    void aHistorySaysFromWhenOnItIsComplete() {
+    void historyReportsSinceWhenItIsComplete() {
         lock("old");
         journal.read();
         assertThat(journal.history(ResourceName.of("old")).completeSinceMicros())
@@ -101,7 +104,7 @@ class JournalTest {
     }
 
     @Test
-    void aBusyResourceKeepsItsLatestEvents() {
+    void busyResourceKeepsOnlyItsLatestEvents() {
         for (int i = 0; i < ResourceHistories.MAX_PER_RESOURCE; i++) {
             nowMicros++;
             lock("busy");
@@ -114,7 +117,7 @@ class JournalTest {
     }
 
     @Test
-    void eachSecondSaysHowMuchHappened() {
+    void computesStatisticsPerSecondAndKeepsOneHour() {
         for (int i = 0; i < 50; i++) {
             lock("a");
         }
@@ -137,7 +140,7 @@ class JournalTest {
     }
 
     @Test
-    void aQuantileIsAtMostAFifthTooHigh() {
+    void quantileOverestimatesByAtMostOneQuarter() {
         for (long micros : new long[] {0, 1, 3, 4, 5, 7, 8, 1_000, 123_456, 987_654_321, Long.MAX_VALUE / 4}) {
             WaitTimeHistogram times = new WaitTimeHistogram();
             times.add(micros);

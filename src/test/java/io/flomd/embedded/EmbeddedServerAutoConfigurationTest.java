@@ -11,10 +11,13 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import org.springframework.mock.env.MockEnvironment;
 
-/** The library for tests never replaces the server of a real application silently. SampleProjectsIT starts one. */
-class OutsideTestsTest {
+/**
+ * Checks that the test library never silently replaces the server of a production application. SampleProjectsIT checks
+ * the same with a real application.
+ */
+class EmbeddedServerAutoConfigurationTest {
     @Test
-    void anApplicationDoesNotStart() {
+    void failsStartupWhenNoTestIsRunning() {
         assertThatIllegalStateException()
                 .isThrownBy(() -> EmbeddedServerAutoConfiguration.guard(new MockEnvironment(), false))
                 .withMessageContaining("no test runs")
@@ -22,7 +25,7 @@ class OutsideTestsTest {
     }
 
     @Test
-    void anApplicationThatAsksForTheServiceIsWarned() {
+    void warnsWhenApplicationEnablesEmbeddedServerOutsideTests() {
         Logger logger = (Logger) LoggerFactory.getLogger(EmbeddedServerAutoConfiguration.class);
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
@@ -37,7 +40,7 @@ class OutsideTestsTest {
     }
 
     @Test
-    void aTestMayStartItsApplicationOnAnotherThread() {
+    void detectsTestThatRunsOnAnotherThread() {
         assertThat(CompletableFuture.supplyAsync(TestThreads::exist, work -> new Thread(work).start())
                         .join())
                 .isTrue();

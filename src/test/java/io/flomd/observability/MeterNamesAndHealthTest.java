@@ -3,7 +3,6 @@ package io.flomd.observability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -13,12 +12,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 
-class ServiceMetersTest {
-    private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
-
+class MeterNamesAndHealthTest {
     @ParameterizedTest
     @EnumSource(LockMeters.class)
-    void everyMeterIsDescribedAndNamedAlike(LockMeters meter) {
+    void everyMeterHasUniqueConventionalNameAndDescription(LockMeters meter) {
         assertThat(meter.getName()).matches("flom(\\.[a-z]+)+");
         assertThat(meter.description()).hasSizeGreaterThan(10).doesNotEndWith(".");
         assertThat(Arrays.stream(LockMeters.values())
@@ -28,7 +25,7 @@ class ServiceMetersTest {
     }
 
     @Test
-    void healthFollowsTheListener() {
+    void healthIsUpOnlyWhileServerListens() {
         assertThat(health(new ServiceStatus("127.0.0.1", 28015, true, false, null, null, null))
                         .getStatus())
                 .isEqualTo(Status.UP);
@@ -38,7 +35,7 @@ class ServiceMetersTest {
     }
 
     @Test
-    void healthSaysWhoseCertificateIsShownAndUntilWhen() {
+    void healthShowsCertificateNameAndExpiry() {
         Instant expiry = Instant.parse("2031-02-03T04:05:06Z");
         Health with = health(
                 new ServiceStatus("127.0.0.1", 28015, true, false, new ServiceStatus.Tls("host", expiry), null, null));
@@ -52,7 +49,7 @@ class ServiceMetersTest {
     }
 
     @Test
-    void healthFollowsTheMulticastGroupWhereDiscoveryIsOn() {
+    void healthIsDownWhenDiscoveryHasNotJoinedItsGroup() {
         Health up = health(status(List.of("lo", "eth0"), true));
         assertThat(up.getStatus()).isEqualTo(Status.UP);
         assertThat(up.getDetails())
