@@ -82,6 +82,7 @@ class BrokenInputTest {
 
     @Test
     void incompleteMessagesDoNotBlockOtherClients() {
+        server.seen.clear();
         List<TestClient> halves = new ArrayList<>();
         String message = TestClient.lockMessage(HELD, 5, true);
         for (int i = 0; i < HALF_OPEN; i++) {
