@@ -30,7 +30,7 @@ public final class DeadlineTimer implements EngineTimer {
             try {
                 due = wake(this);
             } catch (Throwable failure) {
-                // The engine reads the same clock, and reports the failure.
+                // Call the engine anyway. It reads the same clock, so it will hit the failure and report it.
                 due = true;
             }
             if (due) {
@@ -39,7 +39,7 @@ public final class DeadlineTimer implements EngineTimer {
         }
     }
 
-    /** @param clock clock of the deadlines, no faster than a {@link SlewingClock} */
+    /** @param clock the clock to which deadlines refer; it must not run faster than a {@link SlewingClock} can */
     public DeadlineTimer(EngineClock clock) {
         this.clock = clock;
         this.executor = new ScheduledThreadPoolExecutor(1, task -> {
@@ -77,7 +77,8 @@ public final class DeadlineTimer implements EngineTimer {
     }
 
     /**
-     * Returns whether the deadline has passed. If not, schedules another wait. False also for a wait that was replaced.
+     * Returns true if the deadline has passed, and otherwise schedules another wait. Returns false if a newer wait has
+     * replaced this one.
      */
     private synchronized boolean wake(Wait waking) {
         if (waking != currentWait || executor.isShutdown()) {

@@ -91,7 +91,7 @@ final class DeadlockCandidates {
             mustCheckAll = true;
         }
         if (!engine.resolvesDeadlocks()) {
-            // A node that becomes leader checks all waiting requests.
+            // Only the leader resolves deadlocks. If this node becomes the leader, it must check all waiting requests.
             candidates.clear();
             mustCheckAll = true;
             return Duration.ofSeconds(1).toNanos();

@@ -40,7 +40,7 @@ public final class DeadlockDetector implements EngineObserver, AutoCloseable {
     private @Nullable Thread thread;
 
     public enum Action {
-        /** Refuses the latest request of a deadlock, and reports a possible one. */
+        /** Breaks a certain deadlock by refusing its newest request, and only reports a possible deadlock. */
         END,
         REPORT,
         IGNORE

@@ -35,7 +35,9 @@ public final class EngineObservers implements EngineObserver {
         }
     }
 
-    /** Shows the effects on each lock of a compound request like those of plain requests. */
+    /**
+     * Unwraps the effects on the parts of compound requests, so that observers see them like those of plain requests.
+     */
     private static List<LockEffect> withParts(List<LockEffect> effects) {
         for (int i = 0; i < effects.size(); i++) {
             if (effects.get(i) instanceof LockEffect.OfPart) {

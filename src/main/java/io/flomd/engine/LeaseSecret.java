@@ -22,7 +22,10 @@ public final class LeaseSecret {
 
     private LeaseSecret() {}
 
-    /** Returns the lock that a fencing token or the secret of a lease names; null if the text is neither. */
+    /**
+     * Parses a reference to a parent lock, which is a fencing token or a lease secret. Returns null if the text is
+     * neither.
+     */
     public static @Nullable Parent parentOf(String text, boolean isOptional) {
         if (isValid(text)) {
             return new Parent(0, keyOf(text), isOptional);

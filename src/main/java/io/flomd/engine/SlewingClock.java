@@ -13,9 +13,9 @@ import java.util.function.LongSupplier;
  * time, because a jump cannot be undone. Thread-safe.
  */
 public class SlewingClock implements EngineClock {
-    /** The speed differs from that of the monotonic clock by at most one part in this number. */
+    /** The speed of this clock differs from that of the monotonic clock by at most {@code 1 / SLEW_PARTS}. */
     public static final int SLEW_PARTS = 10;
-    /** Larger differences are corrected by a jump. */
+    /** If the wall clock is ahead by more than this, the clock jumps instead of slewing. */
     public static final Duration STEP = Duration.ofHours(1);
     /** Time for which the wall clock must be ahead by more than {@link #STEP} before this clock jumps. */
     public static final Duration CONFIRM_TIME = Duration.ofMinutes(1);
@@ -118,7 +118,9 @@ public class SlewingClock implements EngineClock {
         return farAhead ? Math.max(now, wall.nowMicros()) : now;
     }
 
-    /** Jumps if a jump is due, and the wall clock has not been set since it showed the confirmed time. */
+    /**
+     * Performs a pending jump, provided that the wall clock still agrees with the time that the cluster has confirmed.
+     */
     public synchronized void confirm(long confirmedMicros) {
         long wallMicros = afterJumpMicros();
         if (isJumpDue() && Math.abs(wallMicros - confirmedMicros) <= CONFIRMATION_MICROS) {

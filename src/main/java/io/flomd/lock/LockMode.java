@@ -14,7 +14,7 @@ public enum LockMode {
     PW,
     EX;
 
-    /** Returns this mode as its current type. */
+    /** Converts this mode to the type that replaces this deprecated one. */
     public io.flomd.resource.LockMode present() {
         return io.flomd.resource.LockMode.valueOf(name());
     }

@@ -29,7 +29,7 @@ public final class ResourceName implements Comparable<ResourceName> {
         return new ResourceName(io.flomd.resource.ResourceName.of(text));
     }
 
-    /** Returns this name as its current type. */
+    /** Converts this name to the type that replaces this deprecated one. */
     public io.flomd.resource.ResourceName present() {
         return present;
     }

@@ -2,7 +2,7 @@ package io.flomd.resource;
 
 /** FLoM's lock modes, which are those of the VMS distributed lock manager. Compatibility is symmetric. */
 public enum LockMode {
-    /** Null: only declares interest; compatible with all modes. */
+    /** Null mode, which only declares interest and is compatible with all modes. */
     NL(0, 0b111111, "NullLock"),
     /** Concurrent read: compatible with all but EX. */
     CR(1, 0b011111, "ConcurrentRead"),

@@ -152,8 +152,8 @@ public final class ResourceName implements Comparable<ResourceName> {
     }
 
     /**
-     * This name without prefix and brackets: the format of a timestamp, the words of a set, a path without its first
-     * slash.
+     * Returns the name without its prefix and brackets: the format of a timestamp, the elements of a set, or a path
+     * without its leading slash.
      */
     public String body() {
         return body;

@@ -24,8 +24,8 @@ public final class TextName {
 
     private static final String FORBIDDEN = "%/\\";
     /**
-     * Separates the beginning of a long text from its hash. Cannot occur elsewhere, because a percent sign becomes
-     * {@code %25}.
+     * Separates the truncated text from its hash. It cannot occur elsewhere, because a percent sign in the text is
+     * escaped as {@code %25}.
      */
     private static final String CUT = "%~";
 

@@ -317,7 +317,8 @@ final class AcquireHandler {
         boolean hasParent = false;
         for (Claim blocker : blockers) {
             int children = table.families.childrenOf(blocker.token);
-            // A child that blocks the claim is counted with its parent, which blocks it too.
+            // Do not count a child lock twice. Its parent also blocks the claim, and is counted together with all its
+            // children.
             ending += table.families.isChild(blocker) ? 0 : 1 + children;
             hasParent |= children > 0;
         }

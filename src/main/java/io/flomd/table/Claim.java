@@ -183,7 +183,7 @@ final class Claim extends AppendList.Entry implements Groups.Member {
         return sinceMicros - 1_000L * options.waitedMillis();
     }
 
-    /** Returns this lock as views show it. */
+    /** Returns an immutable view of this held lock. */
     LockView.Holder view() {
         return new LockView.Holder(session(), request, name, mode, quantity, element, token, grantedMicros, options);
     }

@@ -142,7 +142,7 @@ final class CompoundRequest implements Groups.Member {
         return isIncomplete() && stepsBack < LockTable.MAX_STEPS_BACK;
     }
 
-    /** Returns the first part that is not held, in the order of filed names; null if all are held. */
+    /** Returns the next part to acquire, in the order of their internal names, or null if all parts are held. */
     @Nullable
     Part nextPart() {
         Part next = null;

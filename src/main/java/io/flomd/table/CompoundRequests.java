@@ -114,7 +114,7 @@ final class CompoundRequests {
         return Math.max(1, advance(compound));
     }
 
-    /** Requests parts until one has to wait or is refused, or until all are held. Returns the work. */
+    /** Requests parts until one has to wait or is refused, or until all are held. Returns the amount of work done. */
     private int advance(CompoundRequest compound) {
         int work = 0;
         while (compound.state == State.ACQUIRING && !compound.isWaiting()) {

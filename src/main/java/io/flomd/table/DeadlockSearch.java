@@ -210,7 +210,8 @@ final class DeadlockSearch {
                 reach(next, edge);
             }
         }
-        // Requests of a lease are independent of each other.
+        // The remaining edges apply only to connections. A waiting request of a lease does not keep it from releasing
+        // other locks.
         if (edges == Edges.CERTAIN || session.lease != null) {
             return;
         }

@@ -155,7 +155,7 @@ final class EndedRequests {
 
     /** Returns the index of the number, or -1. */
     private int indexOf(long number) {
-        // The number is usually one of the latest.
+        // Search backwards, because the number is usually a recent one.
         int index = size - 1;
         while (index >= 0 && numbers[index] != number) {
             index--;
@@ -215,7 +215,7 @@ final class EndedRequests {
 
         boolean contains(long number) {
             int index = Arrays.binarySearch(bounds, number);
-            // Inside a range, the insertion point is odd.
+            // Lower and upper bounds alternate, so a number inside a range has an odd insertion point.
             return index >= 0 || (-index - 1) % 2 == 1;
         }
 

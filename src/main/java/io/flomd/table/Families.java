@@ -98,7 +98,7 @@ final class Families {
         return Collections.unmodifiableCollection(byParent.values());
     }
 
-    /** Returns the lock that covers the part; null if the part names no parent, or none that covers it. */
+    /** Returns the parent lock for the part, or null if the part names no parent or none that is strong enough. */
     @Nullable
     Claim parentOf(RequestPart part) {
         for (Claim candidate : candidates(part)) {
@@ -109,7 +109,7 @@ final class Families {
         return null;
     }
 
-    /** Returns why the part cannot run under the parent that it names; null if it can, or needs none. */
+    /** Returns an error message if the part cannot run under the parent that it names, otherwise null. */
     @Nullable
     String whyNotCovered(RequestPart part) {
         Parent named = part.parent();
@@ -240,7 +240,7 @@ final class Families {
                 : compound.partOf(holder).isChild();
     }
 
-    /** Whether the parent would still cover all its children in this mode. */
+    /** Whether the parent would still be at least as strong as all its children after a downgrade to this mode. */
     boolean wouldCoverChildren(Claim parent, LockMode mode) {
         Family family = byParent.get(parent.token);
         boolean covers = true;

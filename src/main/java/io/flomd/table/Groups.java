@@ -88,7 +88,10 @@ final class Groups {
         return members;
     }
 
-    /** Returns the plain waiters that were refused. The caller must grant other waiters afterwards. */
+    /**
+     * Refuses all but the newest request, and returns the refused plain waiters. The caller must grant other waiters
+     * afterwards.
+     */
     private List<Claim> replace(Member arriving, boolean waits, List<Member> members) {
         List<Member> replaced = new ArrayList<>();
         Member latest = arriving;

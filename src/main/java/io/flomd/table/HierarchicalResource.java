@@ -157,7 +157,7 @@ final class HierarchicalResource extends Resource {
     Iterable<Claim> holdersAround(Claim waiter, boolean withEarlierWaiters) {
         PathNode top = waiter.path();
         for (PathNode above = top.parent; withEarlierWaiters && above != null; above = above.parent) {
-            // Any lock below a path can block a waiter on that path.
+            // Start at the highest ancestor that has waiters, because any lock in its subtree can block them.
             top = above.hasWaiters() ? above : top;
         }
         List<Claim> around = new ArrayList<>();

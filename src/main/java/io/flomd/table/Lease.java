@@ -25,7 +25,7 @@ final class Lease extends DeadlineQueue.Item {
 
     record EndReason(long request, String text) {}
 
-    /** @param order number that no other lease and no claim has */
+    /** @param order breaks ties between equal deadlines; it must be unique among leases and claims */
     Lease(Session session, @Nullable LeaseKey key, long ttlMicros, long order, Leases leases) {
         super(order);
         this.session = session;

@@ -47,8 +47,8 @@ final class Level3Priorities {
     }
 
     /**
-     * Places the waiters of holders ({@link #isOfHolder}) before a new waiter with a priority. The caller must then
-     * grant waiters.
+     * Moves the waiting requests of current holders ({@link #isOfHolder}) ahead of a new waiter that has a priority.
+     * The caller must grant waiters afterwards.
      */
     static void letHoldersPass(Resource resource, ApplyContext context) {
         Set<Claim> passing = new LinkedHashSet<>();

@@ -5,7 +5,7 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /** Values of all {@link TableLimit}s. Immutable. */
-@SuppressWarnings("EnumOrdinal") // every command reads limits, and their order never changes
+@SuppressWarnings("EnumOrdinal") // the order of the limits never changes
 public final class LockLimits {
     private static final TableLimit[] ALL = TableLimit.values();
 

@@ -75,8 +75,8 @@ public final class LockTable {
     public static final int NEWEST_LEVEL = 4;
 
     /**
-     * Level of tables written by releases that predate levels. Such tables may differ between nodes, so they are read
-     * but never changed.
+     * Level of the tables that were written before table levels existed. Such tables may differ between nodes, so they
+     * can be read but are never changed.
      */
     public static final int FIRST_LEVEL = 1;
 

@@ -22,7 +22,7 @@ final class NextWaiters {
 
     private int modes;
 
-    /** Returns all modes that waiters have or had, as a bit set. */
+    /** Returns a bit set of the modes that waiters in this subtree have. It may include the modes of former waiters. */
     int modes() {
         return modes;
     }

@@ -235,7 +235,10 @@ final class PageBuilder {
         return true;
     }
 
-    /** Whether locks on this name and on that of the query can conflict. Always true if the query has none. */
+    /**
+     * Whether the name is the one that the query selects, or an ancestor or descendant of it. Always true if the query
+     * selects no name.
+     */
     private boolean canConflict(ResourceName name) {
         ResourceName asked = query.name();
         return asked == null || name.isSameOrBelow(asked) || asked.isSameOrBelow(name);

@@ -108,7 +108,7 @@ abstract sealed class QueuedResource extends Resource permits SimpleResource, Sl
         if (waiting != null) {
             boolean isNew = !waiting.hasBarrier(context);
             waiting.overtake(claim.order);
-            // No request passes the first barrier, so the others can only appear together with it.
+            // Nothing overtakes a barrier, so further barriers can only appear at the same time as the first one.
             if (isNew && waiting.hasBarrier(context)) {
                 onNewBarriers();
             }

@@ -6,7 +6,10 @@ import org.jspecify.annotations.Nullable;
 public enum Refusal {
     /** The lock is not free, and the request may not wait. */
     BUSY(Kind.BUSY),
-    /** The request would wait for locks of its own session, or for a waiter that needs one of those. */
+    /**
+     * The request would wait for a lock of its own session, either directly or through an earlier waiter that needs
+     * that lock.
+     */
     WAITS_FOR_ITSELF(Kind.BUSY),
     /** The resource does not exist, and the request may neither create it nor wait for it. */
     NO_SUCH_RESOURCE(Kind.ABSENT),
@@ -14,7 +17,7 @@ public enum Refusal {
     IMPOSSIBLE(Kind.IMPOSSIBLE),
     /** The format of a timestamp resource changes less than once an hour. */
     FORMAT_TOO_COARSE(Kind.BAD_NAME),
-    /** The format of a timestamp resource has too many codes, or makes too long elements. */
+    /** The format of a timestamp resource has too many codes, or can produce text that is too long. */
     FORMAT_TOO_LONG(Kind.BAD_NAME),
     PATH_TOO_DEEP(Kind.BAD_NAME, TableLimit.PATH_LEVELS),
     ELEMENT_TOO_LONG(Kind.BAD_NAME),

@@ -30,7 +30,7 @@ public record RequestView(List<Part> parts, boolean isComplete) {
             LockView.@Nullable Holder parent,
             int children) {}
 
-    /** Returns the part that views list under this name. */
+    /** Returns the part with this internal name. */
     public Part part(ResourceName filedName) {
         for (Part part : parts) {
             if (part.filedName.equals(filedName)) {

@@ -118,7 +118,10 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
         return true;
     }
 
-    /** Whether the resource can grant a lock at this time, apart from its holders and waiters. */
+    /**
+     * Whether the current time allows a grant, regardless of holders and waiters. Only a timestamp resource can return
+     * false.
+     */
     boolean isOpen(ApplyContext context) {
         return true;
     }
@@ -237,7 +240,10 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
         }
     }
 
-    /** Whether the claim is a part of a request that steps back instead of waiting for itself. */
+    /**
+     * Makes the claim's compound request step back if it is blocked by its own provisional lock here. Returns whether
+     * it steps back.
+     */
     final boolean stepsBack(Claim claim) {
         CompoundRequest compound = claim.compound();
         return compound != null && compound.stepsBackFrom(this);
@@ -279,7 +285,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
      */
     abstract @Nullable Iterable<Claim> holdersAround(Claim waiter, boolean withEarlierWaiters);
 
-    /** Returns {@link #holdersAround} the waiter, or all locks if those are too many. */
+    /** Returns the result of {@link #holdersAround}, or all holders if that search exceeds its limit. */
     final Iterable<Claim> holdersNear(Claim waiter) {
         Iterable<Claim> around = holdersAround(waiter, false);
         return around == null ? holders : around;

@@ -19,7 +19,7 @@ final class SessionCleanup {
         this.table = table;
     }
 
-    /** Runs steps that must all run, even if some of them fail. */
+    /** Runs a series of steps, and continues with the next one if a step throws an exception. */
     private static final class Steps {
         private @Nullable Throwable failure;
 
@@ -93,7 +93,7 @@ final class SessionCleanup {
         }
     }
 
-    /** Refuses a waiter, and grants others. */
+    /** Refuses a waiter, and grants any waiters that it was blocking. */
     void refuse(Claim waiter, Refusal refusal) {
         waiter.attachment.resource.refuseWaiter(waiter, refusal, table.context);
         serve(waiter.attachment.resource, List.of(waiter));
@@ -135,7 +135,7 @@ final class SessionCleanup {
         List<Claim> children = table.families.beforeRevoking(parent, text);
         children.forEach(child -> revokeAlone(child, text));
         if (!children.isEmpty()) {
-            // All children of a parent are filed in the same tree.
+            // All children of one parent belong to the same internal resource.
             table.defer(() -> afterRevoking(children, children.get(0).attachment.resource, reason));
         }
     }
@@ -164,7 +164,7 @@ final class SessionCleanup {
         }
     }
 
-    /** Grants waiters after locks were revoked, and ends the sessions of kept ones. */
+    /** Grants waiters after locks were revoked, and closes the internal sessions of any revoked kept locks. */
     void afterRevoking(List<Claim> holders, Resource resource, String reason) {
         serve(resource, holders);
         for (Claim holder : holders) {

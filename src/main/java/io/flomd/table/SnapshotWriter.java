@@ -31,7 +31,10 @@ public final class SnapshotWriter {
         writeLong(value);
     }
 
-    /** Writes a number in as few bytes as possible, also if it is negative. */
+    /**
+     * Writes a number in as few bytes as possible, using zigzag encoding so that small negative numbers are short as
+     * well.
+     */
     public void writeLong(long value) {
         long remaining = (value << 1) ^ (value >> 63);
         while ((remaining & ~0x7fL) != 0) {

@@ -27,7 +27,9 @@ public final class TableExcerpt {
     private final long lastNumber;
     private final int resources;
     private final long bytes;
-    /** Number of resources that the sources of the copied sessions have created, if that is limited. */
+    /**
+     * For the source address of each copied session, the number of resources that it has created in the original table.
+     */
     private final Map<String, Integer> resourcesBySource = new TreeMap<>();
 
     private TableExcerpt(LockTable table, Session session, TableSnapshot.Contents contents) {

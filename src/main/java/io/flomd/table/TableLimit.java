@@ -24,7 +24,8 @@ public enum TableLimit {
     /** Bytes of heap for all resources, holders and waiters, as {@link MemoryEstimate} computes them. */
     TABLE_BYTES("max-table-bytes", 1, Long.MAX_VALUE, Long.MAX_VALUE),
     /**
-     * Number of levels in a requested path, because each request visits all of them. Existing locks are not affected.
+     * Maximum number of levels in a requested path. It bounds the work of a request, and does not affect existing
+     * locks.
      */
     PATH_LEVELS("max-path-levels", 1, 1_000, 64),
     /**
@@ -32,7 +33,7 @@ public enum TableLimit {
      * no limit.
      */
     RESOURCES_PER_SOURCE("max-resources-per-source", 0, Integer.MAX_VALUE, 0),
-    /** Number of open leases, and of remembered ended ones; 0 disables leases. */
+    /** Maximum number of open leases, and separately of remembered closed leases. 0 disables leases. */
     LEASES("max-leases", 0, Integer.MAX_VALUE, 0),
     /** Number of open leases from one {@linkplain SessionInfo#source() source}; 0 for no limit. */
     LEASES_PER_SOURCE("max-leases-per-source", 0, Integer.MAX_VALUE, 0);

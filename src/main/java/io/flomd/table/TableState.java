@@ -11,7 +11,7 @@ final class TableState {
 
     LockLimits limits;
     TableZone zone;
-    /** 0 for the settings with which the table was created. */
+    /** Version of the last applied {@link LockCommand.Configure}, or 0 for the initial settings. */
     long settingsVersion;
     /** Latest time of any command. */
     long nowMicros;

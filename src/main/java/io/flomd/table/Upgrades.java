@@ -18,12 +18,15 @@ final class Upgrades {
     /** Waiting upgrades, by the creation number of their resource and then by arrival. */
     private final NavigableMap<Long, NavigableMap<Long, Claim>> waiters = new TreeMap<>();
 
-    /** Whether a request of this task may name the lock as its own. */
+    /** Whether a request of the task may upgrade the lock, which requires that the same task holds it. */
     static boolean isOwn(Claim holder, @Nullable String task) {
         return task != null && task.equals(holder.task) && holder.name.type().hasModes();
     }
 
-    /** Returns the held locks of the claim's resource that it names as its own. */
+    /**
+     * Returns the locks on the claim's resource that its task holds and that the request lists in
+     * {@link Compound#beside}.
+     */
     static List<Claim> ownLocks(Claim claim) {
         CompoundRequest compound = claim.compound();
         if (compound == null || compound.beside().isEmpty()) {

@@ -58,7 +58,7 @@ public record ViewQuery(
         return new ViewQuery(Part.EVERYTHING, null, "", session, null, limit);
     }
 
-    /** Returns this query for one part, from its beginning. */
+    /** Returns a query for the first page of only the given part. */
     public ViewQuery only(Part wanted) {
         return new ViewQuery(wanted, name, prefix, session, null, limit);
     }

@@ -233,8 +233,8 @@ final class WaitQueue {
     }
 
     /**
-     * Returns how often the waiter was overtaken; 0 if it has a priority. Its count is not used then, and depends on
-     * the order in which waiters got their priority.
+     * Returns how often the waiter was overtaken. Returns 0 for a waiter with a priority, which is a barrier regardless
+     * of its count.
      */
     int overtakesOf(Claim waiter) {
         return waiter.hasPriority() ? 0 : totalOvertakes - PrefixSums.before(overtakes, slotOf(waiter));
@@ -358,7 +358,7 @@ final class WaitQueue {
                 summaries[capacity + tail] = oldSummaries[oldWaiters.length + slot];
                 place(waiter);
             }
-            // Counts at the slot of a removed waiter still apply to earlier ones.
+            // Carry over the counts of empty slots too, because they still apply to earlier waiters.
             overtakes[tail] += oldOvertakes[slot + 1];
         }
         others.forEach(this::place);

@@ -27,7 +27,7 @@ final class Base64Name {
             if (value == SKIPPED) {
                 continue;
             }
-            // Only padding in the last two places of a group shortens the group.
+            // Padding shortens a group of four characters only if it is in the last two positions.
             padding = c == '=' ? padding + 1 : 0;
             group = (group << 6) | value;
             if (++characters == 4) {

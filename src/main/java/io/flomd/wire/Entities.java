@@ -15,7 +15,7 @@ final class Entities {
      * @throws MalformedMessageException (NOT_XML) if an {@code &} does not begin a valid entity
      */
     static byte[] replaceIn(byte[] bytes, int from, int to) throws MalformedMessageException {
-        // No entity is shorter than the UTF-8 of its character.
+        // The result cannot be longer than the input, because no entity is shorter than its UTF-8 encoding.
         byte[] text = new byte[to - from];
         int length = 0;
         int i = from;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */
-@SuppressWarnings("InlineMeSuggester") // its annotation is in a library that programs do not have
+@SuppressWarnings("InlineMeSuggester") // applications do not have the InlineMe annotation
 public sealed interface FlomMessage {
     /**
      * Returns the verb on the wire: 1 lock, 2 unlock, 3 ping, 4 discover, 5 management.
@@ -204,7 +204,9 @@ public sealed interface FlomMessage {
         public static final int FIRST = 16;
         /** Step of the later answer to a request that had to wait. */
         public static final int LATER = 24;
-        /** Step of a later refusal, the only one that the original client accepts for that. */
+        /**
+         * Step of the answer that refuses a waiting request. The original client accepts a refusal only with this step.
+         */
         public static final int LATE_REFUSAL = 32;
 
         /** Creates the answer to a plain request. */

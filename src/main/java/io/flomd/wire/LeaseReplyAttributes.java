@@ -31,7 +31,7 @@ public record LeaseReplyAttributes(
     /** Refused because the held lock that the request names does not exist or does not allow the request. */
     public static final String NOT_COVERED = "not-covered";
 
-    /** The lock under which the request waits or runs has ended. */
+    /** The parent lock of the request was released, has expired or was revoked. */
     public static final String PARENT_ENDED = "parent-ended";
 
     /** An operator has revoked a lock of the request. */

@@ -24,7 +24,9 @@ final class MessageBuilder {
 
     private static final int PORT_MAX = 65_535;
 
-    /** Type of a message, which follows from its verb and step, with the element that has its contents. */
+    /**
+     * The message types, each with the XML element that carries its attributes. The verb and step determine the type.
+     */
     private enum Type {
         LOCK_REQUEST(RESOURCE),
         LOCK_ANSWER(ANSWER),
@@ -144,7 +146,7 @@ final class MessageBuilder {
             case LOCK_ANSWER ->
                 new LockAnswer(
                         step,
-                        // Later answers have no machine id.
+                        // Only the first answer to a request carries the server's machine id.
                         step == LockAnswer.FIRST ? text(PEERID) : null,
                         required(values.get(RC), "rc of the answer").int32(),
                         text(ELEMENT),
@@ -169,7 +171,7 @@ final class MessageBuilder {
         };
     }
 
-    /** Ignores options without a {@code +} before the name, like other unknown attributes. */
+    /** Builds a lock request. Options are ignored unless the resource name starts with {@code +}. */
     private FlomMessage lockRequest() throws MalformedMessageException {
         String name = name();
         boolean hasOptions = values.containsKey(PRIORITY)

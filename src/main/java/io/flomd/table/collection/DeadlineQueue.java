@@ -13,7 +13,7 @@ public final class DeadlineQueue<T extends DeadlineQueue.Item> {
     public abstract static class Item {
         /** Order among items with the same deadline. */
         public final long order;
-        /** {@link Long#MAX_VALUE} if there is none. */
+        /** The deadline, or {@link Long#MAX_VALUE} if the item is not scheduled. */
         long deadlineMicros = Long.MAX_VALUE;
         /** Index in the heap, from 1; 0 if the item is not in it. */
         int heapIndex;
@@ -75,7 +75,7 @@ public final class DeadlineQueue<T extends DeadlineQueue.Item> {
         return isDue(next(), nowMicros);
     }
 
-    /** {@link Long#MAX_VALUE} is never due, even if a damaged command carries that time. */
+    /** Whether a deadline has passed. {@link Long#MAX_VALUE} is never due, even if a corrupt command has that time. */
     public static boolean isDue(long deadlineMicros, long nowMicros) {
         return deadlineMicros <= nowMicros && deadlineMicros != Long.MAX_VALUE;
     }

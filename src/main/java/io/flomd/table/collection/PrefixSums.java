@@ -1,6 +1,6 @@
 package io.flomd.table.collection;
 
-/** Operations on a Fenwick tree, in which adding to a slot and summing the slots before one take logarithmic time. */
+/** Operations on a Fenwick tree, which supports updating a slot and computing a prefix sum in logarithmic time. */
 public final class PrefixSums {
     private PrefixSums() {}
 

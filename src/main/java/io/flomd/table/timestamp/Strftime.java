@@ -228,7 +228,7 @@ final class Strftime {
     static int maxLength(char code, Style style) {
         return switch (code) {
             case 'z' -> Math.max(1, style.width()) + Math.max(4, style.width());
-            // A single character, which is escaped as an entity.
+            // Tab and newline count as one character for padding, but are longer once they are escaped.
             case 't', 'n' -> Math.max(0, style.width() - 1) + maxLength(code);
             default -> Math.max(style.width(), maxLength(code));
         };
