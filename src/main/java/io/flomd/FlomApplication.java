@@ -22,7 +22,7 @@ import org.springframework.context.annotation.Import;
         // bean.
         exclude = ValidationAutoConfiguration.class,
         // Excluded because they create a default user and publish unused events. Access control is in
-        // io.flomd.admin.credential.
+        // io.flomd.web.credential.
         excludeName = {
             "org.springframework.boot.security.autoconfigure.SecurityAutoConfiguration",
             "org.springframework.boot.security.autoconfigure.ReactiveUserDetailsServiceAutoConfiguration"

@@ -80,7 +80,8 @@ record LeaseLockHandlers(
     private Mono<ApiRoute.Reply> release(ApiRequest request) {
         long number = request.get(LeaseParameters.NUMBER);
         LeaseCall call = LeaseCall.of(engine, clock, request);
-        // Ends the number first, so that a request for several locks that is under way takes no more of them.
+        // Release the client's own number first, so that a concurrent request for several locks stops acquiring more
+        // of them.
         return call.ask(handle -> handle.release(number, false))
                 .flatMap(reply -> call.severalLocks(number)
                         .release()
@@ -101,6 +102,6 @@ record LeaseLockHandlers(
     }
 
     private Mono<ApiRoute.Reply> acquire(ApiRequest request, @Nullable TakeOver takeOver, @Nullable String reason) {
-        return new LeaseAcquisition(engine, clock, settings, parameters, request, takeOver, reason).run(polls);
+        return new HttpAcquisition(engine, clock, settings, parameters, request, takeOver, reason).run(polls);
     }
 }

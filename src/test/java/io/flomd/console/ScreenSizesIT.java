@@ -16,17 +16,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The console on large and small desks, and on phones. */
+/** Tests the console on large and small desktop screens, and on phones. */
 @Tag("system")
 @Tag("together")
 class ScreenSizesIT extends ConsoleFixture {
-    /** Buttons that are too small for a finger. */
+    /** Script that returns the buttons that are too small to tap. */
     private static final String SMALL =
             "all => all.filter(one => one.offsetParent && one.offsetHeight < 44).map(one => one.outerHTML)";
 
     @ParameterizedTest
     @ValueSource(ints = {1920, 1280})
-    void timesAreWholeOnADesk(int width) {
+    void durationsAreNotTruncatedOnDesktopScreens(int width) {
         service().client("anna@web1 long.sh[1]", "wide");
         service().client("anna@web1 long.sh[2]", "wide");
         Page page = browser().open(new Browser.NewContextOptions().setViewportSize(width, 900));
@@ -46,7 +46,7 @@ class ScreenSizesIT extends ConsoleFixture {
     @EnumSource(
             value = ColorScheme.class,
             names = {"LIGHT", "DARK"})
-    void everythingCanBeReachedOnAPhone(ColorScheme colours) throws IOException {
+    void allControlsAreUsableOnPhoneScreen(ColorScheme colours) throws IOException {
         service().client("anna@web1 small.sh[1]", "small");
         service().client("bob@web2 waits.sh[1]", "small");
         Page page = browser()

@@ -35,7 +35,7 @@ class ClusterHandlersTest {
     }
 
     @Test
-    void aChangeIsAnEventWithItsOperatorAndReason() {
+    void recordsChangeAsEventWithOperatorAndReason() {
         ApiServer.Answer answer =
                 api.askAsOperator("PUT", "/api/v1/cluster/members/n2?address=host2:28016&reason=new+disk");
         assertThat(answer.status()).isEqualTo(200);
@@ -56,7 +56,7 @@ class ClusterHandlersTest {
     }
 
     @Test
-    void aChangeContinuesWithoutItsOperator() throws Exception {
+    void changeContinuesAfterOperatorDisconnects() throws Exception {
         CountDownLatch others = new CountDownLatch(1);
         log.others = others;
         try (Socket socket =
@@ -90,7 +90,7 @@ class ClusterHandlersTest {
     }
 
     @Test
-    void readersSeeTheIdsAndTheLastEntryOfTheDisk() {
+    void showsMemberIdClusterIdAndLastLogEntry() {
         JsonNode cluster = api.ask(ApiServer.LOOPBACK, "GET", "/api/v1/cluster").body();
         assertThat(cluster.path("id").asString()).isEqualTo("n1@01");
         assertThat(cluster.path("clusterId").asString()).isEqualTo(new UUID(1, 2).toString());
@@ -99,7 +99,7 @@ class ClusterHandlersTest {
     }
 
     @Test
-    void aChangeThatIsRefusedIsNoEvent() {
+    void recordsNoEventForRefusedChange() {
         ApiServer.Answer answer = api.askAsOperator("DELETE", "/api/v1/cluster/members/n9?reason=gone");
         assertThat(answer.status()).isEqualTo(409);
         assertThat(answer.body().path("detail").asString()).isEqualTo("there is no node n9");
@@ -108,20 +108,20 @@ class ClusterHandlersTest {
     }
 
     @Test
-    void aChangeNeedsAReason() {
+    void rejectsChangeWithoutReason() {
         ApiServer.Answer answer = api.askAsOperator("DELETE", "/api/v1/cluster/members/n1");
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.body().path("detail").asString()).contains("reason");
         assertThat(log.members).hasSize(1);
     }
 
-    /** Cluster that makes every change. */
+    /** A fake cluster that applies changes in memory. */
     private static final class Log implements ClusterAdmin {
         private List<LogStatus.Member> members = List.of(new LogStatus.Member("n1", "host1:28016", true, null, null));
         private String leader = "n1";
         private String removal = "";
         private final CountDownLatch begun = new CountDownLatch(1);
-        /** What the next change waits for. */
+        /** The next change blocks until this latch is released. */
         private volatile CountDownLatch others = new CountDownLatch(0);
 
         @Override

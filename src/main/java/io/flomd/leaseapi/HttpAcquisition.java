@@ -30,7 +30,7 @@ import reactor.core.publisher.Mono;
  * <p>Clients repeat a request until it is granted, so every step is idempotent. Runs on the event loop of the client's
  * connection.
  */
-final class LeaseAcquisition {
+final class HttpAcquisition {
     private static final Duration DEFAULT_POLL = Duration.ofSeconds(25);
 
     private final LeaseSettings settings;
@@ -49,7 +49,7 @@ final class LeaseAcquisition {
      * @param reason purpose of the lock, as other clients see it; null for none
      * @throws ApiProblem if a parameter is invalid
      */
-    LeaseAcquisition(
+    HttpAcquisition(
             LockEngine engine,
             EngineClock clock,
             LeaseSettings settings,
@@ -158,7 +158,7 @@ final class LeaseAcquisition {
                     name -> OtherPool.warning(
                             name, engine, other -> settings.access().maySee(call.subject(), other)));
         } else if (last.status() == LeaseStatus.UNKNOWN) {
-            // The client continues at another node.
+            // The client will retry at another node, so its traces on this node end here.
             settings.traces().onSessionEnded(last.session());
         }
         Obstacle obstacle = engine.query(table -> table.obstacle(wanted, last.session()::equals));
