@@ -24,8 +24,7 @@ public final class FlomProperties {
      * @param unicastPort TCP port for lock clients; 0 selects a free port.
      * @param multicastAddress Multicast group for discovery queries. An empty value disables discovery.
      * @param multicastPort UDP port for discovery queries; 0 selects a free port.
-     * @param lifespan The server exits after this many milliseconds without clients or resources. With 0 or less, it
-     *     keeps running.
+     * @param lifespan The server exits after this many milliseconds without clients or resources. If the value is 0 or less, the server keeps running.
      * @param socketName Path of an optional Unix domain socket for local clients.
      */
     @ConfigurationProperties("flom.daemon")
@@ -52,12 +51,11 @@ public final class FlomProperties {
      * Multicast and TCP keepalive settings, which correspond to the [Network] section of flom.conf. The server accepts
      * the three discovery settings only so that it can share a file with its clients.
      *
-     * @param networkInterface Interface on which the server joins the multicast group. If empty, it joins on all
-     *     interfaces.
+     * @param networkInterface Interface on which the server joins the multicast group. By default, the server joins the group on all interfaces.
      * @param discoveryAttempts Number of discovery queries that a client sends.
      * @param discoveryTimeout Milliseconds that a client waits for a reply to each query; 0 means no timeout.
      * @param discoveryTtl IP time to live of a client's discovery queries.
-     * @param tcpKeepaliveTime Seconds that a connection may be idle before the first keepalive probe.
+     * @param tcpKeepaliveTime Seconds that a connection can be idle before the first keepalive probe.
      * @param tcpKeepaliveIntvl Seconds between keepalive probes.
      * @param tcpKeepaliveProbes Number of unanswered probes after which the server closes a connection and releases its
      *     locks.
@@ -87,8 +85,7 @@ public final class FlomProperties {
      * How the server replies to multicast discovery queries.
      *
      * @param enabled Whether the server replies to discovery queries.
-     * @param advertisedAddress Host name or address that the server announces to clients. If empty, it announces the
-     *     address that it listens on.
+     * @param advertisedAddress Host name or address that the server announces to clients. By default, the server announces the address that it listens on.
      * @param maxDatagramsPerSecond Maximum number of datagrams read per second. The kernel buffers or drops the rest.
      * @param maxRepliesPerSecond Maximum number of replies per second, in total.
      * @param maxRepliesPerSourcePerSecond Maximum number of replies per second to one address.
@@ -166,9 +163,9 @@ public final class FlomProperties {
     /**
      * Limits on leases, which hold locks independently of a connection.
      *
-     * @param minTtl Shortest time to live that a client may request for a lease.
-     * @param maxTtl Longest time to live that a client may request for a lease.
-     * @param maxHold Longest wait, hold or keep time that a request may specify.
+     * @param minTtl Shortest time to live that a client can request for a lease.
+     * @param maxTtl Longest time to live that a client can request for a lease.
+     * @param maxHold Longest wait time, hold time or keep time that a request can specify.
      * @param maxPolls Maximum number of concurrent long polls and event streams for leases. Further requests get status
      *     503.
      */
@@ -199,18 +196,16 @@ public final class FlomProperties {
      * @param clientTokenFile File that contains the client token.
      * @param operatorToken Bearer token that lets remote clients release any lock and close any session.
      * @param operatorTokenFile File that contains the operator token.
-     * @param tokenDirectory Directory in which the server stores a generated operator token at startup. The flom
-     *     command only finds it with auto, which means /run/flomd if that exists, and otherwise flomd-USER in the
-     *     temporary directory.
-     * @param trustLoopback Whether clients on 127.0.0.1 or ::1 may view and take locks without a token. Set it to false
+     * @param tokenDirectory Directory in which the server stores a generated operator token at startup. The flom command finds the token only if this setting is auto. The server then uses /run/flomd if that directory exists, and otherwise flomd-USER in the temporary directory.
+     * @param trustLoopback Whether clients on 127.0.0.1 or ::1 can view and take locks without a token. Set it to false
      *     if a local proxy forwards remote requests.
-     * @param maxWrongTokens Number of distinct wrong tokens that one address may try per minute. Further attempts are
+     * @param maxWrongTokens Number of distinct wrong tokens that one address is allowed to try per minute. Further attempts are
      *     delayed, and get status 429 if the token is wrong.
      * @param maxEventStreams Maximum number of open event streams. Further requests get status 503.
-     * @param maxKeptEvents Number of events retained so that streams can resume. The same limit applies to resource
+     * @param maxKeptEvents Number of events that the server retains so that interrupted event streams can resume. The same limit applies to resource
      *     histories and to timelines.
      * @param environmentName Label that the console shows for this environment, such as Production.
-     * @param environmentColor Colour of that label. In YAML, quote a value that starts with #.
+     * @param environmentColor Color of the environment label. In YAML, quote a value that starts with #.
      */
     @ConfigurationProperties("flom.admin")
     public record Admin(
@@ -243,8 +238,7 @@ public final class FlomProperties {
      * Limits that keep logging from slowing down the server.
      *
      * @param maxQueuedLines Maximum number of lines buffered while the log output is blocked.
-     * @param maxLinesPerSecond Maximum number of warnings or errors per second from one log statement. One client
-     *     address may cause a quarter of them.
+     * @param maxLinesPerSecond Maximum number of warnings or errors per second from one log statement. A single client address can use up to a quarter of this limit.
      */
     @ConfigurationProperties("flom.logging")
     public record Logging(
@@ -268,7 +262,7 @@ public final class FlomProperties {
     /**
      * Distributed tracing of locks. Spring Boot's tracing settings determine where the spans are sent.
      *
-     * @param enabled Whether the server records spans for waiting for a lock and for holding it.
+     * @param enabled Whether the server records trace spans while clients wait for locks and hold them.
      * @param maxTracedLocks Maximum number of held or requested locks that are traced at one time.
      */
     @ConfigurationProperties("flom.tracing")

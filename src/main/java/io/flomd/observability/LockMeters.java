@@ -14,14 +14,14 @@ public enum LockMeters implements MeterDocumentation {
     REQUESTS(
             "flom.requests",
             COUNTER,
-            "Lock requests by first response: granted, enqueued, awaits-creation, or the reason for refusal",
+            "Lock requests, by the server's first response: granted, enqueued, awaits-creation, or the reason for refusal",
             Tag.TYPE,
             Tag.MODE,
             Tag.OUTCOME),
     HOLDERS("flom.holders", GAUGE, "Locks currently held", Tag.TYPE, Tag.MODE),
     WAITERS("flom.waiters", GAUGE, "Requests waiting for a lock or for a resource to be created", Tag.TYPE, Tag.MODE),
-    OLDEST_WAITER("flom.waiters.oldest", GAUGE, "seconds", "Age of the oldest waiting request, or 0"),
-    OLDEST_HOLDER("flom.holders.oldest", GAUGE, "seconds", "Age of the oldest held lock, or 0 (sampled)"),
+    OLDEST_WAITER("flom.waiters.oldest", GAUGE, "seconds", "Age of the oldest waiting request, or 0 if there is none"),
+    OLDEST_HOLDER("flom.holders.oldest", GAUGE, "seconds", "Age of the oldest held lock, or 0 if there is none (sampled)"),
     LONGEST_QUEUE("flom.waiters.longest.line", GAUGE, "Length of the longest queue (sampled)"),
     RESOURCE_HOLDERS(
             "flom.resource.holders", GAUGE, "Holders of each resource listed in flom.metrics.resources", Tag.RESOURCE),
@@ -38,15 +38,15 @@ public enum LockMeters implements MeterDocumentation {
     DEADLOCKS(
             "flom.deadlocks",
             COUNTER,
-            "Deadlocks that were broken (ended) or only logged (reported), and searches that were abandoned "
+            "Deadlocks that were broken (ended) or only logged (reported), and abandoned deadlock searches "
                     + "(too-many-steps)",
             Tag.OUTCOME),
     LEASES("flom.leases", GAUGE, "Active leases"),
     LEASES_ENDED(
             "flom.leases.ended",
             COUNTER,
-            "Leases closed by the client, revoked by an operator, retired at shutdown, or timed out with "
-                    + "locks (vanished) or without (expired)",
+            "Leases that were closed by the client, revoked by an operator or retired at shutdown, or that timed out "
+                    + "while holding locks (vanished) or while holding none (expired)",
             Tag.REASON),
     RESOURCES("flom.resources", GAUGE, "Resources in the lock table", Tag.TYPE),
     CONNECTIONS("flom.connections", GAUGE, "Open connections", Tag.TRANSPORT),
@@ -56,8 +56,8 @@ public enum LockMeters implements MeterDocumentation {
     CONNECTIONS_LOST(
             "flom.connections.lost",
             COUNTER,
-            "Connections lost because the client vanished or stopped reading, or through a reset, a revoked "
-                    + "session, a lost node or a server failure",
+            "Connections lost because the client vanished or stopped reading, the connection was reset, "
+                    + "the session was revoked, or the node or server failed",
             Tag.REASON),
     /** Kept for dashboards and alerts of the first release. */
     CONNECTIONS_VANISHED(
@@ -66,11 +66,11 @@ public enum LockMeters implements MeterDocumentation {
             "Older name for flom_connections_lost_total with the reason vanished"),
     PROTOCOL_ERRORS(
             "flom.protocol.errors", COUNTER, "Connections closed because a message was invalid or late", Tag.REASON),
-    SHUTDOWN_MESSAGES("flom.shutdown.messages", COUNTER, "Remote shutdown messages, honoured or ignored", Tag.OUTCOME),
+    SHUTDOWN_MESSAGES("flom.shutdown.messages", COUNTER, "Shutdown messages received from clients, whether obeyed or ignored", Tag.OUTCOME),
     ACCESS_REFUSED(
             "flom.access.refused",
             COUNTER,
-            "Requests denied by an access rule (labelled with its index) or by shutdown-from",
+            "Requests denied by an access rule or by flom.server.shutdown-from; the label identifies the rule",
             Tag.RULE),
     ACCESS_DRY_RUN(
             "flom.access.dryrun", COUNTER, "Requests that an access rule would have denied in a dry run", Tag.RULE),
@@ -78,13 +78,13 @@ public enum LockMeters implements MeterDocumentation {
     HTTP_REFUSED(
             "flom.http.refused",
             COUNTER,
-            "HTTP requests refused for an unknown Host, a cross-site origin, or a wrong or insufficient token",
+            "HTTP requests refused because of an unknown Host header, a cross-site origin, or a wrong or insufficient token",
             Tag.REASON),
     OPERATOR_CHANGES(
             "flom.operator.changes", COUNTER, "Operator actions on locks, sessions, servers and the cluster", Tag.WHAT),
     EVENT_STREAMS("flom.event.streams", GAUGE, "Open event streams"),
     EVENT_STREAMS_LOST("flom.event.streams.lost", COUNTER, "Event streams closed because the reader was too slow"),
-    DRAINING("flom.draining", GAUGE, "seconds", "Duration of the current drain, or 0"),
+    DRAINING("flom.draining", GAUGE, "seconds", "Duration of the current drain, or 0 if the server is not draining"),
     LIMITS("flom.limits", COUNTER, "Number of times that each limit was enforced", Tag.LIMIT),
     CONSOLE_LIMITS(
             "flom.console.limits",
@@ -93,7 +93,7 @@ public enum LockMeters implements MeterDocumentation {
             Tag.LIMIT),
     LIMITS_ALLOWED("flom.limits.allowed", GAUGE, "Effective value of each limit", Tag.LIMIT),
     TABLE_BYTES("flom.table.bytes", GAUGE, "Estimated size of the lock table, limited by flom.locking.max-table-bytes"),
-    ANSWERS_PENDING("flom.answers.pending", GAUGE, "bytes", "Size of responses that clients have not read"),
+    ANSWERS_PENDING("flom.answers.pending", GAUGE, "bytes", "Total size of the responses that clients have not yet read"),
     TLS_EXPIRY(
             "flom.tls.certificate.expiry",
             GAUGE,
@@ -102,7 +102,7 @@ public enum LockMeters implements MeterDocumentation {
     TLS_RELOADS(
             "flom.tls.reloads",
             COUNTER,
-            "Reloads of the certificate presented to lock clients: replaced or failed",
+            "Attempts to reload the certificate presented to lock clients, by outcome (replaced or failed)",
             Tag.OUTCOME),
     CLUSTER_READY("flom.cluster.ready", GAUGE, "1 if this node accepts clients"),
     CLUSTER_ROLE(
@@ -120,7 +120,7 @@ public enum LockMeters implements MeterDocumentation {
     CLUSTER_PROPOSALS_FAILED(
             "flom.cluster.proposals.failed",
             COUNTER,
-            "Proposals that were rejected or had an unknown outcome, and are retried"),
+            "Proposed log entries that had to be retried because they were rejected or their outcome was unknown"),
     CLUSTER_PROPOSED_BYTES("flom.cluster.proposed.bytes", COUNTER, "Total size of log entries proposed by this node"),
     CLUSTER_QUEUE("flom.cluster.queue", GAUGE, "Commands from this node's clients that are not yet committed"),
     CLUSTER_LEASE(
@@ -133,7 +133,7 @@ public enum LockMeters implements MeterDocumentation {
     CLUSTER_TABLES(
             "flom.cluster.tables",
             GAUGE,
-            "Distinct lock tables found by the last consistency check: 1 if all nodes agree, 0 before the first check"),
+            "Number of distinct lock tables found by the last consistency check: 1 if all nodes agree, 0 before the first check"),
     CLUSTER_MEMBERS("flom.cluster.members", GAUGE, "Number of cluster members"),
     CLUSTER_MEMBERS_DIFFER(
             "flom.cluster.members.differ",
@@ -143,12 +143,12 @@ public enum LockMeters implements MeterDocumentation {
             "flom.cluster.clock.difference",
             GAUGE,
             "seconds",
-            "How far this node's clock is ahead of the cluster's median"),
+            "How far this node's clock is ahead of the median of all members' clocks"),
     CLUSTER_LOG_BYTES("flom.cluster.log", GAUGE, "bytes", "Disk space used by this node's log and snapshots"),
-    CLUSTER_FREE_BYTES("flom.cluster.disk.free", GAUGE, "bytes", "Free space on the log's disk"),
-    CLUSTER_SNAPSHOT_BYTES("flom.cluster.snapshot", GAUGE, "bytes", "Size of this node's latest snapshot, or 0"),
+    CLUSTER_FREE_BYTES("flom.cluster.disk.free", GAUGE, "bytes", "Free space on the disk that holds the Raft log"),
+    CLUSTER_SNAPSHOT_BYTES("flom.cluster.snapshot", GAUGE, "bytes", "Size of this node's latest snapshot, or 0 if there is none"),
     CLUSTER_SNAPSHOT_TIME(
-            "flom.cluster.snapshot.time", GAUGE, "seconds", "Unix time of this node's latest snapshot, or 0"),
+            "flom.cluster.snapshot.time", GAUGE, "seconds", "Unix time of this node's latest snapshot, or 0 if there is none"),
     CLUSTER_TLS_EXPIRY(
             "flom.cluster.tls.certificate.expiry",
             GAUGE,
@@ -157,12 +157,12 @@ public enum LockMeters implements MeterDocumentation {
     CLUSTER_TLS_RELOADS(
             "flom.cluster.tls.reloads",
             COUNTER,
-            "Reloads of the certificate presented to other nodes: replaced or failed",
+            "Attempts to reload the certificate presented to other nodes, by outcome (replaced or failed)",
             Tag.OUTCOME),
     METERS_FAILED("flom.meters.failed", COUNTER, "Meters that failed and are no longer updated"),
     CLOCK_DIFFERENCE(
             "flom.clock.difference", GAUGE, "seconds", "How far the host's clock is ahead of the server's time"),
-    BUILD_INFO("flom.build.info", GAUGE, "Always 1; the labels show the versions", Tag.VERSION, Tag.JAVA);
+    BUILD_INFO("flom.build.info", GAUGE, "Always 1; the labels show the flomd and Java versions", Tag.VERSION, Tag.JAVA);
 
     public enum Tag implements KeyName {
         /** The resource type, as returned by {@link io.flomd.resource.ResourceType#word()}. */
