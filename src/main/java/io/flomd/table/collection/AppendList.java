@@ -108,7 +108,11 @@ public final class AppendList<T extends AppendList.Entry> implements Iterable<T>
         size++;
     }
 
-    /** @throws IllegalStateException if the entry is not in this list */
+    /**
+     * Removes an entry.
+     *
+     * @throws IllegalStateException if the entry is not in this list
+     */
     public void remove(T entry) {
         int index = entry.index + offset;
         if (index < 0 || index >= end || entries[index] != entry) {

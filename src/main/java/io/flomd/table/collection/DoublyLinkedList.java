@@ -32,7 +32,11 @@ public class DoublyLinkedList<T> implements Iterable<T> {
         return link;
     }
 
-    /** @throws IllegalStateException if the link is null, because its item is in no list */
+    /**
+     * Removes the item of this link.
+     *
+     * @throws IllegalStateException if the link is null, which means that the item is not in a list
+     */
     public final void remove(@Nullable Link<T> link) {
         if (link == null) {
             throw new IllegalStateException("the item is not in the list");

@@ -53,7 +53,11 @@ public final class TimestampFormat {
         }
     }
 
-    /** @param maxLength maximum length of a formatted timestamp; see {@link #isTooLong} */
+    /**
+     * Parses a format.
+     *
+     * @param maxLength maximum length of a formatted timestamp; see {@link #isTooLong}
+     */
     public TimestampFormat(String format, int maxLength) {
         this.maxLength = maxLength;
         this.resolutionMicros = resolution(format);
