@@ -405,6 +405,15 @@ def a_wrong_token_is_refused_and_not_shown(stage: Stage) -> None:
 
 
 @scenario()
+def an_unknown_host_name_is_refused_with_the_setting_to_change(stage: Stage) -> None:
+    proxy = stage.new_proxy()
+    proxy.always = lambda _: (421, b"Host = locks.example.com: not answered.")
+    driver = stage.driver(url=proxy.url)
+    driver.request(stage.name)
+    assert "flom.http.allowed-hosts" in driver.expect("error", type="RefusedError")["message"]
+
+
+@scenario()
 def tls_trusts_only_the_given_authority_and_checks_the_host_name(stage: Stage) -> None:
     def certificate(name: str, *options: str) -> None:
         key = ("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-keyout", f"{name}.key")

@@ -29,6 +29,8 @@ import { RefusedError, UnavailableError, errorOf } from './errors.js';
 
 const MAX_RESPONSE_LENGTH = 1 << 20;
 const TOO_OLD = "this release of flomd is too old for the library, because it lacks the parameter 'kind'";
+const MISDIRECTED_REQUEST = 421;
+const UNKNOWN_HOST = 'the server does not answer to this host name (status 421); add it to flom.http.allowed-hosts';
 
 /** Sends each request to the first server that can answer it. */
 export class Transport {
@@ -79,7 +81,7 @@ export class Transport {
       if (answer && status < 300) return answer;
       const tooOld = answer?.parameter === 'kind';
       if (answer && status < 500 && !tooOld) throw errorOf(answer);
-      if (tooOld || untrusted) permanent++;
+      if (tooOld || untrusted || status === MISDIRECTED_REQUEST) permanent++;
       problem = answer ?? problem;
       failures.push(`${server.url}: ${tooOld ? TOO_OLD : (failure ?? answer?.detail ?? `status ${status}`)}`);
       this.#first = (this.#servers.indexOf(server) + 1) % this.#servers.length;
@@ -144,6 +146,7 @@ class Server {
         if (text.length > MAX_RESPONSE_LENGTH) break;
       }
       const status = response.statusCode ?? 0;
+      if (status === MISDIRECTED_REQUEST) return { status, failure: UNKNOWN_HOST };
       const answer = parse(text);
       return answer ? { status, answer } : { status, failure: `status ${status}, which is not a response of flomd` };
     } catch (error) {

@@ -19,6 +19,7 @@ Json = dict[str, Any]
 
 MAX_RESPONSE_BYTES = 1 << 20
 TOO_OLD = "this release of flomd is too old for the library, because it lacks the parameter 'kind'"
+UNKNOWN_HOST = "the server does not answer to this host name (status 421); add it to flom.http.allowed-hosts"
 
 
 class Server:
@@ -113,7 +114,10 @@ class Transport:
                 permanent += isinstance(error, ssl.SSLCertVerificationError)
             else:
                 answer = _parse(content)
-                if not answer:
+                if status == http.HTTPStatus.MISDIRECTED_REQUEST:
+                    failure = UNKNOWN_HOST
+                    permanent += 1
+                elif not answer:
                     failure = f"status {status}, which is not a response of flomd"
                 elif status < 300:
                     return answer

@@ -34,7 +34,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param renewInterval Interval between a node's heartbeats.
  * @param electionTimeout If the followers receive no message from the leader for this long, they start an election.
  * @param maxClockDifference A node cannot be the leader if its clock differs from the median of all members' clocks by more than this value.
- * @param maxLevel Highest feature level that this node allows; auto means the newest that it supports. Set a lower level to be able to roll back an upgrade.
+ * @param maxLevel Highest table level that this node allows; auto means the newest that it supports. Set a lower level to be able to roll back an upgrade.
  * @param checkInterval Interval at which the nodes compare their lock tables; 0s disables the check. A node stops if
  *     its table differs from the majority's.
  * @param snapshotBytes When the in-memory log reaches this size in bytes, the node writes a snapshot and discards older entries. The value is capped at 1/16 of the heap.
