@@ -12,7 +12,7 @@ class Report {
     private static final Logger LOG = LoggerFactory.getLogger(Report.class);
 
     @Scheduled(cron = "*/5 * * * * *")
-    @Locked(value = "demo.report", onBusy = Locked.OnBusy.SKIP, keepFor = "3s")
+    @Locked(value = "/demo/report", onBusy = Locked.OnBusy.SKIP, keepFor = "3s")
     public void write() {
         LOG.info("The report is written with token {}", LockedScope.token().orElseThrow());
     }
