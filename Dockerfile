@@ -1,26 +1,27 @@
-# The image of flomd: the service, the command flom, and class archives with which both start sooner.
+# Builds the flomd image. It contains the service, the flom command, and class archives that shorten the startup of
+# both.
 #
 #   docker build -t flomd .        podman build --format docker -t flomd .        buildah bud --format docker -t flomd .
 #
-# Podman and buildah keep the HEALTHCHECK in format docker only.
+# Podman and Buildah keep the HEALTHCHECK instruction only with --format docker.
 
-# For a build that gives the same image again, name both bases by digest, as in maven:3.9-eclipse-temurin-17@sha256:….
-# A JDK of 17 or later and Maven.
+# For a reproducible build, pin both base images by digest, as in maven:3.9-eclipse-temurin-17@sha256:….
+# The build image needs Maven and JDK 17 or later.
 ARG BUILD_IMAGE=docker.io/library/maven:3.9-eclipse-temurin-17
-# A Java runtime of 17 or later with glibc, sh and bash; 25 or later for the faster archive.
+# The runtime image needs glibc, sh, bash and Java 17 or later. Java 25 or later supports a faster class archive.
 ARG RUN_IMAGE=docker.io/library/eclipse-temurin:25-jre
 
-# This stage names no platform: Docker's legacy builder refuses the unset BUILDPLATFORM, and buildah refuses a default
-# without a processor type.
+# This stage has no --platform option, because Docker's legacy builder rejects an unset BUILDPLATFORM, and Buildah
+# rejects a default value without an architecture.
 FROM ${BUILD_IMAGE} AS build
-# More arguments for Maven, as -s or -Dmaven.repo.local.
+# Additional arguments for Maven, such as -s or -Dmaven.repo.local.
 ARG MAVEN_FLAGS=
 WORKDIR /build
-# What Maven downloads stays in the cache until one of these files changes.
+# The downloaded dependencies stay in the build cache until one of these files changes.
 COPY .mvn .mvn
 COPY pom.xml .
 RUN mvn -B -ntp -q ${MAVEN_FLAGS} -Dquick -DexcludeArtifactIds=maven-site-plugin dependency:resolve dependency:resolve-plugins
-# The commit that is built; this build does not see the repository.
+# The commit that is being built. It must be passed in, because the build context does not include the Git repository.
 ARG REVISION=unknown
 COPY . .
 RUN mvn -B -ntp ${MAVEN_FLAGS} -Dquick -Dflomd.commit="${REVISION}" package \
@@ -41,7 +42,7 @@ LABEL org.opencontainers.image.title="flomd" \
       org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.revision="${REVISION}"
 
-# What changes seldom comes first, so that a new version shares these layers with the old one.
+# Files that rarely change are copied first, so that a new version shares these layers with the previous one.
 COPY --from=build /build/target/layers/dependencies/ /opt/flomd/
 COPY --from=build /build/target/layers/snapshot-dependencies/ /opt/flomd/
 COPY --from=build /build/target/doc/ /usr/share/doc/flomd/
@@ -49,19 +50,21 @@ COPY --from=build /build/src/main/completions/ /usr/share/bash-completion/comple
 COPY --from=build /build/target/image/ /opt/flomd/
 COPY --from=build /build/target/layers/application/ /opt/flomd/
 
-# Archives fit this JVM and these files only, so they are made here. The service trains on free ports of loopback.
+# A class archive is valid only for one JVM and one set of jars, so the archives are created in this stage. The training
+# run of the service uses free loopback ports.
 RUN for command in flom flomd flomd-health flomd-ready; do ln -s /opt/flomd/bin/$command /usr/local/bin/$command; done \
  && mkdir -p /config && ln -s /config /opt/flomd/config \
  && echo 'flomd:x:10001:10001:flomd:/opt/flomd:/usr/sbin/nologin' >>/etc/passwd \
  && echo 'flomd:x:10001:' >>/etc/group \
  && /opt/flomd/bin/flom-archive && /opt/flomd/bin/flomd-archive && chmod a+r /opt/flomd/lib/flom.*
 
-# Locks, HTTP, the other nodes of a cluster, and the question of clients that look for the server.
+# The ports for lock clients, HTTP, the other nodes of a cluster, and multicast discovery.
 EXPOSE 28015/tcp 8080/tcp 28016/tcp 28015/udp
 
-# Numbers, so that Kubernetes can see that it is not root. Nothing is written but to /tmp: by the JVM, and the token for flom --console.
+# The IDs are numeric so that Kubernetes can verify that the user is not root. The container writes only to /tmp, which
+# holds the JVM's temporary files and the token for flom --console.
 USER 10001:10001
-# Settings are read from application.yml here, and from /config/application.yml before it.
+# The service reads application.yml from this directory. Settings in /config/application.yml take precedence.
 WORKDIR /opt/flomd
 HEALTHCHECK --interval=30s --timeout=5s --start-period=60s --retries=3 CMD ["flomd-health"]
 ENTRYPOINT ["/opt/flomd/bin/flomd"]

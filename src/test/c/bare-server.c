@@ -1,7 +1,8 @@
 /*
- * What a lock server cannot be quicker than: one thread that answers each lock request with the same bytes, and knows nothing.
+ * A baseline that shows the upper limit for the speed of a lock server. It has one thread, keeps no state, and sends
+ * the same response to every lock request.
  *
- *   bare-server      listens on any free port of 127.0.0.1, and writes its number
+ *   bare-server      listens on a free port of 127.0.0.1 and prints the port number
  */
 #define _GNU_SOURCE
 #include <arpa/inet.h>
@@ -15,7 +16,9 @@ enum { EVENTS = 256, BUFFER_BYTES = 65536 };
 
 static const char ANSWER[] = "<?xml version=\"1.0\" encoding=\"UTF-8\" ?><msg level=\"3\" verb=\"1\" step=\"16\">"
                              "<session peerid=\"5f0c1e2d3b4a59687766554433221100\"/><answer rc=\"0\"/></msg>";
-/* A request is whole when this has come: the clients that it is for never send a part of one. */
+/*
+ * Each occurrence of this text counts as a complete request, because the benchmark clients never send partial requests.
+ */
 static const char LOCK[] = "verb=\"1\"";
 
 static void answer(int fd) {

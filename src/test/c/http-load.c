@@ -1,12 +1,14 @@
 /*
- * Sends requests over HTTP on many connections from one thread, on each the next one when the answer is there, and says how many were answered.
+ * An HTTP load generator. One thread drives many connections, and sends the next request on each as soon as the
+ * previous response has arrived.
  *
  *   http-load PORT WHAT CONNECTIONS SECONDS
  *
- * WHAT      leases (each connection has a lease, takes a lock of its own by it and gives that back), or a path to GET, whatever is
- *           answered
+ * WHAT is either "leases" or a path. With "leases", each connection opens a lease and repeatedly acquires and releases
+ * its own lock. With a path, each connection sends GET requests and accepts any status.
  *
- * The first fifth of the time is not counted. Output: answers a second, and all answers, counted or not.
+ * The first fifth of the time is a warm-up. The program prints the responses per second after the warm-up, and then the
+ * total number of responses including the warm-up.
  */
 #define _GNU_SOURCE
 #include <arpa/inet.h>
@@ -45,7 +47,7 @@ static uint64_t now(void) {
 static int lease_request(struct connection *client, char *out) {
     char form[64] = "";
     if (!client->releases) {
-        /* Only the first one opens the lease. */
+        /* Only the first request opens the lease. */
         snprintf(form, sizeof form, "resource=/load/%d/%d%s", (int)getpid(), client->number,
                 client->lock++ ? "" : "&ttl=10m");
     }
@@ -58,7 +60,7 @@ static int lease_request(struct connection *client, char *out) {
     return length;
 }
 
-static void ask(struct connection *client) {
+static void send_request(struct connection *client) {
     char request[REQUEST_BYTES];
     int length = leases ? lease_request(client, request)
                         : snprintf(request, REQUEST_BYTES, "GET %s HTTP/1.1\r\nHost: localhost\r\n\r\n", what);
@@ -68,7 +70,7 @@ static void ask(struct connection *client) {
     }
 }
 
-/* Whether the answer is there as a whole. */
+/* Reads from the connection and returns whether the complete response has arrived. */
 static int is_answered(struct connection *client) {
     ssize_t more = recv(client->fd, client->answer + client->kept, ANSWER_BYTES - 1 - client->kept, 0);
     if (more <= 0) {
@@ -109,7 +111,7 @@ int main(int count, char **words) {
         }
         setsockopt(clients[i].fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
         epoll_ctl(poll_fd, EPOLL_CTL_ADD, clients[i].fd, &event);
-        ask(&clients[i]);
+        send_request(&clients[i]);
     }
     uint64_t start = now(), counted = start + nanos / 5, time, answers = 0, before = 0;
     while ((time = now()) < start + nanos) {
@@ -123,7 +125,7 @@ int main(int count, char **words) {
             struct connection *client = events[i].data.ptr;
             if (is_answered(client)) {
                 answers++;
-                ask(client);
+                send_request(client);
             }
         }
     }

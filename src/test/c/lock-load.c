@@ -1,16 +1,25 @@
 /*
- * Locks and unlocks on many connections from one thread, and says how often, and how long a lock took to come.
+ * A lock load generator. One thread acquires and releases locks on many connections, and measures throughput and
+ * latency.
  *
  *   lock-load PORT PROTOCOL NAMES CONNECTIONS BATCH SECONDS
  *
- * PROTOCOL  flom, tokens (the same, and each grant brings a fencing token), or redis: SET NX PX, and a script that deletes what is still ours (DEL alone in batches)
- * NAMES     own (each lock of each connection has its own), hot (one for all), paths (leaves of one tree), pool (units
- *           of one pool), readers (1,000 names by Zipf's law, nine of ten locks shared), or fresh (own, and a new
- *           connection for each lock)
- * BATCH     locks that a connection asks for in one write, and gives back in one
+ * PROTOCOL is one of:
+ *   flom     the FLoM protocol
+ *   tokens   the FLoM protocol, with a fencing token in each grant
+ *   redis    SET NX PX to acquire, and a compare-and-delete script to release (a plain DEL in batches)
+ * NAMES is one of:
+ *   own      every lock of every connection has its own name
+ *   hot      all connections use the same name
+ *   paths    the names are the leaves of one tree
+ *   pool     all connections request units of one numeric resource
+ *   readers  1,000 names with a Zipf distribution, where nine out of ten locks are shared
+ *   fresh    like own, but with a new connection for each lock
+ * BATCH is the number of locks that a connection requests in one write and releases in one write.
  *
- * The first fifth of the time is not counted. Output: cycles a second; then median, 99th and 99.9th percentile and mean of
- * the time from request to grant, in microseconds; and last all cycles, counted or not.
+ * The first fifth of the time is a warm-up. The program prints the lock cycles per second; the median, 99th percentile,
+ * 99.9th percentile and mean of the time from request to grant, in microseconds; and the total number of cycles
+ * including the warm-up.
  */
 #define _GNU_SOURCE
 #include <arpa/inet.h>
@@ -25,14 +34,14 @@
 
 enum { MESSAGE_BYTES = 512, BATCH_MAX = 64, NAMES = 1000, PICKS = 4096, EVENTS = 256, BUCKETS = 64 * 64 };
 
-/* What takes one lock, and what gives it back. */
+/* The messages that acquire and release one lock. */
 struct lock {
-    char take[MESSAGE_BYTES], give[MESSAGE_BYTES];
-    size_t take_length, give_length;
+    char take[MESSAGE_BYTES], release[MESSAGE_BYTES];
+    size_t take_length, release_length;
 };
 
 struct connection {
-    int fd, number, awaited, giving;
+    int fd, number, awaited, releasing;
     uint64_t since;
     size_t kept;
     struct lock *held[BATCH_MAX];
@@ -43,7 +52,7 @@ static struct sockaddr_in server;
 static const char *names;
 static int redis, tokens, batch, poll_fd, lock_count;
 static struct lock *locks;
-/* For readers: the names in proportion to how often they are asked for. */
+/* In readers mode, names are drawn from this array, in which each name appears in proportion to its popularity. */
 static int picks[PICKS];
 static uint64_t grants, all_grants, waited, histogram[BUCKETS], random_state = 4711;
 
@@ -52,7 +61,7 @@ static void fail(const char *what) {
     exit(1);
 }
 
-static int are(const char *kind) {
+static int names_are(const char *kind) {
     return !strcmp(names, kind);
 }
 
@@ -62,7 +71,7 @@ static uint64_t now(void) {
     return (uint64_t)time.tv_sec * 1000000000 + (uint64_t)time.tv_nsec;
 }
 
-static int any(int below) {
+static int random_below(int below) {
     random_state = random_state * 6364136223846793005u + 1442695040888963407u;
     return (int)((random_state >> 33) % (unsigned)below);
 }
@@ -80,7 +89,7 @@ static void base64(const char *text, char *out) {
     *out = 0;
 }
 
-/* Byte for byte what the original client sends. */
+/* Builds exactly the same bytes that the original FLoM client sends. */
 static void flom_lock(struct lock *lock, const char *name, const char *wanted) {
     static const char message[] = "<?xml version=\"1.0\" encoding=\"UTF-8\" ?><msg level=\"3\" verb=\"%d\" step=\"8\">%s"
                                   "<resource name=\"%s\"%s%s/></msg>";
@@ -89,7 +98,7 @@ static void flom_lock(struct lock *lock, const char *name, const char *wanted) {
     base64(name, code);
     lock->take_length = (size_t)snprintf(lock->take, MESSAGE_BYTES, message, 1, session, code, wanted,
             tokens ? " token=\"1\"" : "");
-    lock->give_length = (size_t)snprintf(lock->give, MESSAGE_BYTES, message, 2, "", code, " rollback=\"0\"", " ");
+    lock->release_length = (size_t)snprintf(lock->release, MESSAGE_BYTES, message, 2, "", code, " rollback=\"0\"", " ");
 }
 
 static size_t redis_command(char *out, const char *const *words) {
@@ -105,31 +114,31 @@ static size_t redis_command(char *out, const char *const *words) {
 }
 
 static void redis_lock(struct lock *lock, const char *plain_name) {
-    /* Redis keeps what a run before this one held when its time was over. */
+    /* Include the process ID in the name, because Redis still holds the locks that the previous run did not release. */
     char name[100];
     snprintf(name, sizeof name, "%s:%d", plain_name, (int)getpid());
     static const char own[] = "5f0c1e2d3b4a5968";
     static const char script[] =
             "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end";
     const char *take[] = {"SET", name, own, "NX", "PX", "30000", NULL};
-    const char *give[] = {"EVAL", script, "1", name, own, NULL};
+    const char *release[] = {"EVAL", script, "1", name, own, NULL};
     const char *delete[] = {"DEL", name, NULL};
     lock->take_length = redis_command(lock->take, take);
-    lock->give_length = redis_command(lock->give, batch > 1 ? delete : give);
+    lock->release_length = redis_command(lock->release, batch > 1 ? delete : release);
 }
 
 static void make_locks(int connections) {
-    int readers = are("readers");
-    lock_count = are("hot") || are("pool") ? 1 : readers ? 2 * NAMES : connections * batch;
+    int readers = names_are("readers");
+    lock_count = names_are("hot") || names_are("pool") ? 1 : readers ? 2 * NAMES : connections * batch;
     locks = calloc((size_t)lock_count, sizeof *locks);
     for (int i = 0; i < lock_count; i++) {
         char name[64];
-        snprintf(name, sizeof name, are("paths") ? "/load/branch%2$d/leaf%1$d" : are("pool") ? "load[1000000]" : "load%d",
+        snprintf(name, sizeof name, names_are("paths") ? "/load/branch%2$d/leaf%1$d" : names_are("pool") ? "load[1000000]" : "load%d",
                 readers ? i / 2 : i, i / 8);
         if (redis) {
             redis_lock(&locks[i], name);
         } else {
-            flom_lock(&locks[i], name, are("pool")     ? " wait=\"1\" quantity=\"3\" create=\"1\" lifespan=\"0\""
+            flom_lock(&locks[i], name, names_are("pool")     ? " wait=\"1\" quantity=\"3\" create=\"1\" lifespan=\"0\""
                                        : readers && i % 2 ? " mode=\"3\" wait=\"1\" create=\"1\" lifespan=\"0\""
                                                           : " mode=\"5\" wait=\"1\" create=\"1\" lifespan=\"0\"");
         }
@@ -146,16 +155,16 @@ static void make_locks(int connections) {
     }
 }
 
-static void say(struct connection *client, int giving) {
+static void send_batch(struct connection *client, int releasing) {
     char messages[BATCH_MAX * MESSAGE_BYTES];
     size_t length = 0;
     for (int i = 0; i < batch; i++) {
         struct lock *lock = client->held[i];
-        size_t more = giving ? lock->give_length : lock->take_length;
-        memcpy(messages + length, giving ? lock->give : lock->take, more);
+        size_t more = releasing ? lock->release_length : lock->take_length;
+        memcpy(messages + length, releasing ? lock->release : lock->take, more);
         length += more;
     }
-    client->giving = giving;
+    client->releasing = releasing;
     client->awaited = batch;
     if (send(client->fd, messages, length, MSG_NOSIGNAL) != (ssize_t)length) {
         fail("send");
@@ -164,11 +173,11 @@ static void say(struct connection *client, int giving) {
 
 static void take(struct connection *client) {
     for (int i = 0; i < batch; i++) {
-        int lock = are("readers") ? 2 * picks[any(PICKS)] + (any(10) > 0) : (client->number * batch + i) % lock_count;
+        int lock = names_are("readers") ? 2 * picks[random_below(PICKS)] + (random_below(10) > 0) : (client->number * batch + i) % lock_count;
         client->held[i] = &locks[lock];
     }
     client->since = now();
-    say(client, 0);
+    send_batch(client, 0);
 }
 
 static void connect_to_server(struct connection *client) {
@@ -183,8 +192,10 @@ static void connect_to_server(struct connection *client) {
     epoll_ctl(poll_fd, EPOLL_CTL_ADD, client->fd, &event);
 }
 
-/* How many of the answers that have come say that something is done; that a request waits in line is none of them. */
-static int done(struct connection *client) {
+/*
+ * Reads the available responses and returns how many report a completed operation. A "queued" response does not count.
+ */
+static int read_completed(struct connection *client) {
     const char *end_mark = redis ? "\r\n" : "</msg>";
     size_t mark_length = strlen(end_mark);
     ssize_t more = recv(client->fd, client->answers + client->kept, sizeof client->answers - client->kept, 0);
@@ -207,7 +218,7 @@ static int done(struct connection *client) {
     return count;
 }
 
-/* Buckets are exact below 128 ns, and then within 1.6 %. */
+/* Adds a latency to the histogram. Buckets are exact below 128 ns, and accurate to 1.6 % above that. */
 static void record(uint64_t nanos) {
     int shift = 57 - __builtin_clzll(nanos | 64);
     histogram[shift * 64 + (int)(nanos >> shift)]++;
@@ -227,18 +238,18 @@ static double percentile_micros(double share) {
 }
 
 static void on_answers(struct connection *client) {
-    client->awaited -= done(client);
+    client->awaited -= read_completed(client);
     if (client->awaited > 0) {
         return;
     }
-    if (!client->giving) {
+    if (!client->releasing) {
         record(now() - client->since);
-        say(client, 1);
+        send_batch(client, 1);
         if (redis) {
             return;
         }
     }
-    if (are("fresh")) {
+    if (names_are("fresh")) {
         close(client->fd);
         connect_to_server(client);
     }

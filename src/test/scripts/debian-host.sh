@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
-# A Debian host with systemd and Java, in a container without a network but loopback. What is changed there is gone when it ends.
+# Boots a Debian host with systemd and Java in a container that has only a loopback interface. All changes in the
+# container are discarded when it stops, which happens when this script exits.
 # Usage, as root: src/test/scripts/debian-host.sh folder shared
-# The folder gets the system, by debootstrap from the mirror that apt uses here, if it has none yet. The host sees the folder shared as /srv.
-# Prints the process id of its systemd when it has started; commands run there by: nsenter --all --root --wd --target=PID command…
-# It ends with this script.
+# If `folder` does not contain the system yet, debootstrap installs it from the mirror that apt uses. `shared` is
+# mounted as /srv.
+# The script prints the process ID of the container's systemd once it has started.
+# To run a command in the container: nsenter --all --root --wd --target=PID command…
 set -euo pipefail
 system=$(realpath -m "$1")
 shared=$(realpath "$2")
@@ -19,12 +21,12 @@ if ! grep -qsx "$packages" "$system.complete"; then
     rm -rf "$system"
     debootstrap --variant=minbase --include="$packages" "$release" "$system" "$mirror" >"$system.log" 2>&1 \
         || { tail -20 "$system.log" >&2; exit 1; }
-    # Nothing to wait for: there is no network.
+    # Mask the units that would wait for a network or for user input.
     systemctl --root="$system" mask systemd-networkd-wait-online.service systemd-firstboot.service 2>/dev/null
     echo "$packages" >"$system.complete"
 fi
 
-# A control group of its own, where systemd can make others.
+# Move into a new control group, in which systemd can create its own groups.
 for groups in /sys/fs/cgroup /sys/fs/cgroup/systemd /sys/fs/cgroup/unified; do
     if [ -f "$groups/cgroup.procs" ]; then
         mkdir -p "$groups/flomd-host-$$"

@@ -1,8 +1,11 @@
 #!/bin/sh
-# Measures from start to finish `flom -a 127.0.0.1 -p PORT -r x -- true`, as the script and as `java -jar`, plain and with the prepared archive,
-# and prints the medians beside that of a JVM that does nothing but print a word, which no command in Java can be quicker than.
-# Usage: src/test/scripts/flom-startup.sh [runs], after `mvn package`. JAVA_HOME chooses the JDK.
-# Exit status 1 if the script takes more than 2.2 times as long as that, or 1.7 times with the archive. Measure on a quiet machine.
+# Measures the total run time of `flom -a 127.0.0.1 -p PORT -r x -- true` with `java -jar`, with the flom script, and
+# with the script and a class archive. It prints the medians next to a baseline: a Java program that only prints one
+# word.
+# Usage, after `mvn package`: src/test/scripts/flom-startup.sh [runs]
+# JAVA_HOME selects the JDK. Measure on an idle machine.
+# The exit status is 1 if flom takes more than 2.2 times as long as the baseline, or more than 1.7 times with the
+# archive.
 set -e
 runs=${1:-21}
 cd "$(dirname "$0")/../../.."
@@ -20,7 +23,7 @@ cp target/flom.jar src/main/scripts/flom src/main/scripts/flom-archive "$work"
 echo 'class Hello { public static void main(String[] a) { System.out.println("hello"); } }' >"$work/Hello.java"
 "${java}c" -d "$work" "$work/Hello.java"
 
-# The median in tenths of a millisecond.
+# Prints the median run time of a command, in tenths of a millisecond.
 median() {
     "$@" >/dev/null
     i=0
@@ -37,7 +40,7 @@ locked() {
     median "$@" -a 127.0.0.1 -p "$port" -r x -- true
 }
 
-# $3: the limit, in tenths of the floor.
+# Prints a median and checks it against the limit in $3, which is given in tenths of the baseline.
 report() {
     echo "$1: median $(($2 / 10)).$(($2 % 10)) ms of $runs runs"
     [ $(($2 * 10)) -le $((floor * $3)) ] || failed=1

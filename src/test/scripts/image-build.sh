@@ -1,10 +1,12 @@
 #!/usr/bin/env bash
-# Builds the image without a registry: its bases are a Debian that debootstrap makes from the mirror that apt uses here, with this
-# machine's Java. Maven and its repository are lent to the build, so that it works offline after `mvn verify`.
-# Usage, as root: src/test/scripts/image-build.sh [folder, default target/image]. Prints where the root file system is mounted;
-# `src/test/scripts/image-build.sh --clean [folder]` unmounts everything and deletes containers and images.
-# IMAGE_JAVA_HOME: the Java that goes into the image (a Temurin 25 in /usr/lib/jvm, else the java on the path)
-# BUILD_JAVA_HOME, MAVEN_REPOSITORY: with what it is built (the JDK on the path, ~/.m2/repository)
+# Builds the image without a registry. The base images consist of this machine's Java and a Debian system that
+# debootstrap installs from the mirror that apt uses. Maven and its repository are mounted into the build, so that it
+# works offline after `mvn verify`. The script prints where the root file system of the image is mounted.
+# Usage, as root: src/test/scripts/image-build.sh [folder, default target/image]
+# `src/test/scripts/image-build.sh --clean [folder]` unmounts everything and deletes the containers and images.
+# IMAGE_JAVA_HOME is the Java for the image. The default is Temurin 25 in /usr/lib/jvm, or else the java on the PATH.
+# BUILD_JAVA_HOME and MAVEN_REPOSITORY are used for the build. The defaults are the JDK on the PATH and
+# ~/.m2/repository.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 clean=
@@ -17,7 +19,7 @@ if [ -n "$clean" ]; then
     buildah "${store[@]}" umount -a >/dev/null || true
     buildah "${store[@]}" rm -a >/dev/null || true
     buildah "${store[@]}" rmi -a -f >/dev/null || true
-    # The store itself is a mount of its own while it is used.
+    # Buildah also mounts its storage directory while it is in use.
     while read -r mounted; do umount "$mounted"; done < <(awk -v at="$work/" 'index($2, at) == 1 {print $2}' /proc/mounts | sort -r)
     rm -rf "$work/storage" "$work/run"
     exit 0
@@ -52,7 +54,8 @@ fi
     cp -a "$work/debian/." "$root"
     rm "$root/complete"
     mkdir -p "$root/opt/java/openjdk"
-    # What a runtime does not need stays here; links of Debian's JDK lead out of its folder.
+    # Omit the files that a runtime does not need. Follow symbolic links, because those in Debian's JDK point outside
+    # its directory.
     tar -C "$image_java" -ch --exclude=./jmods --exclude=./lib/src.zip --exclude=./lib/ct.sym --exclude=./man --exclude=./docs \
         --exclude=./include . | tar -C "$root/opt/java/openjdk" -x
     ln -s "$maven/bin/mvn" "$root/usr/local/bin/mvn"

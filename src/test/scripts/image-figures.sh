@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
-# Prints figures of the service as it is in the image, in Markdown: time and CPU time from start to ready, with and without class archive,
-# resident memory at rest, and what 1,000 connections, resources and waiters add to it. With the folder of an unpacked image it prints
-# sizes too. Usage, after `mvn package`: src/test/scripts/image-figures.sh [runs, default 10] [root of an image]
-# JAVA_HOMES: the JDKs to compare, by spaces (the one on the path and Temurin 25 in /usr/lib/jvm). Measure on a quiet machine.
+# Measures the service as it runs in the image, and prints the results as Markdown: the elapsed and CPU time of startup,
+# with and without a class archive; the resident memory when idle; and the memory added by 1,000 connections, resources
+# and waiters. If the root directory of an unpacked image is given, the script also prints directory sizes.
+# Usage, after `mvn package`: src/test/scripts/image-figures.sh [runs, default 10] [root of an image]
+# JAVA_HOMES lists the JDKs to compare, separated by spaces. The default is the JDK on the PATH and Temurin 25 in
+# /usr/lib/jvm. Measure on an idle machine.
 set -euo pipefail
 runs=${1:-10}
 root=${2-}
@@ -15,7 +17,7 @@ stop() { if [ -n "$service" ]; then kill -KILL "$service" 2>/dev/null || true; w
 trap 'stop; rm -rf "$work"' EXIT
 export FLOM_DAEMON_UNICASTPORT=0 FLOM_DAEMON_MULTICASTPORT=0 SERVER_PORT=0 FLOM_SERVER_MAXCONNECTIONS=3000
 
-# Starts the service; sets service, port, ready_ms, cpu_ms.
+# Starts the service, and sets the variables service, port, ready_ms and cpu_ms.
 start() {
     local from line
     from=$(date +%s%N)
@@ -49,7 +51,7 @@ measure() {
 
 resident() { awk '/^VmRSS/ {print $2}' "/proc/$service/status"; }
 
-# Resident kilobytes after a collection of garbage.
+# Prints the resident memory in kilobytes after a garbage collection.
 settled() { "$JAVA_HOME/bin/jcmd" "$service" GC.run >/dev/null; resident; }
 
 lock() {
@@ -83,7 +85,7 @@ connections=()
 for ((i = 0; i < 2 * count; i++)); do
     exec {socket}<>"/dev/tcp/127.0.0.1/$port"
     connections+=("$socket")
-    # Without a message within 10 s a connection is closed.
+    # Send a request immediately, because the server closes a connection that sends no message within 10 seconds.
     lock "$socket" "$([ "$i" -lt "$count" ] && echo "own$i" || echo "own0")"
     if [ $((i + 1)) = "$count" ]; then
         sleep 1

@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# Runs a command in the root file system of an image as a container engine would with the strictest settings: read-only root, empty
-# /tmp, own mounts, processes and IPC, user 10001 without capabilities and without ways to get any. The network is the caller's, or the
-# namespace that IMAGE_NETNS names.
-# The command is process 1 of its namespace; its exit status is the script's. Nothing stays mounted, because mounts end with it.
+# Runs a command in the root file system of an image, as a container engine would with its strictest settings: a
+# read-only root, an empty /tmp, private mount, PID and IPC namespaces, and user 10001 with no capabilities and no way
+# to gain any. The command uses the caller's network, or the network namespace named by IMAGE_NETNS.
+# The command runs as PID 1, and the script returns its exit status. All mounts disappear when it exits.
 # Usage, as root: src/test/scripts/image-run.sh root command…
-# IMAGE_CONFIG: a folder that is mounted as /config. IMAGE_CGROUPS: folders of control groups that the command joins, by colons.
-# JAVA_OPTS is passed on.
+# IMAGE_CONFIG is a directory to mount as /config.
+# IMAGE_CGROUPS is a colon-separated list of cgroup directories that the command joins.
+# JAVA_OPTS is passed to the command.
 set -euo pipefail
 root=$1
 shift

@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
-# Runs the commands that the pages give to operators, on the Kubernetes that kubectl reaches, and prints how long each step took. After
-# each one all pods have to be ready, and a lock of the beginning has to be held, or closed after a recovery. Kind and minikube will do, with a default storage class.
-# Usage: src/test/scripts/operate-kubernetes.sh REPOSITORY TAG, with an image that the hosts have or can pull.
-# Everything is in the namespace `locks`, as on the pages. The script makes it, and removes it at the end.
+# Runs the operator commands from the documentation on the current kubectl cluster, and prints how long each step took.
+# After each step, all pods must be ready, and a lock acquired at the start must still be held. After a recovery, that
+# lock must still be unavailable to other clients. Kind or minikube with a default storage class is sufficient.
+# Usage: src/test/scripts/operate-kubernetes.sh REPOSITORY TAG
+# The Kubernetes nodes must have the image or be able to pull it.
+# The script creates the namespace `locks`, which the documentation uses, and deletes it at the end.
 set -euo pipefail
 repository=$1
 export COMMIT=$2
@@ -23,7 +25,7 @@ end() {
         tail -n 40 log >&2
         kubectl get pods,events >&2
     fi
-    # First what the loop runs, which would stay.
+    # Kill the children of the background jobs first, because they would otherwise keep running.
     jobs -p | xargs -r -n 1 pkill -P || true
     jobs -p | xargs -r kill || true
     kubectl delete namespace locks
@@ -32,7 +34,7 @@ end() {
 }
 trap end EXIT
 
-# Prints the first block of a page that has this text, for this image.
+# Prints the first code block in page $1 that contains the text $2, with the image under test substituted.
 block() {
     awk -v text="$2" '
         !/^```/ { block = block $0 "\n"; next }
@@ -41,7 +43,7 @@ block() {
         sed "s|registry.example.com/flomd:TAG|$repository:$COMMIT|; s|registry.example.com/flomd|$repository|"
 }
 
-# Runs such a block, and then what else has to succeed.
+# Runs a code block from a page, and then the command that verifies its result.
 step() {
     local what=$1 commands
     commands=$(block "$2" "$3")
@@ -53,7 +55,7 @@ step() {
     printf '%4d s  %s\n' "$SECONDS" "$what"
 }
 
-# Asks the service as the client of one lease, again while pods restart.
+# Sends an HTTP request with the current lease, and retries it while pods restart.
 ask() {
     curl -sSf --retry 99 --retry-delay 2 --retry-all-errors -H "Flom-Lease: 3f0c6c52-7f0a-4a52-9d70-5f5c6a0b7f1$lease" "$@"
 }
@@ -63,7 +65,7 @@ take() {
     ask -X PUT -d ttl=4h -d "resource=/kept$lease" localhost:8080/api/v1/lease/locks/1
 }
 
-# Waits until this many pods are all that there are, and ready.
+# Waits for the rollout to finish, and checks that exactly the given number of pods exist.
 pods() {
     kubectl rollout status statefulset flomd
     [ "$(kubectl get pods -l app.kubernetes.io/component=server -o name | wc -l)" = "$1" ]
@@ -73,7 +75,8 @@ ready() {
     ask localhost:8080/api/v1/lease | grep '"held"'
 }
 
-# After a recovery the lease has to be over, and its lock still closed to others. The next steps get a new lease.
+# After a recovery, the lease must have expired, but its lock must still be unavailable to other clients. The following
+# steps use a new lease.
 recovered() {
     pods 3
     ask localhost:8080/locks | grep "/kept$lease"

@@ -1,6 +1,7 @@
 #!/bin/sh
-# Compiles the programs in the folder of a release with the client library of that release, once: src/test/resources/api/COMMIT/programs.jar, which holds
-# their class files. Runs each against a server of that release, too, and writes what they say beside the jar: programs.txt.
+# Records the compatibility fixtures of a release. It compiles the programs in src/test/resources/api/COMMIT against the
+# client library of that release into programs.jar. It then runs each program against a server of that release, and
+# writes the output to programs.txt. Run this once per release.
 # Usage: src/test/scripts/released-programs.sh COMMIT CLIENT.jar HOST PORT
 set -eu
 library=$(realpath "$2")

@@ -1,7 +1,10 @@
 #!/usr/bin/env bash
-# Tests upgrades and rollbacks of the chart on the Kubernetes that kubectl reaches, with the helm on the path. Run it with Helm 3 and with Helm 4.
-# Usage: src/test/scripts/upgrade-kubernetes.sh REPOSITORY EARLIER_TAG TAG [SCENARIO...], with images of the release a51e15c and of this source.
-# The scenarios are single, node, cluster, secrets and majority; the default is all. Each runs in a namespace that the script creates and deletes.
+# Tests upgrades and rollbacks of the chart on the current kubectl cluster, using the helm on the PATH. Run it with both
+# Helm 3 and Helm 4.
+# Usage: src/test/scripts/upgrade-kubernetes.sh REPOSITORY EARLIER_TAG TAG [SCENARIO...]
+# EARLIER_TAG is an image of release 0.4 (commit a51e15c), and TAG is an image of the current source.
+# The scenarios are single, node, cluster, secrets and majority. By default, all of them run, each in a namespace that
+# the script creates and deletes.
 set -euo pipefail
 repository=$1 earlier_tag=$2 tag=$3
 shift 3
@@ -58,7 +61,7 @@ flom() { kubectl exec "$1" -- flom -a 127.0.0.1 -d 0 "${@:2}"; }
 held() { [ "$(flom flomd-0 -r /kept -o 0 -- true >&2; echo $?)" = 98 ]; }
 logged() { kubectl logs "$1" | grep "$2"; }
 
-# Runs the first block of a page that contains a text.
+# Runs the first code block in page $1 that contains the text $2.
 follow() {
     local commands
     commands=$(awk -v text="$2" '
@@ -95,7 +98,7 @@ single() {
 }
 
 upgrade_nodes() {
-    # The earlier release cannot read a table of a higher level.
+    # Limit the table format to level 3, because the earlier release cannot read a higher level.
     install earlier/helm/flomd "$earlier_tag" --set cluster.enabled=true --set "cluster.nodes=$1" --set config.flom.cluster.max-level=3
     flom flomd-0 -r /kept --take=4h
     upgrade_and_roll_back held
@@ -155,7 +158,7 @@ majority() {
     ready; held
     passed 'the advice of the refusal completes the upgrade'
 
-    # The pause after the first pod leaves time to break another one.
+    # Pause the rollout after the first pod, so that there is time to break another one.
     kubectl patch statefulset flomd -p '{"spec": {"minReadySeconds": 40}}'
     upgrade --set podAnnotations.round=b
     await is pod/flomd-2 .metadata.annotations.round b
@@ -163,7 +166,7 @@ majority() {
     uid=$(field pod/flomd-1 .metadata.uid)
     break_pod flomd-0
     await logged flomd-1 'the majority needs this node'
-    # This takes longer than the ordinary grace period.
+    # This loop takes longer than the normal termination grace period.
     for _ in $(seq 20); do
         flom flomd-2 -r /free -o 0 --reconnect-timeout=0 -- sleep 2
     done

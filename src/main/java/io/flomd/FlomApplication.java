@@ -15,11 +15,11 @@ import org.springframework.boot.web.server.context.WebServerPortFileWriter;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
 
-/** The lock service. */
+/** The entry point of the flomd service. {@link FlomConfiguration} lists the beans that it consists of. */
 @SpringBootConfiguration
 @EnableAutoConfiguration(
-        // SettingsValidator validates the settings. Spring's own validator would be a second one, and inspect every
-        // bean.
+        // SettingsValidator validates the settings. Spring's own validator is excluded because it would duplicate that
+        // work and inspect every bean.
         exclude = ValidationAutoConfiguration.class,
         // Excluded because they create a default user and publish unused events. Access control is in
         // io.flomd.web.credential.
@@ -27,7 +27,7 @@ import org.springframework.context.annotation.Import;
             "org.springframework.boot.security.autoconfigure.SecurityAutoConfiguration",
             "org.springframework.boot.security.autoconfigure.ReactiveUserDetailsServiceAutoConfiguration"
         })
-// Names a small package, because Spring otherwise reads every class of io.flomd at each start to find mixins for JSON.
+// This names a small package, because Spring would otherwise scan every class in io.flomd for JSON mixins at startup.
 @AutoConfigurationPackage(basePackageClasses = ProcessSignals.class)
 @Import(FlomConfiguration.class)
 public class FlomApplication {
@@ -35,11 +35,11 @@ public class FlomApplication {
     private static final String COMMON_THREADS = "java.util.concurrent.ForkJoinPool.common.parallelism";
     private static final int MIN_COMMON_THREADS = 4;
     /** Exit status after a failed start. */
-    private static final int REFUSED = 1;
+    private static final int START_FAILED = 1;
 
     static {
-        // Repeated handshakes would cost the server far more than a client. The JDK reads this once, at its first
-        // handshake, which another node may begin before the listener for locks exists.
+        // A TLS renegotiation costs the server far more than the client that requests it. The JDK reads this property
+        // once, at its first handshake, which another node may start before the lock listener exists.
         System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
     }
 
@@ -50,32 +50,33 @@ public class FlomApplication {
             return;
         }
         if (System.getProperty(LEAK_DETECTION) == null) {
-            // Tests search for leaked buffers. Here the sampled stack traces would cost 2 % of the locks.
+            // The tests already check for leaked buffers. In production, sampling stack traces would reduce the lock
+            // throughput by 2 %.
             System.setProperty(LEAK_DETECTION, "disabled");
         }
         if (System.getProperty(COMMON_THREADS) == null
                 && Runtime.getRuntime().availableProcessors() <= MIN_COMMON_THREADS) {
-            // With two processors Java would create a thread for each asynchronous step of the replicated log, several
-            // for each entry.
+            // On a machine with two processors, Java would start a new thread for each asynchronous step of the
+            // replicated log, which means several threads per entry.
             System.setProperty(COMMON_THREADS, String.valueOf(MIN_COMMON_THREADS));
         }
         ProcessSettings.followMovedHosts();
         try {
             run(AotSelection.hasClassPathOfBuild(), args);
         } catch (SpringApplication.AbandonedRunException abandoned) {
-            // Spring's AOT processor calls this method during the build, and stops it in this way.
+            // Spring's AOT processor calls this method during the build, and throws this exception to abort it.
             throw abandoned;
         } catch (RuntimeException | Error failure) {
             // Report the failure like an uncaught exception, then exit, because threads that are already running would
             // keep the process alive.
             Thread main = Thread.currentThread();
             main.getUncaughtExceptionHandler().uncaughtException(main, failure);
-            System.exit(REFUSED);
+            System.exit(START_FAILED);
         }
     }
 
     /**
-     * Starts the service. A signal that stops it ends the process with status 0.
+     * Starts the service. When a signal stops it, the process exits with status 0.
      *
      * @param mayUseAot whether the class path is that of the packaged service, see {@link AotSelection}
      */

@@ -23,9 +23,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Loads the classes for the class archive that {@code src/main/scripts/flomd-archive} makes: starts the service as a
- * cluster and as a standalone server, takes a few locks, reads its state, and exits. Uses free ports of the loopback
- * interface whatever the configuration says, so that it does not disturb a running service.
+ * Loads the classes that {@code src/main/scripts/flomd-archive} stores in the class archive. It starts the service
+ * first as a cluster and then as a standalone server, takes a few locks, queries the health and metrics endpoints, and
+ * exits. It always uses free loopback ports, so that it does not disturb a running service.
  */
 public final class TrainingRun {
     private static final List<String> RESOURCES =
@@ -44,13 +44,16 @@ public final class TrainingRun {
         } finally {
             FileSystemUtils.deleteRecursively(data);
         }
-        // Last, because Spring uses the generated bean definitions for the rest of the process.
+        // The standalone server runs last, because once Spring has switched to the generated bean definitions, it uses
+        // them for the rest of the process.
         try (ConfigurableApplicationContext server = FlomApplication.run(true, settings("--flom.cluster.members="))) {
-            use(server);
+            exercise(server);
         }
     }
 
-    /** Runs three nodes, which load the classes of a leader, of a follower, and of a start without Spring AOT. */
+    /**
+     * Runs three nodes in order to load the classes used by a leader, by a follower, and by a start without Spring AOT.
+     */
     private static void runCluster(Path data) throws IOException, InterruptedException {
         String members;
         try (ServerSocket first = new ServerSocket(0);
@@ -63,9 +66,9 @@ public final class TrainingRun {
         try (ConfigurableApplicationContext a = startNode("a", members, secret, data);
                 ConfigurableApplicationContext b = startNode("b", members, secret, data);
                 ConfigurableApplicationContext c = startNode("c", members, secret, data)) {
-            use(a);
-            use(b);
-            use(c);
+            exercise(a);
+            exercise(b);
+            exercise(c);
         }
     }
 
@@ -80,15 +83,15 @@ public final class TrainingRun {
                         "--flom.cluster.data-directory=" + data.resolve(name)));
     }
 
-    private static void use(ConfigurableApplicationContext service) throws IOException, InterruptedException {
+    private static void exercise(ConfigurableApplicationContext service) throws IOException, InterruptedException {
         LockServiceHealth health = service.getBean(LockServiceHealth.class);
         long deadlineNanos = System.nanoTime() + READY_TIMEOUT.toNanos();
-        // If the service does not become ready, the first lock fails with the reason.
+        // If the service does not become ready, the first lock request fails and reports the reason.
         while (!health.status().isReady() && System.nanoTime() - deadlineNanos < 0) {
             Thread.sleep(POLL_MILLIS);
         }
         lock(service.getBean(FlomServer.class).port());
-        ask(service.getEnvironment().getRequiredProperty("local.server.port"));
+        queryEndpoints(service.getEnvironment().getRequiredProperty("local.server.port"));
     }
 
     private static String[] settings(String... more) throws IOException {
@@ -120,7 +123,7 @@ public final class TrainingRun {
         }
     }
 
-    private static void ask(String port) throws IOException {
+    private static void queryEndpoints(String port) throws IOException {
         String base = "http://" + InetAddress.getLoopbackAddress().getHostAddress() + ":" + port + "/actuator/";
         for (String endpoint : ENDPOINTS) {
             try (InputStream body = URI.create(base + endpoint).toURL().openStream()) {

@@ -1,4 +1,4 @@
-/** Who looks, what that allows, and the entry of a token. */
+/** Shows the user's role and what it allows, and lets the user enter a token. */
 import { html, nothing } from './lit.js';
 import { closeDialog, openDialog } from './dialog.js';
 import { connect } from './events.js';
@@ -14,13 +14,13 @@ const ROLES = {
   operator: ['Operator', 'You can see everything, release locks and end sessions.'],
 };
 
-/** Why the last token was not taken. */
+/** The reason why the last token was rejected. */
 let refusal = '';
 
-/** The role in words, short and long. */
+/** Returns the label and the description of the user's role. */
 export const role = () => ROLES[info?.access.role ?? 'none'];
 
-/** Opens the entry of a token. */
+/** Opens the dialog for entering a token. */
 export function openAccess() {
   refusal = '';
   openDialog('Access', () => html`
@@ -33,7 +33,7 @@ export function openAccess() {
       <button class="primary">Sign in</button>`)}`);
 }
 
-/** Uses the token of a link from `flom --console`, as if somebody had entered it. Neither the address nor the history keeps it. */
+/** Signs in with the token in a link from `flom --console`, and removes the token from the URL and the browser history. */
 export async function takeTokenOfLink() {
   const linked = new URLSearchParams(location.hash.slice(1)).get('token');
   if (!linked) return;
@@ -48,7 +48,7 @@ export async function takeTokenOfLink() {
 }
 
 /**
- * The one field, with these buttons.
+ * Renders the token form with the given buttons.
  *
  * @param {unknown} buttons
  */
@@ -80,7 +80,7 @@ function refuse(error) {
 }
 
 /**
- * Uses the token if the server takes it; throws what it says if not.
+ * Switches to the token if the server accepts it. Otherwise, throws the server's error.
  *
  * @param {string} value
  */

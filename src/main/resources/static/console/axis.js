@@ -38,7 +38,7 @@ export function ticks(from, until, max) {
 }
 
 /**
- * Shows the labels of the ticks, except those that would reach over an edge.
+ * Renders the tick labels, except those that would extend beyond the edge of the chart.
  *
  * @param {Tick[]} all
  * @param {number} marginPercent

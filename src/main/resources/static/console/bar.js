@@ -1,4 +1,4 @@
-/** The bar on top: which server and environment this is, how it does, where to go, and who looks. */
+/** The top bar, which shows the server, its environment, its health, the navigation and the user's role. */
 import { html, nothing } from './lit.js';
 import { openAccess, role } from './access.js';
 import { closeDialog, openDialog } from './dialog.js';
@@ -11,7 +11,7 @@ import { info } from './state.js';
 
 const TABS = [['', 'Overview'], ['resources', 'Resources'], ['sessions', 'Sessions']];
 /**
- * The tab under which a page is.
+ * Maps each detail page to the tab that is highlighted for it.
  *
  * @type {Record<string, string>}
  */
@@ -20,7 +20,7 @@ const TYPING_MILLIS = 150;
 let typing = 0;
 
 /**
- * The bar above the page of this path; with less in it for somebody who may not see any page.
+ * Renders the bar for the page at this path. Users without read access get a reduced bar.
  *
  * @param {string} path
  * @param {boolean} reads
@@ -43,7 +43,7 @@ export function bar(path, reads) {
 }
 
 /**
- * Shows what is searched for, unless somebody types there.
+ * Puts the current search text into the search field, unless the user is typing in it.
  *
  * @param {string} text
  */
@@ -59,19 +59,19 @@ function search(event) {
   typing = setTimeout(() => {
     const { path, parameters } = here();
     const target = link('resources', { ...(path === 'resources' && parameters), contains });
-    // While one types, the way back is not filled with every letter.
+    // Replace the history entry, so that typing does not add one entry per character.
     if (path === 'resources') location.replace(target);
     else location.hash = target;
   }, TYPING_MILLIS);
 }
 
-/** The address has all that makes the view, and never a token. */
+/** Copies the URL of the page. It contains the complete state of the view, but never a token. */
 async function copyLink() {
   try {
     await navigator.clipboard.writeText(location.href);
     say('Link copied to the clipboard.');
   } catch {
-    // Browsers allow it only to pages of this host and to those with TLS.
+    // Browsers allow clipboard access only on localhost and over HTTPS, so show the link instead.
     openDialog('Link', () => html`<h2>A link to this view</h2>
       <input readonly .value=${location.href} aria-label="Link" autofocus @focus=${(/** @type {FocusEvent} */ event) => /** @type {HTMLInputElement} */ (event.target).select()}>
       <div class="buttons"><button class="primary" @click=${closeDialog}>Close</button></div>`);
@@ -85,6 +85,6 @@ function turnTheme() {
   try {
     localStorage.setItem('flomd-theme', root.dataset.theme);
   } catch {
-    // It holds for this visit then.
+    // Storage is unavailable, so the theme applies only until the page is reloaded.
   }
 }

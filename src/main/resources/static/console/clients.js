@@ -1,10 +1,10 @@
-/** How a client is written. Every page uses these functions, and the form is that of the log and of `flom --show`. */
+/** Formats client names. All pages use these functions, and the format matches the log and `flom --show`. */
 import { html, nothing } from './lit.js';
 import { link } from './links.js';
 import { visible } from './text.js';
 
 /**
- * Returns the host that the client names, or else its address without the port.
+ * Returns the host name that the client reported, or else its address without the port.
  *
  * @param {Client | undefined} client
  */
@@ -14,7 +14,8 @@ export function host(client) {
 }
 
 /**
- * Splits the name of a client around its program, as `anna@web1`, `backup.sh[4711]` and nothing, or as nothing, `nightly` and `from 192.0.2.7`.
+ * Splits a client's name into account, program and origin. Examples are `['anna@web1', 'backup.sh[4711]', '']` and
+ * `['', 'nightly', 'from 192.0.2.7']`.
  *
  * @param {Client | undefined} client
  * @returns {[string, string, string]}

@@ -1,4 +1,4 @@
-/** Asks whether something shall be done that cannot be taken back, and for the reason. */
+/** The dialog that asks the user to confirm an irreversible action and to give a reason for it. */
 import { html, nothing } from './lit.js';
 import { closeDialog, openDialog } from './dialog.js';
 import { keepFresh } from './fresh.js';
@@ -9,7 +9,7 @@ import { changed } from './state.js';
 const REASON_LENGTH_MAX = 200;
 
 /**
- * Opens the question. What it is about is kept fresh until somebody decides.
+ * Opens the confirmation dialog. The object of the action is reloaded periodically until the user decides.
  *
  * @template T, A
  * @param {{
@@ -20,14 +20,14 @@ const REASON_LENGTH_MAX = 200;
  *   done: (answer: A, subject: T | null) => string,
  *   why?: string,
  *   fields?: (subject: T) => unknown,
- * }} question `done` says what was done; `fields` are further ones of the form
+ * }} question `done` returns the success message, and `fields` renders additional form fields
  */
 export function confirm({ title, load, about, act, done, why = 'Written to the log and shown to the client', fields = () => nothing }) {
   /** @type {T | null} */
   let subject = null;
-  /** Why it was not done. */
+  /** The reason why the action failed. */
   let refusal = '';
-  /** Why it is not known what it is about now. */
+  /** The reason why the object of the action could not be loaded. */
   let unknown = '';
   let acting = false;
 

@@ -1,27 +1,27 @@
-/** Whether the server is there. Each word of it counts; with an event stream there is one every second. */
+/** Tracks whether the server is responding. Any data from it counts, and the event stream delivers some every second. */
 
-/** A server that says nothing for so long does not answer: with an event stream, and without. */
+/** After this much silence the server is considered unresponsive. The limit is shorter while the event stream is open. */
 const SILENCE_MILLIS = { live: 4000, asked: 9000 };
 
-/** Whether events come now. */
+/** Whether the event stream is open. */
 export let isLive = false;
 let isLost = false;
-/** When the server was heard, or somebody began to look. */
+/** When the server last sent data, or when the visibility of the page last changed. */
 let heardMillis = performance.now();
 
-/** Notes that the server has said something. */
+/** Records that data has arrived from the server. */
 export function heard() {
   heardMillis = performance.now();
   isLost = false;
 }
 
-/** Notes that a question found nobody. */
+/** Records that a request received no response. */
 export function unheard() {
   isLost = true;
 }
 
 /**
- * Notes that events begin or cease to come.
+ * Records that the event stream has opened or closed.
  *
  * @param {boolean} live
  */
@@ -29,10 +29,10 @@ export function setLive(live) {
   isLive = live;
 }
 
-/** Whether the server does not answer: nobody is there, or it stands still. */
+/** Returns whether the server is unreachable or has been silent for too long. */
 export const isAway = () => isLost || performance.now() - heardMillis > (isLive ? SILENCE_MILLIS.live : SILENCE_MILLIS.asked);
 
-// Nobody asks while nobody looks.
+// A hidden page has no event stream, so the time for which it was hidden does not count as silence.
 document.addEventListener('visibilitychange', () => {
   heardMillis = performance.now();
 });

@@ -1,4 +1,4 @@
-/** Sessions that wait for each other, and the way to end one of them. */
+/** Shows deadlocked sessions, each with a button that ends the session. */
 import { html } from './lit.js';
 import { person } from './clients.js';
 import { circleOf, picture } from './graph.js';
@@ -6,7 +6,7 @@ import { resourceName } from './parts.js';
 import { endButton } from './release.js';
 
 /**
- * The deadlocks of a graph, each as a table of its sessions.
+ * Renders each deadlock in a wait graph as a table of its sessions.
  *
  * @param {Graph} graph
  */
@@ -14,7 +14,7 @@ export function deadlocks(graph) {
   const { nodes, edges } = picture(graph);
   const labels = new Map(nodes.map(({ id, label }) => [id, label]));
   const clients = new Map(graph.nodes.map(({ id, client }) => [id, client]));
-  // The same sessions may wait for each other in several ways.
+  // The same sessions may form several cycles, which are shown as one deadlock.
   const cycles = new Map(graph.cycles.map((cycle) => [[...cycle].sort().join(), cycle]));
   return [...cycles.values()].map((cycle) => {
     const members = new Set(cycle);

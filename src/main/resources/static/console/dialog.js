@@ -1,4 +1,4 @@
-/** One dialog at a time, above everything. */
+/** The modal dialog. Only one can be open at a time. */
 import { html, nothing, render } from './lit.js';
 import { changed } from './state.js';
 
@@ -7,11 +7,11 @@ const element = /** @type {HTMLDialogElement} */ (document.getElementById('dialo
 let open = null;
 
 /**
- * Shows `content()`, which is drawn anew with the screen.
+ * Opens a dialog that shows `content()`. The content is rendered again whenever the screen is.
  *
  * @param {string} label
  * @param {() => unknown} content
- * @param {() => void} [onClose] called however it is closed
+ * @param {() => void} [onClose] called when the dialog closes for any reason
  */
 export function openDialog(label, content, onClose = () => {}) {
   closeDialog();
@@ -27,10 +27,10 @@ export function closeDialog() {
   forget();
 }
 
-/** Whether one is open. */
+/** Returns whether a dialog is open. */
 export const isDialogOpen = () => open !== null;
 
-/** Draws it as it is now. */
+/** Renders the current content of the dialog. */
 export function drawDialog() {
   render(open ? html`<div class="sheet">${open.content()}</div>` : nothing, element);
 }
@@ -45,7 +45,7 @@ function forget() {
 element.addEventListener('close', () => {
   if (!element.open) forget();
 });
-// A click on the dialog itself is one beside its content.
+// A click that targets the dialog element itself is a click on the backdrop, outside the content.
 element.addEventListener('click', (event) => {
   if (event.target === element) closeDialog();
 });

@@ -1,22 +1,26 @@
-/** The event stream, read by fetch so that the token goes along as a header. It comes back by itself and takes up where it was. */
+/**
+ * The event stream. It is read with fetch so that the token can be sent in a header. It reconnects automatically and
+ * resumes after the last event received.
+ */
 import { heard, isLive, setLive } from './contact.js';
 import { Problem, request } from './server.js';
 
 const RETRY_MILLIS = [250, 1000, 2000, 5000];
-/** After a refusal, as when there are too many streams. */
+/** The retry delay after the server has refused the stream, for example because too many are open. */
 const REFUSED_MILLIS = 15_000;
-/** The server sends figures every second; a stream that is still for so long is lost. */
+/** The server sends statistics every second, so a stream that is silent for this long is considered broken. */
 const SILENCE_MILLIS = 10_000;
 
 /** @type {Set<(event: StreamEvent) => void>} */
 const listeners = new Set();
 /** @type {AbortController | null} */
 let connection = null;
-/** The last event that has come, behind which the stream goes on. */
+/** The ID of the last event received. A new connection resumes after it. */
 let last = '';
 
 /**
- * Calls the listener for each event, and with `{kind: 'live'}` when the stream comes or goes. Returns how to stop that.
+ * Calls the listener for each event, and with `{kind: 'live'}` when the stream opens or closes. Returns a function that
+ * removes the listener.
  *
  * @param {(event: StreamEvent) => void} listener
  */
@@ -26,8 +30,8 @@ export function onEvent(listener) {
 }
 
 /**
- * Starts the stream, or starts it anew with the token that is in use now. There is none while nobody sees the page: browsers open six connections
- * to a host for all tabs together.
+ * Starts the stream, or restarts it with the current token. A hidden page has no stream, because browsers allow only
+ * six connections per host across all tabs.
  */
 export function connect() {
   connection?.abort();
@@ -50,7 +54,8 @@ async function run(signal) {
         tell(event);
       });
     } catch (error) {
-      // Another token begins it anew; the same one would count as a guess. Lost and silent streams are tried again.
+      // Do not retry a rejected token, because the server would count that as guessing. Entering another token restarts
+      // the stream. All other failures are retried.
       if (error instanceof Problem && error.isAccess) return;
       if (error instanceof Problem) delayMillis = REFUSED_MILLIS;
     }
@@ -92,7 +97,7 @@ async function read(signal, onOne) {
 }
 
 /**
- * One block of a stream as an event, or nothing if it is a comment.
+ * Parses one block of the stream into an event. Returns null if the block is a comment.
  *
  * @param {string} block
  * @returns {StreamEvent | null}

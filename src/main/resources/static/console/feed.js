@@ -10,14 +10,14 @@ import { changed } from './state.js';
 
 const KEPT = 200;
 const SHOWN = 14;
-/** With more events in a second, locks that nobody had to wait for are left out. */
+/** Above this number of events per second, uncontended locks are omitted from the list. */
 const BUSY_PER_SECOND = 5;
 const RECENT_MILLIS = 2000;
-/** How often the list moves: more cannot be read. */
+/** The minimum interval between updates of the list. Faster updates would be unreadable. */
 const STEP_MILLIS = 500;
 
 /**
- * The words for each kind of event, and the class of their colour.
+ * The label and the CSS colour class for each kind of event.
  *
  * @type {Record<string, [string, string]>}
  */
@@ -36,7 +36,7 @@ const KINDS = {
 };
 
 /**
- * Why a lock has expired.
+ * The label for each reason why a lock can expire.
  *
  * @type {Record<string, string>}
  */
@@ -45,7 +45,7 @@ const EXPIRIES = { 'not-renewed': 'lease expired', 'time-over': 'hold time excee
 /** @typedef {LockEvent & {missed?: number, more?: boolean}} Told */
 
 /**
- * The events of this visit, whichever page was open when they came.
+ * The events received since the console was loaded, regardless of which page was open.
  *
  * @type {Told[]}
  */
@@ -58,7 +58,7 @@ onEvent((event) => {
     isBusy = inSecond > BUSY_PER_SECOND;
     inSecond = 0;
   } else if (event.kind === 'gap' || isShown(event)) {
-    // A stream begins with what was before.
+    // A new stream starts by replaying past events, which must not count towards the current rate.
     if (event.at && now() - Date.parse(event.at) < RECENT_MILLIS) inSecond++;
     events = [/** @type {Told} */ (event), ...events.slice(0, KEPT - 1)];
   }
@@ -72,7 +72,7 @@ onEvent((event) => {
 export const isShown = (event) => Object.hasOwn(KINDS, event.kind);
 
 /**
- * Whether an event is worth a line when there are many.
+ * Returns whether an event is important enough to be shown while the server is busy.
  *
  * @param {Told} event
  */
@@ -130,7 +130,7 @@ function causes({ kind, at, client, reason: cause = '', details, waitedMillis, h
   }
 }
 
-/** The list on the first page. It stands still while somebody points at it or has the focus in it. */
+/** The event list on the overview page. It pauses while the pointer or the keyboard focus is inside it. */
 export function feed() {
   /** @type {Told[]} */
   let shown = [];

@@ -1,4 +1,4 @@
-/** The figures of the last hour: read once, then carried on by what the event stream says each second. */
+/** The statistics of the last hour. They are loaded once and then updated every second from the event stream. */
 import { html, nothing } from './lit.js';
 import { onEvent } from './events.js';
 import { age, count, duration } from './format.js';
@@ -29,12 +29,12 @@ export function figures() {
     try {
       history = await ask('history/stats');
     } catch {
-      // The page says by itself that nothing can be read.
+      // The page already reports that the server cannot be reached.
     }
     changed();
   };
   const forget = onEvent((event) => {
-    // What happened while nobody listened is known to the server only.
+    // Reload the history, because statistics were missed while the stream was closed.
     if (event.kind === 'live') load();
     if (event.kind !== 'stats') return;
     latest = /** @type {any} */ (event);
@@ -50,7 +50,8 @@ export function figures() {
 }
 
 /**
- * Puts a second into its step; a step has the last second's figures until the next one begins. Steps of which nothing is known stay empty.
+ * Stores one second of statistics in its time step. Each step keeps the latest values that it received, and steps
+ * without data stay empty.
  *
  * @param {StatsHistory} history
  * @param {Record<string, any>} event

@@ -1,22 +1,23 @@
-/** Filters of a list. They are part of the address, so a link has them, too. */
+/** The filters of a list. They are stored in the URL, so that links include them. */
 import { html, nothing } from './lit.js';
 import { link } from './links.js';
 import { changed } from './state.js';
 
-/** Clients by what one knows of them. */
+/** The client attributes that a list can be filtered by, with their labels. */
 const CLIENT = [['command', 'Command'], ['host', 'Host'], ['user', 'User'], ['address', 'Address'], ['principal', 'Certificate'], ['process', 'Process']];
-/** The names of the parameters that say which clients are wanted. */
+/** The names of the URL parameters that filter by client. */
 export const CLIENT_FILTERS = CLIENT.map(([name]) => name);
 
-/** On a phone the filters are behind a button. */
+/** Whether the filters are expanded. On a small screen they are collapsed by default. */
 let isOpen = false;
 
 /**
- * The form, with the page's own fields before those for clients. The rarer ones are shown only where a link has them.
+ * Renders the filter form: first the page's own fields, then the client fields. Rarely used client fields appear only
+ * if the URL sets them.
  *
  * @param {string} page
- * @param {Record<string, string | undefined>} parameters of the address
- * @param {string[]} names of all filters of the page
+ * @param {Record<string, string | undefined>} parameters the URL parameters
+ * @param {string[]} names the names of all filters on the page
  * @param {unknown} [fields]
  */
 export function filters(page, parameters, names, fields = nothing) {
@@ -41,7 +42,7 @@ export function filters(page, parameters, names, fields = nothing) {
 }
 
 /**
- * A field with some choices, each as its value and its words.
+ * Renders a drop-down list. Each option is a pair of value and label.
  *
  * @param {string} title
  * @param {string} name

@@ -1,4 +1,4 @@
-/** How times, durations and numbers are told. */
+/** Formats times, durations and numbers. */
 
 const exact = new Intl.DateTimeFormat(undefined, {
   year: 'numeric', month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23', timeZoneName: 'short',
@@ -7,11 +7,11 @@ const clock = new Intl.DateTimeFormat(undefined, { hour: '2-digit', minute: '2-d
 const dated = new Intl.DateTimeFormat(undefined, { month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' });
 const whole = new Intl.NumberFormat();
 
-/** How far the server's clock is ahead of this one, in milliseconds; ages are told by the server's. */
+/** How far the server's clock is ahead of the browser's, in milliseconds. Ages are calculated with the server's clock. */
 let aheadMillis = 0;
 
 /**
- * Takes the server's time from an answer that has just come.
+ * Updates the clock offset from the timestamp of a response that has just arrived.
  *
  * @param {string | undefined} iso
  */
@@ -19,14 +19,14 @@ export function setClock(iso) {
   if (iso) aheadMillis = Date.parse(iso) - Date.now();
 }
 
-/** Now by the server's clock, in milliseconds since 1970. */
+/** Returns the current time on the server's clock, in milliseconds since 1970. */
 export const now = () => Date.now() + aheadMillis;
 
 /** @param {number} number */
 const two = (number) => String(number).padStart(2, '0');
 
 /**
- * As `850 ms`, `42 s`, `3m 20s`, `52m`, `2h 05m` or `3d 4h`: as close as it matters.
+ * Formats a duration with a precision that suits its length: `850 ms`, `42 s`, `3m 20s`, `52m`, `2h 05m` or `3d 4h`.
  *
  * @param {number} millis
  */
@@ -43,7 +43,7 @@ export function duration(millis) {
 }
 
 /**
- * How long ago a moment of the server's clock was; never closer than in seconds, because it goes on.
+ * Formats the time elapsed since a server timestamp. It never shows milliseconds, because the value keeps changing.
  *
  * @param {string} iso
  */
@@ -53,42 +53,42 @@ export function age(iso) {
 }
 
 /**
- * How long it is until a moment of the server's clock.
+ * Formats the time remaining until a server timestamp.
  *
  * @param {string} iso
  */
 export const left = (iso) => duration(Math.max(0, Math.ceil((Date.parse(iso) - now()) / 1000) * 1000));
 
 /**
- * Date and time to the second in the time zone of the browser.
+ * Formats the date and time, to the second, in the browser's time zone.
  *
  * @param {string} iso
  */
 export const moment = (iso) => exact.format(Date.parse(iso));
 
 /**
- * Time of the day to the second in the time zone of the browser.
+ * Formats the time of day, to the second, in the browser's time zone.
  *
  * @param {string | number} when
  */
 export const time = (when) => clock.format(new Date(when));
 
 /**
- * When it was, as short as it is clear: without the date if that is today's.
+ * Formats a timestamp, and omits the date if it is today.
  *
  * @param {string} iso
  */
 export const stamp = (iso) => (new Date(iso).toDateString() === new Date(now()).toDateString() ? time(iso) : dated.format(Date.parse(iso)));
 
 /**
- * A whole number with separators.
+ * Formats an integer with thousands separators.
  *
  * @param {number} number
  */
 export const count = (number) => whole.format(number);
 
 /**
- * `1 session`, `2 sessions`.
+ * Formats a number with a singular or plural noun, as in `1 session` and `2 sessions`.
  *
  * @param {number} number
  * @param {string} one

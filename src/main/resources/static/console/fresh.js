@@ -1,15 +1,16 @@
-/** Keeps what a page shows as it is on the server, without asking more than the server can take. */
+/** Keeps the data of a page up to date without overloading the server. */
 import { onEvent } from './events.js';
 
-/** The shortest time between two questions of one page. */
+/** The minimum interval between two reloads of a page's data. */
 const SHORTEST_MILLIS = 500;
-/** Without any event the question is asked again after this time. */
+/** If no event arrives, the data is reloaded after this time. */
 const LONGEST_MILLIS = 5000;
-/** Of the time, at most one part in so many is spent with asking: a slow answer makes the next question wait. */
+/** Reloads are spaced by at least this multiple of the last response time, so that a slow server gets fewer requests. */
 const SHARE = 4;
 
 /**
- * Calls `load` now, soon after each event that `concerns` the page, and every few seconds; never twice at one time.
+ * Calls `load` immediately, soon after each event for which `concerns` returns true, and every few seconds. Calls never
+ * overlap.
  *
  * @param {() => Promise<void>} load
  * @param {(event: StreamEvent) => boolean} [concerns]

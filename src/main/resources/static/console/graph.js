@@ -1,6 +1,6 @@
 /**
- * Who waits for whom, as a picture: read from left to right, each thing waits for, or is held by, what is right of it. Resources are boxes,
- * sessions are round. What goes in a circle never ends by itself; it is red.
+ * Draws the wait graph. Each node waits for, or is held by, the nodes to its right. Resources are rectangles, and
+ * sessions have rounded ends. Cycles are deadlocks and are drawn in red.
  */
 import { html, nothing, svg } from './lit.js';
 import { clientName, nameParts } from './clients.js';
@@ -15,9 +15,9 @@ const HEIGHT = 40;
 const GAP_X = IS_NARROW ? 20 : 56;
 const GAP_Y = 8;
 const MARGIN = 4;
-/** Room below for arrows that lead back. */
+/** The space below the graph for arrows that point backwards. */
 const BACK = 18;
-/** Sessions that only wait for one resource and are no part of a longer way: more of them are told as a number. */
+/** The maximum number of waiters drawn per resource that have no other edges. The remaining ones are shown as a count. */
 const PLAIN_WAITERS_MAX = 6;
 const LABEL_LENGTH = IS_NARROW ? 17 : 26;
 
@@ -25,7 +25,8 @@ const LABEL_LENGTH = IS_NARROW ? 17 : 26;
 /** @typedef {{column: number, row: number}} Place */
 
 /**
- * The graph with a node for each path that is awaited, if the server tells these: of a tree with many holders most are in nobody's way.
+ * Returns the variant of the graph with one node per awaited path, if the server has sent it. That variant is clearer,
+ * because most holders in a large tree do not block any request.
  *
  * @param {Graph} whole
  */
@@ -60,7 +61,8 @@ export function graph(whole, name) {
 }
 
 /**
- * The nodes that wait for each other: sessions, and the resources that one of them holds and another awaits.
+ * Returns the nodes that are part of a deadlock: the sessions, and the resources that one of them holds and another
+ * waits for.
  *
  * @param {GraphEdge[]} edges
  * @param {string[][]} cycles
@@ -74,7 +76,8 @@ export function circleOf(edges, cycles) {
 }
 
 /**
- * Arrows from each waiter to what it waits for, and from a resource to its holders; plain waiters beyond a few become one node.
+ * Returns the nodes and arrows to draw. Arrows lead from each waiter to its resource, and from each resource to its
+ * holders. Waiters beyond `PLAIN_WAITERS_MAX` that have no other edges are merged into one node.
  *
  * @param {GraphNode[]} nodes
  * @param {GraphEdge[]} edges
@@ -113,7 +116,7 @@ const middle = ({ row }) => MARGIN + row * (HEIGHT + GAP_Y) + HEIGHT / 2;
  * @param {Arrow} arrow
  * @param {Map<string, Place>} places
  * @param {Set<string>} circle
- * @param {number} low where arrows that lead back run
+ * @param {number} low the y coordinate along which backward arrows run
  */
 function drawArrow({ from, to, kind, title }, places, circle, low) {
   const [start, end] = /** @type {[Place, Place]} */ ([places.get(from), places.get(to)]);
@@ -130,7 +133,7 @@ function forth(start, end) {
 }
 
 /**
- * Below all nodes.
+ * Returns the SVG path of a backward arrow, which runs below all nodes.
  *
  * @param {Place} start @param {Place} end @param {number} low
  */

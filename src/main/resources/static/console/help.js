@@ -1,4 +1,4 @@
-/** The keys, and words that one may not know. */
+/** The help dialog, which explains the keyboard shortcuts and the lock modes. */
 import { html } from './lit.js';
 import { closeDialog, openDialog } from './dialog.js';
 import { MODES } from './parts.js';

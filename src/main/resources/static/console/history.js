@@ -1,4 +1,4 @@
-/** The table below a timeline: which client held or requested the lock, when, for how long, and how that ended. */
+/** The table below a timeline. It shows which client held or requested the lock, when, for how long, and with what result. */
 import { html, nothing } from './lit.js';
 import { person } from './clients.js';
 import { count, duration, moment, stamp } from './format.js';
@@ -10,7 +10,7 @@ import { visible } from './text.js';
 const FIRST_ROWS = 10;
 
 /**
- * How a wait or a hold has ended, and whether that is a failure.
+ * The label for each way in which a wait or a hold can end, and whether it is a failure.
  *
  * @type {Record<string, [string, boolean]>}
  */
@@ -27,12 +27,12 @@ const ENDS = {
 };
 
 /**
- * Returns how the span has ended.
+ * Returns the label for the result of a span, and whether it is a failure.
  *
  * @param {Span} span
  */
 export function result({ kind, end, refusal }) {
-  // A job that runs on one of several hosts finds the lock busy on all others.
+  // A busy lock is not a failure: a job that should run on only one of several hosts finds it busy on all the others.
   if (refusal === 'busy') return { text: 'Skipped: lock was busy', isBad: false };
   if (refusal) return { text: `Refused: ${refusal.replaceAll('-', ' ')}`, isBad: true };
   const [text, isBad] = ENDS[end] ?? [end, false];
@@ -54,7 +54,8 @@ export function historyTable() {
    * @param {number} from spans that ended before this time are left out
    */
   return ({ name, spans }, from) => {
-    // A successful wait is a column of its hold, and the regular end of a keep time needs no row.
+    // A successful wait is shown in the row of the hold that followed it. A kept lock that was released normally gets
+    // no extra row.
     const waits = new Map(spans.filter((span) => span.end === 'granted').map((span) => [span.token, span]));
     const rows = spans.filter((span) => span.end !== 'granted' && !(span.kind === 'kept' && span.end === 'released') && Date.parse(span.until) >= from)
       .sort((one, other) => Date.parse(other.since) - Date.parse(one.since));

@@ -1,11 +1,11 @@
-/** Which server this is, and how it does. */
+/** Shows the environment and the health of the server. */
 import { html, nothing, ref } from './lit.js';
 import { isAway } from './contact.js';
 import { age, duration, moment } from './format.js';
 import { info } from './state.js';
 import { visible } from './text.js';
 
-/** A word for the state of the server, with a class for its colour. */
+/** Returns a label for the state of the server, a CSS colour class, and an explanation. */
 export function health() {
   if (isAway()) return { word: 'No response', colour: 'bad', meaning: 'The server is not responding.' };
   if (!info) return { word: '…', colour: '', meaning: '' };
@@ -17,7 +17,7 @@ export function health() {
   return { word: 'Ready', colour: 'good', meaning: `The server is granting locks. Up for ${age(info.startedAt)}, since ${moment(info.startedAt)}.` };
 }
 
-/** The name of the environment in its colour, so that nobody ends a lock in the wrong one. */
+/** Renders the name of the environment in its colour, so that operators do not release a lock in the wrong environment. */
 export function environment() {
   if (!info?.environment) return nothing;
   const { name, color } = info.environment;
@@ -30,9 +30,9 @@ export function environment() {
 }
 
 /**
- * Whether white text is easier to read on a colour than black: by its luminance as WCAG reckons it.
+ * Returns whether white text is more readable than black on this colour, based on its WCAG relative luminance.
  *
- * @param {string} color as `#b3261e`
+ * @param {string} color a hex colour such as `#b3261e`
  */
 function isDark(color) {
   const [red, green, blue] = [1, 3, 5].map((at) => (parseInt(color.slice(at, at + 2), 16) / 255) ** 2.2);

@@ -1,11 +1,11 @@
-/** What the keyboard does outside of fields. */
+/** The keyboard shortcuts, which apply outside input fields. */
 import { isDialogOpen } from './dialog.js';
 import { openHelp } from './help.js';
 
 /** @type {Record<string, string>} */
 const PAGES = { 1: '#/', 2: '#/resources', 3: '#/sessions' };
 
-/** Begins to listen. */
+/** Installs the keyboard listener. */
 export function listenToKeys() {
   addEventListener('keydown', (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey || isDialogOpen() || !(event.target instanceof Element)) return;
@@ -16,7 +16,7 @@ export function listenToKeys() {
 }
 
 /**
- * Returns whether the key means something here.
+ * Performs the action of a key, and returns whether the key was handled.
  *
  * @param {string} key
  * @param {HTMLInputElement | null} field
@@ -34,7 +34,7 @@ function act(key, field) {
 }
 
 /**
- * Moves the focus to the first link of another row; returns whether there is one.
+ * Moves the focus to the first link in the next or previous row, and returns whether such a link exists.
  *
  * @param {number} by
  */

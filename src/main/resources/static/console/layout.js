@@ -1,7 +1,8 @@
-/** Where the nodes of a picture stand. */
+/** Calculates the positions of the nodes in a graph. */
 
 /**
- * A column and a row for each node: what an arrow leads to is one column further right than where it begins, seen from the centre.
+ * Assigns a column and a row to each node. Starting from the centre node, the target of each arrow is placed one column
+ * to the right of its source.
  *
  * @param {{id: string}[]} nodes
  * @param {{from: string, to: string}[]} arrows

@@ -1,7 +1,7 @@
-/** Addresses within the console. */
+/** Builds and parses the URLs of the console's pages. */
 
 /**
- * The address of a page. Parameters without a value are left out.
+ * Returns the URL of a page. Parameters without a value are omitted.
  *
  * @param {string} page
  * @param {Record<string, string | undefined>} [parameters]
@@ -12,7 +12,7 @@ export function link(page, parameters = {}) {
   return `#/${page}${query.size ? `?${query}` : ''}`;
 }
 
-/** The page and its parameters that the address bar has, as of `#/resources?contains=backup`. */
+/** Returns the page and the parameters of the current URL, such as `#/resources?contains=backup`. */
 export function here() {
   const [path, query = ''] = location.hash.replace(/^#\/?/, '').split(/\?(.*)/s);
   return { path, parameters: /** @type {Record<string, string | undefined>} */ (Object.fromEntries(new URLSearchParams(query))) };

@@ -1,4 +1,4 @@
-/** The console: the bar on top, the page that the address names, and what is above both. */
+/** The entry point of the console. It renders the top bar, the page named in the URL, and any dialog or notice. */
 import { render } from './lit.js';
 import { takeTokenOfLink } from './access.js';
 import { bar, showSearch } from './bar.js';
@@ -17,7 +17,7 @@ import { changed, info, loadInfo, mayRead, onDraw } from './state.js';
 import { visible } from './text.js';
 
 /**
- * What a page is: drawn as often as something may have changed, until it is stopped.
+ * The pages by path. An open page is rendered whenever something may have changed, until it is stopped.
  *
  * @typedef {{title: string, refresh: () => void, render: () => unknown, drawn?: () => void, stop: () => void}} Shown
  * @type {Map<string, (parameters: Record<string, string | undefined>) => Shown>}
@@ -28,7 +28,7 @@ const INFO_MILLIS = 5000;
 const main = /** @type {HTMLElement} */ (document.getElementById('main'));
 /** @type {string | null} */
 let place = null;
-/** The page, or nothing for somebody who may not see any. */
+/** The open page, or null if the user has no read access. */
 let page = /** @type {Shown | null} */ (null);
 
 function open() {
@@ -44,7 +44,7 @@ function open() {
   changed();
 }
 
-/** Who may look can change while the page is open. */
+/** Switches between the page and the sign-in form when the user gains or loses read access. */
 function followAccess() {
   if (mayRead() !== (page !== null)) open();
 }
@@ -68,6 +68,6 @@ listenToKeys();
 open();
 loadInfo();
 connect();
-// Ages grow by themselves.
+// Render every second, so that the displayed ages stay current.
 setInterval(changed, 1000);
 setInterval(loadInfo, INFO_MILLIS);

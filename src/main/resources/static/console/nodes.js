@@ -1,9 +1,9 @@
-/** The nodes of the cluster: who leads, how far the others are behind, and how long this one can do without them. */
+/** Shows the nodes of the cluster: the leader, the replication lag of the others, and the remaining lease of this node. */
 import { html, nothing } from './lit.js';
 import { count, duration } from './format.js';
 import { cluster } from './state.js';
 
-/** A table of them; nothing for a server that stands alone. */
+/** Renders the table of nodes, or nothing for a standalone server. */
 export function nodes() {
   if (!cluster) return nothing;
   const { leader, leaseLeftMillis, members, node, unready } = cluster;

@@ -1,4 +1,4 @@
-/** A short word about what was just done, which goes by itself. */
+/** A short notice that confirms the last action and disappears automatically. */
 import { html, nothing } from './lit.js';
 import { changed } from './state.js';
 
@@ -7,7 +7,7 @@ let text = '';
 let timer = 0;
 
 /**
- * Says it.
+ * Shows a notice.
  *
  * @param {string} message
  */
@@ -18,5 +18,5 @@ export function say(message) {
   changed();
 }
 
-/** The notice as it is now. */
+/** Renders the current notice. */
 export const notice = () => (text ? html`<p>${text}</p>` : nothing);

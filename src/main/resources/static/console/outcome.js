@@ -1,4 +1,7 @@
-/** What the release of a lock would do. The server has tried it on a copy of its table, so this file only puts the result into words. */
+/**
+ * Describes what releasing a lock would do. The server simulates the release on a copy of its table, and this file only
+ * formats the result.
+ */
 import { html, nothing } from './lit.js';
 import { count, counted } from './format.js';
 import { claim, requestedName } from './requests.js';
@@ -56,7 +59,7 @@ function summary(holder, { granted, holders, waiters, alsoReleased, cancelled })
 /**
  * @param {string} title
  * @param {Some<LockRequest>} some
- * @param {string} name of the lock that is released; requests for other names show theirs
+ * @param {string} name the name of the released lock; a request shows its own name only if it differs
  */
 function group(title, { total, first }, name) {
   return total ? html`<div class="group" role="group" aria-label=${title}><h3>${title}</h3><ul>

@@ -1,4 +1,4 @@
-/** The first page: deadlocks, charts of the last hour, the longest waits and holds, and recent events. */
+/** The overview page: deadlocks, charts of the last hour, the longest waits and holds, and recent events. */
 import { html, nothing } from './lit.js';
 import { deadlocks } from './deadlock.js';
 import { feed } from './feed.js';
@@ -14,7 +14,7 @@ const SHOWN = 6;
 const GRAPH_NODES_MAX = 200;
 
 /**
- * The longest waits and holds, and deadlocks.
+ * Loads the longest waits, the longest holds and the wait graph.
  *
  * @returns {Promise<[Page<ResourceSummary>, Page<ResourceSummary>, Graph]>}
  */
@@ -24,11 +24,11 @@ const load = () => Promise.all([
   ask('graph', { limit: GRAPH_NODES_MAX }),
 ]);
 
-/** Shows them. */
+/** Creates the overview page. */
 export function overview() {
   const shown = view(async () => {
     const answers = await load();
-    // The server is still looking at a large table: there is more in a moment.
+    // The server is still scanning a large table, so request the rest soon.
     if (!answers[0].complete || !answers[1].complete) shown.refresh();
     return answers;
   });
@@ -63,9 +63,9 @@ function lists(waits, holds) {
 /**
  * @param {string} title
  * @param {Page<ResourceSummary>} page
- * @param {ResourceSummary[]} items those of the page to show
- * @param {Record<string, string>} parameters of the whole list
- * @param {string} none what to say if there are none
+ * @param {ResourceSummary[]} items the items to show
+ * @param {Record<string, string>} parameters the URL parameters of the full list
+ * @param {string} none the text to show if there are no items
  * @param {'waits' | 'holds'} about
  */
 const list = (title, page, items, parameters, none, about) => html`<section aria-label=${title}>

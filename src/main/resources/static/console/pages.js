@@ -1,11 +1,14 @@
 /**
- * A long list that is read page by page as it is scrolled, of which only the rows in sight are on the screen. Rows have one height, so that the
- * place of each is known.
+ * A virtual list. It loads pages from the server as the user scrolls, and renders only the visible rows. All rows have
+ * the same height, so the position of each row can be calculated.
  */
 const LIMIT = 500;
-/** Rows are drawn in blocks of so many, at least one beyond each edge of the screen, so that most scrolling draws nothing. */
+/**
+ * Rows are rendered in blocks of this size, with at least one extra block above and below the viewport, so that most
+ * scroll events need no rendering.
+ */
 const BLOCK = 8;
-/** What was read before that is read again when it comes into sight. */
+/** Rows that were loaded longer ago than this are reloaded when they become visible. */
 const OLD_MILLIS = 5000;
 
 /** @template T */
@@ -21,22 +24,22 @@ export class Pages {
     this.pages = [];
     /** @type {string | null} */
     this.next = null;
-    /** How many rows there are on the server. */
+    /** The total number of rows on the server. */
     this.total = 0;
-    /** Whether the server has looked at all of them. */
+    /** Whether the server has finished scanning its table. */
     this.complete = true;
     this.loading = false;
     this.rowHeight = 54;
     this.top = 0;
   }
 
-  /** How many rows are known by now. */
+  /** The number of rows loaded so far. */
   get length() {
     return this.pages.reduce((sum, page) => sum + page.items.length, 0);
   }
 
   /**
-   * Takes the place of the list's first row and the height of one from the screen.
+   * Measures the position of the first row and the height of a row.
    *
    * @param {Element} body
    */
@@ -46,7 +49,7 @@ export class Pages {
     if (row) this.rowHeight = row.getBoundingClientRect().height || this.rowHeight;
   }
 
-  /** The places of the first row to draw and of the one after the last. */
+  /** Returns the range of rows to render, as a start index and an exclusive end index. */
   range() {
     const { length } = this;
     /** @param {number} pixels */
@@ -56,7 +59,7 @@ export class Pages {
     return [Math.min(Math.max(0, first), Math.max(0, length - 1)), Math.min(length, last)];
   }
 
-  /** The rows in sight, with the heights of what is left out before and after them, in pixels. */
+  /** Returns the rows to render, and the heights in pixels of the omitted rows before and after them. */
   window() {
     const { length } = this;
     const [first, last] = this.range();
@@ -71,7 +74,7 @@ export class Pages {
     return { items, first, before: first * this.rowHeight, after: Math.max(0, length - last) * this.rowHeight };
   }
 
-  /** Whether something in sight was read long ago. */
+  /** Returns whether any visible row is stale. */
   isOld() {
     const [first, last] = this.range();
     let from = 0;
@@ -82,7 +85,7 @@ export class Pages {
     });
   }
 
-  /** Reads on if the end of what is known comes near. */
+  /** Loads the next page if the user has scrolled close to the end of the loaded rows. */
   async more() {
     const near = scrollY + 3 * innerHeight > this.top + this.length * this.rowHeight;
     if (!near || !this.next || this.loading) return;
@@ -90,7 +93,7 @@ export class Pages {
     this.more();
   }
 
-  /** Reads what is in sight anew. Later pages stay as long as they go on where the new ones end. */
+  /** Reloads the visible pages. Later pages are kept if they still start where the reloaded ones end. */
   async refresh() {
     const [first, last] = this.range();
     let from = 0;
@@ -100,7 +103,7 @@ export class Pages {
     }
     const isEndInSight = last > from + (this.pages[start]?.items.length ?? 0);
     await this.read(start, start + (isEndInSight ? 2 : 1), this.pages[start]?.cursor ?? null);
-    // All that was in sight is gone: further and further back there is the end of what is left.
+    // All visible rows have disappeared, so search backwards in growing steps for the new end of the list.
     for (let step = 1; start > 0 && !this.pages[start]?.items.length && !this.loading; step *= 2) {
       start = Math.max(0, start - step);
       await this.read(start, start + 1, this.pages[start].cursor);
@@ -109,11 +112,11 @@ export class Pages {
   }
 
   /**
-   * Reads the pages from `start` on, up to that before `end`.
+   * Loads the pages from `start` (inclusive) to `end` (exclusive).
    *
    * @param {number} start
    * @param {number} end
-   * @param {string | null} cursor of the first of them
+   * @param {string | null} cursor the cursor of the first page to load
    */
   async read(start, end, cursor) {
     if (this.loading) return;

@@ -20,14 +20,14 @@ export const MODES = {
 const NAME_LENGTH = 60;
 
 /**
- * Shows how long ago a moment was, with the exact time as its title.
+ * Renders the time elapsed since a timestamp, with the exact time as a tooltip.
  *
  * @param {string | undefined} iso
  */
 export const since = (iso) => (iso ? html`<time datetime=${iso} title=${`since ${moment(iso)}`}>${age(iso)}</time>` : nothing);
 
 /**
- * Shows a lock mode, with its meaning as title.
+ * Renders a lock mode, with its meaning as a tooltip.
  *
  * @param {string} name
  */
@@ -41,7 +41,8 @@ export const mode = (name) => html`<abbr class="tag mode" title=${MODES[name] ??
 export const resourceName = (name) => html`<a class="name" href=${link('resource', { name })} title=${visible(name)}>${shortened(visible(name), NAME_LENGTH)}</a>`;
 
 /**
- * Sets properties of an element's style. The page's security policy forbids styles in the markup.
+ * Sets style properties on an element. This is done from script, because the content security policy forbids inline
+ * styles.
  *
  * @param {Partial<Record<'left' | 'width' | 'top' | 'height', string>>} properties
  */

@@ -1,11 +1,12 @@
-/** A small plot of an hour: lines over time, with the values of the moment that is pointed at. */
+/** A small line chart of up to one hour, which shows the values at the position of the pointer. */
 import { html, nothing, svg } from './lit.js';
 import { axis, ticks } from './axis.js';
 import { now, time } from './format.js';
 import { changed } from './state.js';
 
 /**
- * What a plot shows: `lines` are names of series with their labels, `note` is said beside the value of now.
+ * The definition of a chart. `lines` pairs the name of each series with its label, `tell` formats a value, and `note`
+ * is shown next to the current value.
  *
  * @typedef {{title: string, tell: (value: number) => string, lines: [string, string][], note?: () => string}} Plot
  */
@@ -16,7 +17,7 @@ const MIN_MILLIS = 300_000;
 const MAX_MILLIS = 3_600_000;
 const MAX_TICKS = 5;
 /**
- * The moment pointed at, as a part of the width; all plots show the same one.
+ * The position of the pointer, as a fraction of the chart's width. All charts share it.
  *
  * @type {number | null}
  */
@@ -27,7 +28,7 @@ let pointed = null;
  *
  * @param {Plot} plot
  * @param {StatsHistory} history
- * @param {Record<string, number | undefined> | null} latest the values of now
+ * @param {Record<string, number | undefined> | null} latest the current values
  */
 export function plot({ title, tell, lines, note }, history, latest) {
   const steps = stepsOf(history);
@@ -41,7 +42,7 @@ export function plot({ title, tell, lines, note }, history, latest) {
   /** @param {number} line */
   const told = (line) => {
     const recorded = at === null ? values[line].findLast((one) => one !== null) : values[line].at(at - steps - 1);
-    // A wait time exists only for a second in which a wait has ended, so the last one stands for the present.
+    // A wait time exists only for seconds in which a wait ended, so fall back to the most recent one.
     const value = (at === null ? latest?.[lines[line][0]] : undefined) ?? recorded;
     return value === null || value === undefined ? '–' : tell(value);
   };
@@ -75,7 +76,8 @@ function stepsOf({ stepMillis, series }) {
 }
 
 /**
- * The points of a line that ends at the last step, in pieces: where nothing was measured there is nothing.
+ * Returns the points of a line, aligned so that it ends at the last step. The line is split into segments wherever
+ * values are missing.
  *
  * @param {(number | null)[]} values
  * @param {number} steps
@@ -91,12 +93,12 @@ function pieces(values, steps, top) {
     const y = (HEIGHT - (HEIGHT * value) / top).toFixed(1);
     found.at(-1)?.push([x, y]);
   });
-  // A single step is a line, too.
+  // Extend a single point to a short line, so that it is visible.
   return found.map((piece) => (piece.length > 1 ? piece : [[piece[0][0] - 1, piece[0][1]], piece[0]]));
 }
 
 /**
- * The least round number that is not below the value.
+ * Returns the smallest round number that is greater than or equal to the value.
  *
  * @param {number} value
  */

@@ -12,7 +12,7 @@ import { ask, segment } from './server.js';
 import { info, loadInfo, mayChange } from './state.js';
 import { sentence, visible } from './text.js';
 
-/** Maximum number of locks of a session that are read before it is ended. */
+/** The maximum number of a session's locks that are loaded for the confirmation dialog. */
 const MAX_LOCKS = 500;
 const NAMED_LOCKS = 3;
 
@@ -65,7 +65,7 @@ export function endSession(id) {
   });
 }
 
-/** Asks whether to shut the server down when its holders have finished, and starts that. */
+/** Asks for confirmation, and then drains the server, which shuts down once its holders have finished. */
 export const drain = () => confirm({
   title: 'Drain and shut down',
   load: () => /** @type {Promise<Info>} */ (ask('info')),
@@ -102,7 +102,7 @@ function some(requests, isCut) {
 }
 
 /**
- * Names the clients that got a lock. One that has already finished is known only from the preview.
+ * Lists the clients that were granted the lock. If a client has already finished, its name is taken from the preview.
  *
  * @param {Waiter[]} granted
  * @param {Waiter[]} announced

@@ -1,4 +1,4 @@
-/** How a lock or a waiting request is described: its client, its options, its relations to other locks and its reason. */
+/** Renders the description of a lock or a waiting request: its client, its options, its related locks and its reason. */
 import { html, nothing } from './lit.js';
 import { person } from './clients.js';
 import { count, counted, left, moment, now } from './format.js';
@@ -6,14 +6,15 @@ import { mode } from './parts.js';
 import { visible } from './text.js';
 
 /**
- * Returns the name that the client has asked for. The server lists a job under a reservation with another one.
+ * Returns the resource name that the client requested. For a job under a reservation, it differs from the name that the
+ * server lists.
  *
  * @param {LockRequest} request
  */
 export const requestedName = (request) => request.under?.requested ?? request.name;
 
 /**
- * Shows a short fact about a lock; nothing for an empty text.
+ * Renders a short label for a lock, or nothing if the text is empty.
  *
  * @param {string | false | undefined | 0} text
  * @param {string} [title]
@@ -28,7 +29,7 @@ export const tag = (text, title) => (text ? html`<span class="tag" title=${title
 export const reason = (text) => (text ? html`<span class="reason" title=${visible(text)}>${visible(text)}</span>` : nothing);
 
 /**
- * Shows the time that is left of a lease, or until a kept lock is free.
+ * Renders the time remaining until a lease expires or a kept lock is released.
  *
  * @param {Client | undefined} client
  * @param {boolean} [hasJobs] whether jobs under the lock may keep it for longer
@@ -62,7 +63,7 @@ export function details(request) {
 }
 
 /**
- * Names the other locks of a request for several.
+ * Lists the other locks of a request for multiple locks.
  *
  * @param {LockRequest} request
  */
@@ -82,7 +83,7 @@ export const claim = (request, { more = '', isLinked = true } = {}) => html`<div
   more ? html` <span class="more">${more}</span>` : nothing}</div><div class="detail">${details(request)}</div>`;
 
 /**
- * Returns `+2 more` for three; an empty text for one.
+ * Returns the label for all items but the first: `+2 more` for three items, and an empty string for one.
  *
  * @param {number} all
  */

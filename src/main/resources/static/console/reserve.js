@@ -1,4 +1,4 @@
-/** A lock that an operator takes for some time, without a program that holds it. */
+/** Lets an operator reserve a lock for a fixed time, without a running program that holds it. */
 import { html, nothing } from './lit.js';
 import { confirm } from './confirm.js';
 import { closeDialog, openDialog } from './dialog.js';
@@ -13,11 +13,11 @@ const TIMES = [['30m', '30 minutes'], ['1h', '1 hour'], ['4h', '4 hours'], ['12h
 const HOLDERS_SHOWN = 3;
 const SECRET_BYTES = 16;
 
-/** What one needs to give the lock back. Browsers make UUIDs only for pages that came by HTTPS. */
+/** Generates the key that is needed to release the lock. `crypto.randomUUID` is not used, because browsers provide it only over HTTPS. */
 const newKey = () => Array.from(crypto.getRandomValues(new Uint8Array(SECRET_BYTES)), (byte) => byte.toString(16).padStart(2, '0')).join('');
 
 /**
- * Asks for how long and why the resource shall be reserved, and takes its lock.
+ * Asks for the duration and the reason of a reservation, and then acquires the lock.
  *
  * @param {string} name
  */
@@ -41,7 +41,7 @@ export function reserve(name) {
       try {
         await ask(`lease/locks/1${form.has('over') ? '/take-over' : ''}`, {}, { method: 'PUT', headers, body });
       } catch (error) {
-        // A lease without a lock would stay for all that time.
+        // Delete the lease, which would otherwise remain without a lock for the whole duration.
         ask('lease', {}, { method: 'DELETE', headers }).catch(() => {});
         throw error;
       }

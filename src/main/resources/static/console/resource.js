@@ -1,4 +1,4 @@
-/** The page of one resource: its holders, the jobs under them, its queue, its timeline, its wait graph and its events. */
+/** The page of one resource: its holders, the jobs under their reservations, its queue, its timeline, its wait graph and its events. */
 import { html, nothing, repeat } from './lit.js';
 import { person } from './clients.js';
 import { eventList, isShown } from './feed.js';
@@ -21,7 +21,7 @@ const MAX_RESERVATIONS = 5;
 /** @typedef {{state: Resource | null, jobs: Resource[], waits: Graph, record: Timeline}} Loaded */
 
 /**
- * A resource that is not in use has no state, but it may have a timeline.
+ * Loads the data of the page. A resource that is not in use has no state, but it may still have a timeline.
  *
  * @param {string} name
  * @returns {Promise<Loaded>}
@@ -98,7 +98,7 @@ function body(name, { state, jobs, waits, record }, drawTimeline) {
 }
 
 /**
- * Whether any request is for another path than that of the page.
+ * Returns whether any request is for a path other than the one that the page shows.
  *
  * @param {LockRequest[]} requests
  * @param {string} name

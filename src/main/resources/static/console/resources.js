@@ -1,4 +1,4 @@
-/** All resources, with filters that are part of the address. */
+/** The list of resources. Its filters are stored in the URL. */
 import { html, nothing, repeat } from './lit.js';
 import { CLIENT_FILTERS, choice, filters } from './filters.js';
 import { count } from './format.js';
@@ -14,11 +14,11 @@ import { view } from './view.js';
 const TYPES = [['', 'any'], ...['simple', 'numeric', 'set', 'hierarchical', 'sequence', 'timestamp'].map((type) => [type, type])];
 const LONGER = [['', 'any'], ['10000', '10 s'], ['60000', '1 min'], ['600000', '10 min'], ['3600000', '1 hour'], ['86400000', '1 day']];
 const FILTERS = ['contains', 'type', 'waiting', 'heldLongerThanMillis', 'waitingLongerThanMillis', ...CLIENT_FILTERS];
-/** Where a column is sorted downwards first: the most and the longest are looked for. */
+/** These columns are sorted in descending order by default, because users look for the largest values. */
 const DOWNWARDS = ['waiters', 'longestWait', 'longestHold'];
 
 /**
- * Shows the resources that `parameters` of the address ask for.
+ * Creates the page that lists the resources matching the URL parameters.
  *
  * @param {Record<string, string | undefined>} parameters
  */
@@ -29,7 +29,7 @@ export function resources(parameters) {
   const pages = /** @type {Pages<ResourceSummary>} */ (new Pages((cursor, limit) => ask('resources', { ...question, cursor, limit }), changed));
   const shown = view(async () => {
     await pages.refresh();
-    // The server is still looking at a large table: there is more in a moment.
+    // The server is still scanning a large table, so request the rest soon.
     if (!pages.complete) shown.refresh();
     return pages;
   });
@@ -94,7 +94,7 @@ export function resources(parameters) {
 }
 
 /**
- * How many there are, and of how many.
+ * Returns the number of listed resources, followed by the total if a filter is active.
  *
  * @param {Pages<ResourceSummary>} pages
  * @param {boolean} isFiltered

@@ -26,7 +26,8 @@ export const lockRows = (items, label, about) => html`
   </table>`;
 
 /**
- * Returns the awaited resources, longest wait first. Each awaited path of a tree gets a row of its own, with the holders that block it.
+ * Returns the resources that have waiters, longest wait first. In a tree, each path with waiters gets its own row, with
+ * the holders that block it.
  *
  * @param {ResourceSummary[]} items
  * @returns {Row[]}
@@ -54,10 +55,11 @@ export const lockHead = (sorted = (_, title) => title) => html`
   </tr></thead>`;
 
 /**
- * Shows one resource. Most holders of a large tree block no request, so the row prefers one that blocks its waiter.
+ * Renders the row of one resource. Most holders in a large tree do not block any request, so the row prefers a holder
+ * that blocks the waiter shown.
  *
  * @param {Row} item
- * @param {number} index position in a list of which only a part is drawn
+ * @param {number} index the position in the full list, of which only a part is rendered
  * @param {About} [about]
  */
 export function lockRow(item, index, about) {
@@ -77,7 +79,7 @@ export function lockRow(item, index, about) {
 }
 
 /**
- * Returns the name of a row, and a note with its type or with the path that the holder has.
+ * Returns the name to show in a row, and a note with the resource type or with the path that the holder has locked.
  *
  * @param {Row} item
  * @param {Holder | undefined} holder
@@ -96,7 +98,7 @@ function heading(item, holder, waiter) {
 }
 
 /**
- * Explains a row without a holder.
+ * Returns the text that explains why a row has no holder.
  *
  * @param {Row} item
  */

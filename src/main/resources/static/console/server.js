@@ -1,14 +1,14 @@
-/** Questions to the HTTP API, with the token of the reader. The token stays in this tab: it is gone when the tab is. */
+/** The client for the HTTP API. Requests carry the user's token, which is stored only for this tab and is discarded when the tab closes. */
 import { heard, unheard } from './contact.js';
 import { setClock } from './format.js';
 import { sentence } from './text.js';
 
 const TOKEN = 'flomd-token';
 const BASE = new URL('api/v1/', document.baseURI);
-/** How long an answer may take. What changes something may wait for other nodes. */
+/** The request timeouts. Modifying requests get more time, because they may have to wait for other nodes. */
 const PATIENCE_MILLIS = { GET: 10_000, POST: 30_000, PUT: 30_000, DELETE: 30_000 };
 
-/** What the server refused, in its own words. */
+/** An error response, with the message that the server sent. */
 export class Problem extends Error {
   /**
    * @param {number} status
@@ -19,12 +19,12 @@ export class Problem extends Error {
     this.status = status;
   }
 
-  /** Whether another token could help. */
+  /** Whether the request might succeed with another token. */
   get isAccess() {
     return this.status === 401 || this.status === 403;
   }
 
-  /** Whether the same question will have the same answer. */
+  /** Whether retrying the request would fail in the same way. */
   get isFinal() {
     return this.status < 500 && this.status !== 408 && this.status !== 429;
   }
@@ -33,7 +33,7 @@ export class Problem extends Error {
 /** The token in use, for browsers that forbid storage. */
 let unstored = '';
 
-/** The token in use, or an empty text. */
+/** Returns the current token, or an empty string. */
 export function token() {
   try {
     return sessionStorage.getItem(TOKEN) || '';
@@ -43,7 +43,7 @@ export function token() {
 }
 
 /**
- * Uses this token from now on; an empty one for none.
+ * Sets the token for later requests. An empty string removes it.
  *
  * @param {string} value
  */
@@ -53,7 +53,7 @@ export function setToken(value) {
     if (value) sessionStorage.setItem(TOKEN, value);
     else sessionStorage.removeItem(TOKEN);
   } catch {
-    // It holds until the page is loaded anew.
+    // Storage is unavailable, so the token is kept only until the page is reloaded.
   }
 }
 
@@ -61,7 +61,8 @@ export function setToken(value) {
 let lapsed = () => {};
 
 /**
- * Says what to do when the token in use is valid no more. It is forgotten before, because the server locks out those who repeat a wrong one.
+ * Sets the listener that is called when the current token becomes invalid. The token is discarded first, because the
+ * server blocks clients that keep sending a wrong one.
  *
  * @param {(message: string) => void} listener
  */
@@ -70,17 +71,18 @@ export function onLapse(listener) {
 }
 
 /**
- * A name as one part of a path.
+ * Encodes a name as a single path segment.
  *
  * @param {string} name
  */
 export const segment = (name) => encodeURIComponent(name);
 
 /**
- * Asks, and has the answer before its content. Throws a {@link Problem} when the server refuses, another error when nobody answers.
+ * Sends a request and returns the response without reading its body. Throws a {@link Problem} for an error response,
+ * and another error if the server does not respond.
  *
- * @param {string} path of the route; encoded, as by `segment`
- * @param {Record<string, unknown>} parameters those without a value are left out
+ * @param {string} path the path of the route, with names encoded by `segment`
+ * @param {Record<string, unknown>} parameters the query parameters; those without a value are omitted
  * @param {RequestInit & {headers?: Record<string, string>, as?: string}} options `as` is a token to try instead of the one in use
  */
 export async function request(path, parameters, { as, headers, ...options }) {
@@ -103,7 +105,7 @@ export async function request(path, parameters, { as, headers, ...options }) {
 }
 
 /**
- * The JSON that a route answers; throws as `request` does.
+ * Sends a request and returns the JSON body of the response. Throws in the same cases as `request`.
  *
  * @param {string} path
  * @param {Record<string, unknown>} [parameters]
@@ -124,7 +126,7 @@ export async function ask(path, parameters = {}, { method = 'GET', as, headers, 
 }
 
 /**
- * Like `ask`, but returns null if the server does not know the subject.
+ * Like `ask`, but returns null if the server responds with 404.
  *
  * @param {string} path
  * @param {Record<string, unknown>} parameters

@@ -1,4 +1,4 @@
-/** The server itself: what runs, how much there is in it, its cluster, and its end in order. */
+/** The server dialog, which shows the version, the current counts, the cluster nodes and the button that drains the server. */
 import { html, nothing } from './lit.js';
 import { closeDialog, openDialog } from './dialog.js';
 import { age, counted, moment } from './format.js';
@@ -7,7 +7,7 @@ import { nodes } from './nodes.js';
 import { drain } from './release.js';
 import { info, mayChange } from './state.js';
 
-/** Opens what there is to know about it. */
+/** Opens the server dialog. */
 export const openServer = () => openDialog('This server', () => html`
   <h2>This server</h2>
   ${health().colour === 'good' ? nothing : html`<p class="hint">${health().meaning}</p>`}

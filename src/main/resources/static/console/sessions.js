@@ -14,7 +14,7 @@ const LIMIT = 200;
 const FILTERS = ['lease', ...CLIENT_FILTERS];
 
 /**
- * Shows the sessions that `parameters` of the address ask for.
+ * Creates the page that lists the sessions matching the URL parameters.
  *
  * @param {Record<string, string | undefined>} parameters
  */

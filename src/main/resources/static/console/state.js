@@ -1,15 +1,15 @@
-/** What every page knows: the server's own state, and how to have the screen drawn anew. */
+/** The state that all pages share: the server's status, and the scheduling of rendering. */
 import { ask, Problem } from './server.js';
 
 /**
- * The last answer of `GET /info`, or nothing yet.
+ * The last response to `GET /info`, or null if there is none.
  *
  * @type {Info | null}
  */
 export let info = null;
 
 /**
- * The last answer of `GET /cluster`; nothing for a server that stands alone.
+ * The last response to `GET /cluster`, or null for a standalone server.
  *
  * @type {Cluster | null}
  */
@@ -19,7 +19,7 @@ let draw = () => {};
 let planned = false;
 
 /**
- * Says how the screen is drawn.
+ * Sets the function that renders the screen.
  *
  * @param {() => void} drawScreen
  */
@@ -27,7 +27,7 @@ export function onDraw(drawScreen) {
   draw = drawScreen;
 }
 
-/** Has the screen drawn with the next frame; often or seldom called costs the same. */
+/** Schedules rendering for the next animation frame. Multiple calls before that frame render only once. */
 export function changed() {
   if (planned) return;
   planned = true;
@@ -37,7 +37,7 @@ export function changed() {
   });
 }
 
-/** Asks the server how it is. */
+/** Loads the status of the server and of its cluster. */
 export async function loadInfo() {
   try {
     info = await ask('info');
@@ -48,8 +48,8 @@ export async function loadInfo() {
   changed();
 }
 
-/** Whether the one who looks may change something. */
+/** Returns whether the user may make changes. */
 export const mayChange = () => Boolean(info?.access.changes);
 
-/** Whether the one who looks may see locks; unknown is taken for yes. */
+/** Returns whether the user may view locks. This is assumed to be true until the role is known. */
 export const mayRead = () => !info || info.access.role === 'reader' || info.access.role === 'operator';

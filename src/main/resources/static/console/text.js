@@ -1,14 +1,20 @@
-/** Names and words that others chose, in a form that cannot deceive: as the log and the command show them. */
+/**
+ * Escapes and shortens text that clients supply, so that it cannot mislead the reader. The escapes match those of the
+ * log and the `flom` command.
+ */
 
-/** What does something instead of being seen, such as U+202E, which turns the direction of writing; and the backslash, so that an escape is no name. */
+/**
+ * Matches invisible and control characters, such as U+202E, which reverses the text direction. It also matches the
+ * backslash, so that a name cannot imitate an escape.
+ */
 const UNSEEN = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}\\]/gu;
-/** Most names have nothing of that, and are many. */
+/** Matches text that needs no escaping. This is a fast path, because it covers most names. */
 const PLAIN = /^[ -[\]-~]*$/;
 /** @type {Record<string, string>} */
 const SHORT = { '\n': '\\n', '\r': '\\r', '\t': '\\t', '\\': '\\\\' };
 
 /**
- * The text with escapes for what has no shape of its own.
+ * Returns the text with its invisible characters escaped.
  *
  * @param {string} text
  */
@@ -16,7 +22,7 @@ export const visible = (text) => (PLAIN.test(text) ? text : text.replace(UNSEEN,
   ?? Array.from({ length: found.length }, (_, at) => `\\u${found.charCodeAt(at).toString(16).padStart(4, '0')}`).join('')));
 
 /**
- * The text with its middle left out if it is longer than so many characters: the end often says more than the middle.
+ * Shortens the text to `most` characters by removing its middle, because the end of a name is often more informative.
  *
  * @param {string} text
  * @param {number} most
@@ -29,7 +35,7 @@ export function shortened(text, most) {
 }
 
 /**
- * What the server says, as a sentence: it begins and ends its words as parts of others.
+ * Turns a message from the server into a sentence by capitalizing it and adding a full stop.
  *
  * @param {string} text
  */

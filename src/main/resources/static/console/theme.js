@@ -1,7 +1,7 @@
-// Runs before the first paint, so that a chosen theme does not flash.
+// This script runs before the first paint, so that the page does not flash in the wrong theme.
 try {
   const chosen = localStorage.getItem('flomd-theme');
   if (chosen === 'light' || chosen === 'dark') document.documentElement.dataset.theme = chosen;
 } catch {
-  // Storage can be forbidden; the theme of the system is used then.
+  // The browser may block storage, in which case the system theme is used.
 }

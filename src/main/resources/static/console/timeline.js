@@ -1,4 +1,4 @@
-/** The timeline of a resource: a lane for each host, with a bar for each wait and hold, and a table of those that have ended. */
+/** The timeline of a resource. It has a lane for each host, a bar for each wait and hold, and a table of the completed waits and holds. */
 import { html, nothing } from './lit.js';
 import { axis, ticks } from './axis.js';
 import { clientName, host } from './clients.js';
@@ -13,10 +13,10 @@ import { visible } from './text.js';
 const RANGES = [['15 min', 900_000], ['1 hour', 3_600_000], ['24 hours', 86_400_000], ['All', Infinity]];
 const MIN_RANGE_MILLIS = 10_000;
 const MAX_LANES = 12;
-/** Maximum number of rows of a lane. Further bars at the same time are drawn over those of the last row. */
+/** The maximum number of rows in a lane. Any further overlapping bars are drawn on top of the last row. */
 const MAX_ROWS = 5;
 const ROW_PIXELS = 24;
-/** Times that differ by no more than this are the same moment, which the server has rounded differently. */
+/** Times that differ by no more than this are treated as equal, to allow for rounding on the server. */
 const TOLERANCE_MILLIS = 20;
 /** The record counts as complete from the start of the server if it begins within this time. */
 const STARTUP_MILLIS = 5000;
@@ -53,7 +53,7 @@ export function timeline() {
 }
 
 /**
- * Says how far back the record reaches.
+ * Returns a sentence that says how far back the recorded history goes.
  *
  * @param {Timeline} record
  */
@@ -66,7 +66,7 @@ function reach({ recordedSince, completeSince, longCompleteSince }) {
 }
 
 /**
- * Returns the bars of what has ended and of what is still going on, earliest first.
+ * Returns the bars of completed and ongoing waits and holds, earliest first.
  *
  * @param {Span[]} spans
  * @param {Holder[]} holders
@@ -86,7 +86,7 @@ function bars(spans, holders, waiters, until) {
     ...holders.map((holder) => (holder.client?.keptUntil ? open(holder, 'kept', 'Still kept') : open(holder, 'hold', 'Still held'))),
     ...waiters.map((waiter) => open(waiter, 'wait', 'Still waiting')),
   ];
-  // The server dates a kept lock from its grant. Its bar begins where that of its client ends.
+  // The server reports a kept lock as starting at its grant. Start its bar where the client's own hold ends instead.
   for (const kept of all.filter((bar) => bar.kind === 'kept')) {
     const hold = all.find((bar) => bar.kind === 'hold' && !bar.isOpen && bar.name === kept.name && Math.abs(bar.from - kept.from) <= TOLERANCE_MILLIS);
     kept.from = Math.min(kept.until, hold?.until ?? kept.from);

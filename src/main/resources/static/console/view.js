@@ -1,4 +1,4 @@
-/** What a page shows of the server: the last answer, which stays when there is no new one, with its age. */
+/** Shows the data that a page has loaded from the server. If a reload fails, the last response stays visible and is marked with its age. */
 import { html, nothing } from './lit.js';
 import { openAccess } from './access.js';
 import { isAway } from './contact.js';
@@ -8,7 +8,7 @@ import { Problem } from './server.js';
 import { changed, info } from './state.js';
 
 /**
- * Keeps the answer of `load` fresh, and draws it.
+ * Keeps the result of `load` up to date, and renders it.
  *
  * @template T
  * @param {() => Promise<T>} load
@@ -42,12 +42,12 @@ export function view(load, concerns) {
   };
 }
 
-/** What the silence of the server means for locks. */
+/** Returns a sentence that explains what happens to locks if the server has stopped. */
 const meaning = () => (info?.alone === true ? 'If this standalone server has stopped, all its locks are lost.'
   : info?.alone === false ? 'If only this node has stopped, the other nodes continue, and only its own clients lose their locks.' : '');
 
 /**
- * Says that what follows may not be true any more.
+ * Renders a warning that the content below it may be out of date.
  *
  * @param {unknown} problem
  * @param {number} atMillis
@@ -58,7 +58,7 @@ const outdated = (problem, atMillis) => html`<div class="outdated">
   <span>${duration(Math.max(1000, now() - atMillis))} ago</span></div>`;
 
 /**
- * What to show instead of content that could not be had.
+ * Renders the error that replaces content that could not be loaded.
  *
  * @param {unknown} problem
  */

@@ -47,7 +47,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.ssl.SslBundles;
 
-/** Node of a cluster. A single server does not create it, and so does not load Ratis. */
+/**
+ * Assembles and owns the parts of a cluster node: the replicated log, the engine on top of it, and TLS between nodes. A
+ * standalone server never creates this class, and therefore does not load Ratis.
+ */
 final class ClusterNode implements AutoCloseable {
     private static final int LOGS_IN_HEAP = 16;
     private static final Duration EXPIRY_CHECK_INTERVAL = Duration.ofMinutes(1);
@@ -60,10 +63,11 @@ final class ClusterNode implements AutoCloseable {
     private final @Nullable ReloadingTls<Certificates> tls;
 
     /**
-     * Starts the node. It serves clients when the cluster allows it.
+     * Starts the node. It begins to serve clients once the cluster has accepted it.
      *
-     * @param cluster settings that are {@linkplain ClusterProperties#check checked}
-     * @param drain disconnects the clients when this node is removed; needs the engine, so it is looked up later
+     * @param cluster settings that have been {@linkplain ClusterProperties#check validated}
+     * @param drain disconnects the clients when this node is removed; it is looked up lazily because it depends on the
+     * engine
      * @throws StartException if the settings, the disk or the port cannot be used
      */
     ClusterNode(
@@ -82,7 +86,7 @@ final class ClusterNode implements AutoCloseable {
         name = cluster.node();
         tls = cluster.bundle().isEmpty() ? null : tls(cluster, bundles, meters);
         try {
-            // Includes the commit, because two builds may have the same version.
+            // The commit is included because two builds may have the same version.
             String release = build.version() + " (" + build.commit() + ")";
             ClusterSettings settings = new ClusterSettings(
                     name,
@@ -125,7 +129,10 @@ final class ClusterNode implements AutoCloseable {
         }
     }
 
-    /** Limits the log between snapshots. After a start, up to three times as much is in memory. */
+    /**
+     * Returns how many bytes of log may accumulate between snapshots. The heap size caps this value, because up to
+     * three times as much is held in memory after a restart.
+     */
     static long snapshotBytes(long configured, long heapBytes) {
         return Math.min(configured, heapBytes / LOGS_IN_HEAP);
     }

@@ -69,7 +69,7 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 import reactor.netty.resources.LoopResources;
 
-/** Beans of the HTTP server and its interfaces. */
+/** Defines the beans of the HTTP server, the HTTP API and the console. */
 @Configuration(proxyBeanMethods = false)
 @Import({
     ApiMeters.class,
@@ -82,7 +82,10 @@ import reactor.netty.resources.LoopResources;
     RoleFilter.class
 })
 class HttpConfiguration {
-    /** Well within the integers that floating-point numbers represent exactly, because some programs use them. */
+    /**
+     * Upper bound for the first event ID. It keeps IDs well within the range that a double represents exactly, because
+     * some JSON clients parse all numbers as doubles.
+     */
     private static final long MAX_FIRST_EVENT = 1L << 52;
 
     private static final Duration GUESS_PAUSE = Duration.ofSeconds(1);
@@ -97,7 +100,7 @@ class HttpConfiguration {
         return new LockRoutes(engine, clock, listingScheduler).functions();
     }
 
-    /** Spring answers only GET for the first page of the console. */
+    /** Answers HEAD requests for the console's start page, for which Spring itself handles only GET. */
     @Bean
     RouterFunction<ServerResponse> headOfConsole() {
         return RouterFunctions.route()
@@ -109,7 +112,7 @@ class HttpConfiguration {
                 .build();
     }
 
-    /** One thread, so that one processor is left for lock clients. */
+    /** Lock listings run on a single thread, so that they leave a processor free for lock clients. */
     @Bean(destroyMethod = "dispose")
     Scheduler listingScheduler() {
         return Schedulers.fromExecutorService(new ThrottledExecutor("flomd-listing"), "flomd-listing");
@@ -121,7 +124,9 @@ class HttpConfiguration {
         return new ListingLimit(managementPath, http.maxListings(), () -> meters.limitReached("max-listings"));
     }
 
-    /** Stops without a quiet period, because {@link HttpShutdown} has closed the remaining connections. */
+    /**
+     * These event loops stop without a quiet period, because {@link HttpShutdown} has already closed the connections.
+     */
     @Bean
     @ConditionalOnWebApplication
     ReactorResourceFactory httpEventLoops() {
@@ -133,7 +138,7 @@ class HttpConfiguration {
         return factory;
     }
 
-    /** Applies to the management port, too, see {@link ManagementHttpConfiguration}. */
+    /** Limits HTTP connections. This also applies to the management port, see {@link ManagementHttpConfiguration}. */
     @Bean
     NettyServerCustomizer httpConnections(
             FlomProperties.Http http, EffectiveLimits.FileDescriptorBudget descriptors, Meters meters) {
@@ -164,7 +169,7 @@ class HttpConfiguration {
         return new BrowserSecurityFilter(names, listener);
     }
 
-    /** Returns the name of this host; empty if it is unknown. */
+    /** Returns the name of this host, or an empty string if it is unknown. */
     static String hostName() {
         try {
             return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
@@ -173,7 +178,10 @@ class HttpConfiguration {
         }
     }
 
-    /** Starts at a random number, so that clients do not mistake its events for those of another process. */
+    /**
+     * Event IDs start at a random number, so that clients do not mistake the events of this process for those of
+     * another.
+     */
     @Bean
     Journal journal(
             EffectRingBuffer effects, EngineClock clock, LockEngine engine, FlomProperties.Admin admin, Meters meters) {
@@ -191,12 +199,12 @@ class HttpConfiguration {
                 engine,
                 clock,
                 metrics.resources().stream().distinct().map(ResourceName::of).toList(),
-                // A new thread each time, because scans are rare and short.
+                // Each scan gets a new thread, because scans are rare and short.
                 scan -> threads.newThread(scan).start(),
                 System::nanoTime);
     }
 
-    /** Not the thread for lists of locks, because a long list would delay the API. */
+    /** The API has its own thread, because it would be delayed by long lock listings if it shared theirs. */
     @Bean(destroyMethod = "dispose")
     Scheduler apiScheduler() {
         return Schedulers.fromExecutorService(new ThrottledExecutor("flomd-api"), "flomd-api");
@@ -232,8 +240,8 @@ class HttpConfiguration {
     }
 
     /**
-     * Authenticates requests. Also accepts tokens of an identity provider in
-     * {@code spring.security.oauth2.resourceserver.jwt}.
+     * Authenticates requests. It also accepts tokens from an identity provider that is configured under {@code
+     * spring.security.oauth2.resourceserver.jwt}.
      */
     @Bean
     CredentialFilter credentialFilter(

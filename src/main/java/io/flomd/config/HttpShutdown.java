@@ -17,8 +17,8 @@ import org.springframework.context.SmartLifecycle;
 import reactor.netty.http.server.HttpServer;
 
 /**
- * Closes HTTP connections that are not finished in time at shutdown, including those to the management port. The web
- * server would wait for half a minute, and again for clients that do not read.
+ * Closes the HTTP connections that are still open when the shutdown timeout expires, including those to the management
+ * port. Without this class, the web server would wait 30 seconds, and then wait again for clients that do not read.
  */
 final class HttpShutdown implements SmartLifecycle, NettyServerCustomizer {
     private static final Logger LOG = LoggerFactory.getLogger(HttpShutdown.class);
@@ -28,7 +28,7 @@ final class HttpShutdown implements SmartLifecycle, NettyServerCustomizer {
     private final Meters meters;
     private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private volatile boolean running;
-    private volatile boolean isOver;
+    private volatile boolean hasTimedOut;
 
     HttpShutdown(FlomProperties.Http http, Meters meters) {
         this.timeout = http.stopTimeout();
@@ -43,7 +43,7 @@ final class HttpShutdown implements SmartLifecycle, NettyServerCustomizer {
 
     private void add(Channel channel) {
         channels.add(channel);
-        if (isOver) {
+        if (hasTimedOut) {
             disconnect(channel);
         }
     }
@@ -53,7 +53,7 @@ final class HttpShutdown implements SmartLifecycle, NettyServerCustomizer {
         running = true;
     }
 
-    /** Starts the time limit. Does not block. */
+    /** Starts the shutdown timeout and returns immediately. */
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // no thread waits for it
     public void stop() {
@@ -63,7 +63,7 @@ final class HttpShutdown implements SmartLifecycle, NettyServerCustomizer {
     }
 
     private void disconnectAll() {
-        isOver = true;
+        hasTimedOut = true;
         int left = channels.size();
         if (left > 0) {
             meters.limitReached(LIMIT);
@@ -72,7 +72,9 @@ final class HttpShutdown implements SmartLifecycle, NettyServerCustomizer {
         channels.forEach(HttpShutdown::disconnect);
     }
 
-    /** Closes each channel separately, because a group would add listeners to event loops that are stopping. */
+    /**
+     * Closes a single channel. Closing the whole group would add listeners to event loops that are already stopping.
+     */
     @SuppressWarnings("FutureReturnValueIgnored")
     private static void disconnect(Channel channel) {
         channel.close();
@@ -83,7 +85,7 @@ final class HttpShutdown implements SmartLifecycle, NettyServerCustomizer {
         return running;
     }
 
-    /** The time limit starts when the lock listener has stopped. */
+    /** This phase makes the timeout start after the lock listener has stopped. */
     @Override
     public int getPhase() {
         return WebServerApplicationContext.GRACEFUL_SHUTDOWN_PHASE + 1;

@@ -100,8 +100,8 @@ class ListenerConfiguration {
     }
 
     /**
-     * Returns the id that FLoM's clients compare with the common name of the certificate. Without TLS it is the machine
-     * id, or a random one if there is none, as in many containers.
+     * Returns the peer ID, which FLoM clients compare with the common name of the certificate. Without TLS it is the
+     * machine ID, or a random ID if the machine has none, as is the case in many containers.
      */
     private static String peerId(@Nullable ReloadingTls<SslContext> tls) {
         String commonName = tls == null ? null : tls.names().commonName();
@@ -118,7 +118,10 @@ class ListenerConfiguration {
                 engine::isIdle, () -> drain.begin("nobody uses it (flom.daemon.lifespan)"), fatalErrors);
     }
 
-    /** Closes the application on a new thread, because the calling one may belong to a part that stops. */
+    /**
+     * The drain closes the application on a new thread, because the calling thread may belong to a component being
+     * stopped.
+     */
     @Bean
     Drain drain(FlomServer server, ServerProperties properties, Meters meters, ConfigurableApplicationContext context) {
         Drain drain = new Drain(
@@ -144,7 +147,7 @@ class ListenerConfiguration {
             FlomProperties.Discovery discovery,
             ObjectProvider<Drain> drain,
             FatalErrorHandler fatalErrors) {
-        // Look up the drain later, because it needs the server.
+        // The drain is looked up lazily, because it depends on the server.
         Consumer<Boolean> shutdown = immediate -> {
             if (immediate) {
                 drain.getObject().shutDownNow();
@@ -176,7 +179,7 @@ class ListenerConfiguration {
         return new AccessControl(rules, always, properties.dryRun(), report);
     }
 
-    /** Returns null if discovery is off or has no group. */
+    /** Returns null if discovery is disabled or no multicast group is configured. */
     @Bean
     @Nullable
     DiscoveryResponder discoveryResponder(
@@ -211,9 +214,9 @@ class ListenerConfiguration {
     }
 
     /**
-     * Lets a server that {@code flom} started take locks before its HTTP side is set up. Any other server listens only
-     * when its start can no longer fail, because an exit would cost its first clients their locks. {@code flom}
-     * supplies the whole configuration, with a free HTTP port.
+     * Lets a server that was started by {@code flom} grant locks before its HTTP server is set up. This is safe because
+     * {@code flom} supplies the whole configuration, including a free HTTP port. Any other server listens only once its
+     * startup can no longer fail, because its first clients would lose their locks if it exited.
      */
     @Bean
     InitializingBean earlyListening(FlomServer server, @Nullable DiscoveryResponder discovery) {
@@ -228,8 +231,9 @@ class ListenerConfiguration {
     }
 
     /**
-     * A node that is draining or not ready leaves the answer to the others. A standalone server answers even while it
-     * drains: a client that found no server might start a second one, or run its job beside a holder.
+     * Returns the address to announce in discovery replies, or null if this server should not reply. A node that is
+     * draining or not ready lets the other nodes reply. A standalone server replies even while it drains, because a
+     * client that finds no server might start a second one, or run its job while another client holds the lock.
      */
     private static @Nullable InetSocketAddress discoverableAddress(FlomServer server, @Nullable ClusterNode cluster) {
         if (cluster == null) {
@@ -240,7 +244,7 @@ class ListenerConfiguration {
 
     /** Logs and counts denied requests, by rule. Thread-safe. */
     private static final class AccessReport implements AccessControl.Listener {
-        /** Name for {@code flom.server.shutdown-from} among the rules. */
+        /** The rule name under which {@code flom.server.shutdown-from} is reported. */
         static final String SHUTDOWN_FROM = "shutdown-from";
 
         private static final Logger LOG = LoggerFactory.getLogger(AccessReport.class);
@@ -249,9 +253,9 @@ class ListenerConfiguration {
         private final Map<String, SafeCounter> wouldBeRefused = new HashMap<>();
 
         /**
-         * Registers the meters of all rules that deny, so that they start at 0.
+         * Registers the meters of all deny rules, so that they start at 0.
          *
-         * @param always rules that a dry run enforces, too
+         * @param always the rules that are enforced even in a dry run
          */
         AccessReport(Meters meters, AccessRules rules, AccessRules always, boolean isDryRun) {
             for (String rule : rules.then(always).denying()) {

@@ -55,7 +55,7 @@ class LockingConfiguration {
         return MemoryRelease.start(engine);
     }
 
-    /** Returns null for a single server. */
+    /** Returns null for a standalone server. */
     @Bean
     @Nullable
     ClusterNode clusterNode(ClusterProperties cluster, AutowireCapableBeanFactory beans) {
@@ -90,7 +90,10 @@ class LockingConfiguration {
         return new DeadlockDetector(locking.onDeadlock());
     }
 
-    /** Needs the engine as a parameter, because the detector observes it. */
+    /**
+     * Starts the deadlock detector. The detector cannot take the engine in its constructor, because the engine depends
+     * on it as an observer.
+     */
     @Bean
     DeadlockReports deadlockReports(DeadlockDetector detector, LockEngine engine, Meters meters, Journal journal) {
         DeadlockReports reports = new DeadlockReports(meters, journal::note);
@@ -98,7 +101,7 @@ class LockingConfiguration {
         return reports;
     }
 
-    /** Logs a fatal error and halts the process, without using parts that may have failed, too. */
+    /** Logs a fatal error and halts the process, without relying on components that may also have failed. */
     static final class HaltOnFatalError implements FatalErrorHandler {
         /** Exit code for an internal error, {@code EX_SOFTWARE} of sysexits.h. */
         static final int EXIT_CODE = 70;
@@ -111,10 +114,10 @@ class LockingConfiguration {
         private final CountDownLatch failed = new CountDownLatch(1);
         private final CountDownLatch logged = new CountDownLatch(1);
 
-        /** Starts the watchdog thread in advance, because a process without memory cannot create one. */
+        /** Starts the watchdog thread in advance, because a process that has run out of memory cannot create one. */
         HaltOnFatalError(BoundedLogging log) {
             this.log = log;
-            Thread watchdog = new Thread(this::haltWhenLate, "flom-fatal-error");
+            Thread watchdog = new Thread(this::haltIfLoggingBlocks, "flom-fatal-error");
             watchdog.setDaemon(true);
             watchdog.start();
         }
@@ -134,7 +137,7 @@ class LockingConfiguration {
         }
 
         /** Halts the process even if the log output blocks. */
-        private void haltWhenLate() {
+        private void haltIfLoggingBlocks() {
             try {
                 failed.await();
                 logged.await(MAX_SECONDS_TO_LOG, TimeUnit.SECONDS);

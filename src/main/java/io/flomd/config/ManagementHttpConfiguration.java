@@ -9,7 +9,10 @@ import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.http.client.ReactorResourceFactory;
 
-/** Protects a separate management port like the main one, because Spring applies the customizers only there. */
+/**
+ * Gives a separate management port the same protections as the main port. Spring applies the server customizers only to
+ * the main port.
+ */
 @ManagementContextConfiguration(value = ManagementContextType.CHILD, proxyBeanMethods = false)
 class ManagementHttpConfiguration {
     @Bean

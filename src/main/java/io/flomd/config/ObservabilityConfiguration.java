@@ -72,7 +72,7 @@ class ObservabilityConfiguration {
         return BuildInfo.read();
     }
 
-    /** The name of this bean makes {@code flom} the name of the health component. */
+    /** Spring derives the name of the health component, {@code flom}, from the name of this bean. */
     @Bean
     LockServiceHealth flomHealthIndicator(
             FlomProperties.Daemon daemon,
@@ -93,7 +93,7 @@ class ObservabilityConfiguration {
         });
     }
 
-    /** Returns null without tracing, so that the engine and the server notify no observer. */
+    /** Returns null if tracing is disabled, so that the engine and the server have no tracing observer to notify. */
     @Bean
     @Nullable
     LockTraces lockTraces(FlomProperties.Tracing tracing, ObservationRegistry registry, Meters meters) {
@@ -106,7 +106,9 @@ class ObservabilityConfiguration {
         return new LockTraces(registry, tracing.maxTracedLocks(), meters);
     }
 
-    /** Drops the meters that Spring makes of observations, because flom.wait and flom.hold have the same data. */
+    /**
+     * Drops the meters that Spring derives from observations, because flom.wait and flom.hold provide the same data.
+     */
     @Bean
     MeterFilter noMetersOfTraces() {
         return MeterFilter.denyNameStartsWith("flom.lock.");

@@ -18,7 +18,7 @@ import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
 import org.springframework.web.util.UriComponentsBuilder;
 
-/** Logs the rest of the start: the address of HTTP, who can access locks, and that the service is up. */
+/** Logs the final startup messages: the HTTP address, who can access locks, and that the service is up. */
 record StartReport(
         FlomServer server,
         TlsProperties tls,
@@ -47,7 +47,7 @@ record StartReport(
         }
     }
 
-    /** Returns the console's address as a browser on this host uses it. */
+    /** Returns the URL at which a browser on this host can open the console. */
     static String consoleUrl(Environment environment, int port) {
         ServerProperties http = Binder.get(environment).bindOrCreate("server", ServerProperties.class);
         InetAddress address = http.getAddress();
@@ -79,7 +79,7 @@ record StartReport(
                 taken == null ? "?" : taken.toMillis());
     }
 
-    /** Spring accepts settings only with two dashes, and ignores other arguments. */
+    /** Warns about arguments that do not start with two dashes, because Spring silently ignores them. */
     private static void reportIgnored(String... arguments) {
         for (String argument : arguments) {
             if (!argument.startsWith("--")) {
@@ -88,12 +88,12 @@ record StartReport(
         }
     }
 
-    private boolean knowsClients() {
+    private boolean authenticatesClients() {
         return tls.isOn() && tls.needsClientCertificate();
     }
 
     private void reportOpenPort(InetSocketAddress address) {
-        if (!knowsClients()) {
+        if (!authenticatesClients()) {
             LOG.warn(
                     tls.isOn()
                             ? "listening on {} without asking for certificates: everybody who reaches port {} can take and hold every lock"
@@ -109,11 +109,11 @@ record StartReport(
     }
 
     private void reportRules() {
-        List<String> ofCertificates = access.read().needingCertificates();
-        if (!ofCertificates.isEmpty() && !knowsClients()) {
+        List<String> certificateRules = access.read().needingCertificates();
+        if (!certificateRules.isEmpty() && !authenticatesClients()) {
             LOG.warn(
                     "flom.access.rules[{}] with principal= match no client: clients show no certificates here (flom.tls)",
-                    String.join(", ", ofCertificates));
+                    String.join(", ", certificateRules));
         }
         if (access.dryRun()) {
             LOG.warn("access rules refuse nothing, and what they would refuse is counted (flom.access.dry-run)");

@@ -31,13 +31,16 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.env.Environment;
 
-/** Reports to systemd if it asks for that. No bean is conditional, because {@link AotSelection} relies on that. */
+/**
+ * Reports the status of the service to systemd, if systemd requests it. The beans are null when unused rather than
+ * conditional, because {@link AotSelection} requires a fixed set of beans.
+ */
 @Configuration(proxyBeanMethods = false)
 class SystemdConfiguration {
-    /** Variable by which systemd requests reports. */
+    /** The environment variable that systemd sets when it expects status reports. */
     static final String SOCKET = "NOTIFY_SOCKET";
 
-    private static final Duration PAUSE = Duration.ofMillis(500);
+    private static final Duration REPORT_INTERVAL = Duration.ofMillis(500);
 
     @Bean
     @Nullable
@@ -65,12 +68,12 @@ class SystemdConfiguration {
         return ready -> {
             if (socket != null && reports != null) {
                 long upNanos = System.nanoTime();
-                socket.repeat(() -> reports.report(Duration.ofNanos(System.nanoTime() - upNanos)), PAUSE);
+                socket.repeat(() -> reports.report(Duration.ofNanos(System.nanoTime() - upNanos)), REPORT_INTERVAL);
             }
         };
     }
 
-    /** This event comes before anything stops. */
+    /** Reports the shutdown. Spring publishes this event before it stops any component. */
     @Bean
     ApplicationListener<ContextClosedEvent> reportOfTheEnd(@Nullable SystemdReports reports) {
         return closed -> {
@@ -83,49 +86,55 @@ class SystemdConfiguration {
     /** Reports start, state and shutdown to systemd, for a unit with {@code Type=notify}. Thread-safe. */
     static final class SystemdReports {
         /**
-         * Maximum time that a node waits for other nodes before it reports its start, because an administrator may have
-         * to add it.
+         * Maximum time that a node waits for other nodes before it reports itself as started. The wait is limited
+         * because an administrator may first have to add the node to the cluster.
          */
         static final Duration MAX_START = Duration.ofMinutes(1);
 
-        /** Time for parts of the shutdown that have no time limit of their own. */
-        private static final Duration SPARE = Duration.ofSeconds(30);
+        /** Extra time for the steps of the shutdown that have no timeout of their own. */
+        private static final Duration SHUTDOWN_MARGIN = Duration.ofSeconds(30);
 
-        /** Keeps the message short, because systemd ignores more than 4096 bytes. */
+        /** Keeps the status short, because systemd ignores messages longer than 4096 bytes. */
         private static final int MAX_CHARACTERS = 500;
 
         private final Consumer<String> systemd;
         private final Supplier<ServiceStatus> status;
-        private final Duration longestEnd;
+        private final Duration maxShutdownTime;
         private String last = "";
-        private boolean isEnding;
+        private boolean isStopping;
 
-        /** Sends messages of {@code sd_notify(3)}. According to the settings, a shutdown takes at most this long. */
-        SystemdReports(Consumer<String> systemd, Supplier<ServiceStatus> status, Duration settings) {
+        /**
+         * Creates the reporter.
+         *
+         * @param systemd receives messages in the format of {@code sd_notify(3)}
+         * @param configuredShutdownTime the longest time that a shutdown can take according to the settings
+         */
+        SystemdReports(Consumer<String> systemd, Supplier<ServiceStatus> status, Duration configuredShutdownTime) {
             this.systemd = systemd;
             this.status = status;
-            this.longestEnd = settings.plus(SPARE);
+            this.maxShutdownTime = configuredShutdownTime.plus(SHUTDOWN_MARGIN);
         }
 
         /**
-         * Reports a changed state. Systemd ignores READY of a service that has started.
+         * Reports the status if it has changed. Repeating READY is harmless, because systemd ignores it once the
+         * service has started.
          *
-         * @param sinceUp time since everything is up that does not depend on other nodes
+         * @param sinceUp time since all components that do not depend on other nodes have started
          */
         synchronized void report(Duration sinceUp) {
             ServiceStatus now = status.get();
             boolean hasStarted = now.isReady() || sinceUp.compareTo(MAX_START) >= 0;
             String report = (hasStarted ? "READY=1\n" : "") + "STATUS=" + description(now);
-            if (!isEnding && !report.equals(last)) {
+            if (!isStopping && !report.equals(last)) {
                 systemd.accept(report);
                 last = report;
             }
         }
 
         synchronized void end() {
-            if (!isEnding) {
-                isEnding = true;
-                systemd.accept("STOPPING=1\nEXTEND_TIMEOUT_USEC=" + longestEnd.toMillis() * 1000
+            if (!isStopping) {
+                isStopping = true;
+                systemd.accept("STOPPING=1\nEXTEND_TIMEOUT_USEC=" + maxShutdownTime.toMillis() * 1000
                         + "\nSTATUS=ends when the holders of locks have finished, or their time is over");
             }
         }
@@ -169,7 +178,8 @@ class SystemdConfiguration {
                     .channel(EpollDomainDatagramChannel.class)
                     .handler(new ChannelInboundHandlerAdapter())
                     .connect(new DomainSocketAddress(path.replaceFirst("^@", "\0")))
-                    // An earlier message would be lost. A socket for datagrams connects at once.
+                    // A message sent before the socket is connected would be lost. A datagram socket connects
+                    // immediately.
                     .awaitUninterruptibly();
             channel = connected.channel();
             connected.addListener(this::check);
@@ -192,8 +202,8 @@ class SystemdConfiguration {
         }
 
         /**
-         * Repeats the task until this is closed, even after failures, because systemd ends a service that never reports
-         * its start.
+         * Repeats the task until this socket is closed. It continues after failures, because systemd kills a service
+         * that never reports its start.
          */
         void repeat(Runnable task, Duration pause) {
             Runnable guarded = () -> {

@@ -15,11 +15,11 @@ import java.util.stream.IntStream;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Three nodes of flomd beside three of etcd on this machine: {@code ClusterComparison flomd.jar [rounds [seconds]]}
- * prints the table of {@code src/docs/performance.md}. Both write every change to disk before they answer. Needs a C
- * compiler and etcd.
+ * Compares a three-node flomd cluster with a three-node etcd cluster on this machine, and prints the table for {@code
+ * src/docs/performance.md}. Both write every change to disk before they respond. Requires a C compiler and etcd.
  *
- * <p>With {@code -Dbaseline=old.jar}, three nodes of that build take the place of etcd.
+ * <p>Usage: {@code ClusterComparison flomd.jar [rounds [seconds]]}. With {@code -Dbaseline=old.jar}, three nodes of
+ * that build replace etcd.
  */
 public final class ClusterComparison implements AutoCloseable {
     private static final int NODES = 3;
@@ -58,7 +58,7 @@ public final class ClusterComparison implements AutoCloseable {
         NodeProcesses nodes = new NodeProcesses(jar, ServerProcess.HEAP_MEGABYTES, folder.resolve(name));
         processes.add(nodes);
         nodes.awaitReady();
-        // Leadership can move while another cluster starts on the same processors.
+        // The leader is looked up each time, because it can change while another cluster starts on the same processors.
         Way leader = clients -> load(nodes.one(true), clients);
         Way follower = clients -> load(nodes.one(false), clients);
         ways.put(name + ", the leader", leader);
@@ -97,7 +97,7 @@ public final class ClusterComparison implements AutoCloseable {
         ways.put("etcd, a transaction", clients -> etcd.run(clients, EtcdClients.Way.TRANSACTION, seconds));
     }
 
-    /** A way to take a lock and release it, used by many clients at the same time. */
+    /** A way to acquire and release locks, which is measured with many concurrent clients. */
     private interface Way {
         Figures measure(int clients) throws Exception;
     }

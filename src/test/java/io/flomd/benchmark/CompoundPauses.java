@@ -23,9 +23,11 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /**
- * Measures the longest table command with compound requests among many waiters, in CPU time of the applying thread:
- * {@code CompoundPauses 100000 [SCENE…]}. Each scene runs three times, and the last two count, because the first one
- * waits for the compiler.
+ * Measures the longest single table command when compound requests are mixed with many waiters. The result is the CPU
+ * time of the thread that applies the command. Each scenario runs three times, and the first run only warms up the JIT
+ * compiler.
+ *
+ * <p>Usage: {@code CompoundPauses 100000 [SCENARIO…]}
  */
 final class CompoundPauses {
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
@@ -50,20 +52,20 @@ final class CompoundPauses {
     }
 
     public static void main(String[] args) {
-        Map<String, Consumer<CompoundPauses>> scenes = new LinkedHashMap<>();
-        scenes.put("readers", CompoundPauses::readers);
-        scenes.put("timeouts", CompoundPauses::timeouts);
-        scenes.put("groups", CompoundPauses::groups);
-        scenes.put("priorities", pauses -> pauses.priorities("b"));
-        scenes.put("tree-priorities", pauses -> pauses.priorities("/t/b"));
-        scenes.put("children", CompoundPauses::children);
-        scenes.put("upgrades", pauses -> pauses.upgrades("a"));
-        scenes.put("tree-upgrades", pauses -> pauses.upgrades("/t/a"));
-        for (String name : args.length > 1 ? List.of(args).subList(1, args.length) : scenes.keySet()) {
+        Map<String, Consumer<CompoundPauses>> scenarios = new LinkedHashMap<>();
+        scenarios.put("readers", CompoundPauses::readers);
+        scenarios.put("timeouts", CompoundPauses::timeouts);
+        scenarios.put("groups", CompoundPauses::groups);
+        scenarios.put("priorities", pauses -> pauses.priorities("b"));
+        scenarios.put("tree-priorities", pauses -> pauses.priorities("/t/b"));
+        scenarios.put("children", CompoundPauses::children);
+        scenarios.put("upgrades", pauses -> pauses.upgrades("a"));
+        scenarios.put("tree-upgrades", pauses -> pauses.upgrades("/t/a"));
+        for (String name : args.length > 1 ? List.of(args).subList(1, args.length) : scenarios.keySet()) {
             Map<String, String> lines = new LinkedHashMap<>();
             for (int run = 0; run < 3; run++) {
                 CompoundPauses pauses = new CompoundPauses(Integer.parseInt(args[0]) / (run == 0 ? 5 : 1));
-                Objects.requireNonNull(scenes.get(name), name).accept(pauses);
+                Objects.requireNonNull(scenarios.get(name), name).accept(pauses);
                 if (run > 0) {
                     pauses.worst.forEach((step, nanos) ->
                             lines.merge(step, String.format(Locale.ROOT, " %6.1f ms", nanos / 1e6), String::concat));
@@ -73,68 +75,71 @@ final class CompoundPauses {
         }
     }
 
-    /** All waiters become ready at once, and go on to wait for their second part. */
+    /** All waiters are granted their first lock at the same time, and then wait for their second one. */
     private void readers() {
-        LeaseKey first = ask(Wish.of("a"));
-        LeaseKey second = ask(Wish.of("b"));
-        crowd(index -> Wish.of("a PR", "b PR"), LockTimes.NONE);
+        LeaseKey first = acquire(Wish.of("a"));
+        LeaseKey second = acquire(Wish.of("b"));
+        addWaiters(index -> Wish.of("a PR", "b PR"), LockTimes.NONE);
         step = "grant first parts";
-        end(first);
+        endLease(first);
         step = "step back for a priority";
-        end(ask(Wish.of("a").priority(5)));
+        endLease(acquire(Wish.of("a").priority(5)));
         step = "refuse a large take-over";
-        end(ask(Wish.of("a", "b").takingOver()));
+        endLease(acquire(Wish.of("a", "b").takingOver()));
         step = "grant second parts";
-        end(second);
+        endLease(second);
     }
 
     private void timeouts() {
-        ask(Wish.of("b"));
-        crowd(index -> Wish.of("a PR", "b"), new LockTimes(SECOND, 0, 0));
+        acquire(Wish.of("b"));
+        addWaiters(index -> Wish.of("a PR", "b"), new LockTimes(SECOND, 0, 0));
         step = "time out";
         monotonicMicros += 2 * SECOND;
         apply(new LockCommand.Tick(0, monotonicMicros, true));
     }
 
     private void groups() {
-        ask(Wish.of("a"));
-        crowd(index -> (index % 2 == 0 ? Wish.of("a", "b") : Wish.of("a")).group("group " + index), LockTimes.NONE);
+        acquire(Wish.of("a"));
+        addWaiters(index -> (index % 2 == 0 ? Wish.of("a", "b") : Wish.of("a")).group("group " + index), LockTimes.NONE);
         step = "replace";
         for (int i = 0; i < REPEATS; i++) {
-            ask(Wish.of("a", "c").group("group " + i));
-            ask(Wish.of("a").group("group " + i));
+            acquire(Wish.of("a", "c").group("group " + i));
+            acquire(Wish.of("a").group("group " + i));
         }
     }
 
-    /** Requests with a provisional part wait before the crowd, step back, and are placed before it again. */
+    /**
+     * Requests that provisionally hold one of their locks wait ahead of many others, give that lock up to a higher
+     * priority, and are then queued ahead of the others again.
+     */
     private void priorities(String crowded) {
-        ask(Wish.of(crowded));
-        crowd(index -> Wish.of(crowded, "z"), LockTimes.NONE);
+        acquire(Wish.of(crowded));
+        addWaiters(index -> Wish.of(crowded, "z"), LockTimes.NONE);
         step = "wait with a priority";
         for (int i = 0; i < REPEATS; i++) {
-            ask(Wish.of("/a PR", crowded).priority(1 + i % 4));
+            acquire(Wish.of("/a PR", crowded).priority(1 + i % 4));
         }
         step = "step back";
         for (int i = 0; i < LockTable.MAX_STEPS_BACK; i++) {
-            end(ask(Wish.of("/a").priority(5)));
+            endLease(acquire(Wish.of("/a").priority(5)));
         }
     }
 
     private void children() {
-        List<LeaseKey> parents = List.of(ask(Wish.of("/t/a")), ask(Wish.of("/t/b")), ask(Wish.of("/t/c")));
-        crowd(index -> Wish.of("/t/" + "abc".charAt(index % 3) + "/" + index, "z"), LockTimes.NONE);
+        List<LeaseKey> parents = List.of(acquire(Wish.of("/t/a")), acquire(Wish.of("/t/b")), acquire(Wish.of("/t/c")));
+        addWaiters(index -> Wish.of("/t/" + "abc".charAt(index % 3) + "/" + index, "z"), LockTimes.NONE);
         List<LeaseKey> running = new ArrayList<>();
         step = "add children";
         for (int i = 0; i < LockTable.MAX_CHILDREN; i++) {
-            ask(Wish.of("/t/a").under(1));
-            running.add(ask(Wish.of("/t/b/" + i).under(2)));
-            ask(Wish.of("/t/c/" + i).under(3));
+            acquire(Wish.of("/t/a").under(1));
+            running.add(acquire(Wish.of("/t/b/" + i).under(2)));
+            acquire(Wish.of("/t/c/" + i).under(3));
         }
         step = "end with waiting children";
-        end(parents.get(0));
+        endLease(parents.get(0));
         step = "end with running children";
-        end(parents.get(1));
-        running.forEach(this::end);
+        endLease(parents.get(1));
+        running.forEach(this::endLease);
         step = "revoke with children";
         apply(new LockCommand.RevokeSession(parents.get(2).session(), 0, "benchmark"));
     }
@@ -142,50 +147,50 @@ final class CompoundPauses {
     private void upgrades(String name) {
         List<LeaseKey> readers = new ArrayList<>();
         for (int i = 0; i < LockTable.MAX_UPGRADES; i++) {
-            readers.add(ask(Wish.of(name + " PR").task("task" + i)));
+            readers.add(acquire(Wish.of(name + " PR").task("task" + i)));
         }
-        crowd(index -> Wish.of(name, "z"), LockTimes.NONE);
+        addWaiters(index -> Wish.of(name, "z"), LockTimes.NONE);
         step = "wait for an upgrade";
         List<LeaseKey> upgrades = new ArrayList<>();
         for (int i = 0; i < readers.size(); i++) {
-            upgrades.add(ask(Wish.of(name).task("task" + i).beside(i + 1)));
+            upgrades.add(acquire(Wish.of(name).task("task" + i).beside(i + 1)));
         }
         step = "grant others meanwhile";
         for (int i = 0; i < REPEATS; i++) {
-            end(ask(Wish.of(name + " CR")));
+            endLease(acquire(Wish.of(name + " CR")));
         }
         step = "end deadlocks";
         for (LeaseKey upgrade : upgrades.subList(upgrades.size() / 2, upgrades.size())) {
             apply(new LockCommand.EndDeadlock(upgrade.session(), ResourceName.of(name), 1, 0));
         }
         step = "grant upgrades";
-        readers.forEach(this::end);
-        upgrades.forEach(this::end);
+        readers.forEach(this::endLease);
+        upgrades.forEach(this::endLease);
     }
 
-    private void crowd(IntFunction<Wish> wishes, LockTimes times) {
+    private void addWaiters(IntFunction<Wish> wishes, LockTimes times) {
         step = "queue";
         for (int i = 0; i < waiters; i++) {
-            ask(wishes.apply(i), times);
+            acquire(wishes.apply(i), times);
         }
     }
 
-    private LeaseKey ask(Wish wish) {
-        return ask(wish, LockTimes.NONE);
+    private LeaseKey acquire(Wish wish) {
+        return acquire(wish, LockTimes.NONE);
     }
 
-    private LeaseKey ask(Wish wish, LockTimes times) {
+    private LeaseKey acquire(Wish wish, LockTimes times) {
         LeaseKey key = new LeaseKey(++leases << 5, leases);
         table.apply(new LeaseCommand.Open(key, 0, CLIENT, 3_600 * SECOND));
         apply(new LeaseCommand.Acquire(key, 1, 0, wish.request(), times));
         return key;
     }
 
-    private void end(LeaseKey key) {
+    private void endLease(LeaseKey key) {
         apply(new LeaseCommand.End(key, 0));
     }
 
-    /** Also measures the ticks that continue the command. */
+    /** Applies and times a command, and the ticks that complete its remaining work. */
     private void apply(LockCommand first) {
         LockCommand command = first;
         do {

@@ -35,8 +35,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * One operation is one lock and its release, from the bytes of the client to the bytes of the answer: all that a server
- * does but for the sockets.
+ * Measures everything that a server does except socket I/O. One operation acquires and releases one lock, from parsing
+ * the request to encoding the response.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -47,9 +47,9 @@ import org.openjdk.jmh.annotations.Warmup;
 public class ConversationBenchmark {
     private static final String PEER_ID = "5f0c1e2d3b4a59687766554433221100";
     private static final int CLIENTS = 64;
-    private static final int MANY = 16;
+    private static final int BATCH_SIZE = 16;
 
-    /** Whether what happens is counted. */
+    /** Whether metrics are recorded. */
     @Param({"true", "false"})
     public boolean metered;
 
@@ -62,7 +62,7 @@ public class ConversationBenchmark {
     private int next;
     private long bytesSent;
 
-    /** Connections that each have a name of their own. */
+    /** Opens the connections, each of which uses its own resource names. */
     @Setup
     public void connect() {
         Meters meters = new Meters(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
@@ -74,12 +74,12 @@ public class ConversationBenchmark {
         });
         for (int i = 0; i < CLIENTS; i++) {
             SessionInfo info = new SessionInfo("tcp", "127.0.0.1:1", null, 0);
-            clients[i] = Objects.requireNonNull(PlayedConnection.accept(engine, info, 64, new Nowhere()));
+            clients[i] = Objects.requireNonNull(PlayedConnection.accept(engine, info, 64, new DiscardingTransport()));
             locks[i] = lock("load" + i);
             unlocks[i] = unlock("load" + i);
             String prefix = "many" + i + "x";
-            manyLocks[i] = inOnePiece(number -> lock(prefix + number));
-            manyUnlocks[i] = inOnePiece(number -> unlock(prefix + number));
+            manyLocks[i] = concatenate(number -> lock(prefix + number));
+            manyUnlocks[i] = concatenate(number -> unlock(prefix + number));
         }
     }
 
@@ -91,9 +91,9 @@ public class ConversationBenchmark {
         return MessageWriter.encode(new FlomMessage.Unlock(name, false));
     }
 
-    private static byte[] inOnePiece(IntFunction<byte[]> message) {
+    private static byte[] concatenate(IntFunction<byte[]> message) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        for (int i = 0; i < MANY; i++) {
+        for (int i = 0; i < BATCH_SIZE; i++) {
             all.writeBytes(message.apply(i));
         }
         return all.toByteArray();
@@ -112,9 +112,9 @@ public class ConversationBenchmark {
         return bytesSent;
     }
 
-    /** Like the method above, for clients that send many requests together. */
+    /** Like {@link #lockAndUnlock}, but for clients that pipeline many requests. */
     @Benchmark
-    @OperationsPerInvocation(MANY)
+    @OperationsPerInvocation(BATCH_SIZE)
     public long lockManyAndUnlock() {
         next = (next + 1) % CLIENTS;
         clients[next].onBytes(manyLocks[next]);
@@ -122,8 +122,8 @@ public class ConversationBenchmark {
         return bytesSent;
     }
 
-    /** Where the answers go. */
-    private final class Nowhere implements PlayedConnection.Transport {
+    /** A transport that counts the bytes of the responses and discards them. */
+    private final class DiscardingTransport implements PlayedConnection.Transport {
         @Override
         public void send(byte[] bytes) {
             bytesSent += bytes.length;
@@ -136,7 +136,7 @@ public class ConversationBenchmark {
 
         @Override
         public void after(long delayMicros, Runnable action) {
-            // No client is so slow that a time limit matters.
+            // Timeouts are ignored, because no client in this benchmark is slow enough to reach one.
         }
     }
 }

@@ -11,9 +11,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures what a crowd costs clients that lock. {@code CrowdedServer flomd.jar IDLE SLOW SECONDS} compares a server
- * with IDLE idle connections and SLOW connections that send a byte a second with a server without them, in turn. Fails
- * if the slowest hundredth is more than twice as slow.
+ * Measures how much idle and slow connections delay an active client. It alternates between an empty server and a
+ * server with IDLE idle connections and SLOW connections that send one byte per second. It fails if the 99th percentile
+ * of the latency more than doubles.
+ *
+ * <p>Usage: {@code CrowdedServer flomd.jar IDLE SLOW SECONDS}
  */
 public final class CrowdedServer {
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -23,7 +25,7 @@ public final class CrowdedServer {
     private final List<SocketChannel> idle = new ArrayList<>();
     private final SocketChannel[] slow;
     private final int[] sent;
-    private final CountDownLatch over = new CountDownLatch(1);
+    private final CountDownLatch finished = new CountDownLatch(1);
     private long cutOff;
 
     private CrowdedServer(int port, int slowCount) {
@@ -34,19 +36,19 @@ public final class CrowdedServer {
 
     public static void main(String[] arguments) throws Exception {
         int idleCount = Integer.parseInt(arguments[1]);
-        String room = "--flom.server.max-connections=" + 2 * (idleCount + 1000);
-        try (ServerProcess crowded = new ServerProcess(arguments[0], room);
-                ServerProcess empty = new ServerProcess(arguments[0], room);
+        String connectionLimit = "--flom.server.max-connections=" + 2 * (idleCount + 1000);
+        try (ServerProcess crowded = new ServerProcess(arguments[0], connectionLimit);
+                ServerProcess empty = new ServerProcess(arguments[0], connectionLimit);
                 LoadClient one = new LoadClient(crowded.lockPort(), 1, null);
                 LoadClient other = new LoadClient(empty.lockPort(), 1, null)) {
             CrowdedServer crowd = new CrowdedServer(crowded.lockPort(), Integer.parseInt(arguments[2]));
-            crowd.gather(idleCount);
+            crowd.openIdleConnections(idleCount);
             Thread slowOnes = new Thread(crowd::sendSlowly, "slow");
             slowOnes.start();
-            // Both have compiled what a lock needs before it counts.
+            // Warm up the JIT compiler of both servers.
             measure(one, other, 5);
             long[][] nanos = measure(one, other, Integer.parseInt(arguments[3]));
-            crowd.over.countDown();
+            crowd.finished.countDown();
             slowOnes.join();
             double ratio = (double) percentile(nanos[0], 99) / percentile(nanos[1], 99);
             System.out.printf(
@@ -66,8 +68,8 @@ public final class CrowdedServer {
         }
     }
 
-    /** Connections that have locked once and are silent since. */
-    private void gather(int count) throws IOException {
+    /** Opens connections that each acquire one lock and then stay idle. */
+    private void openIdleConnections(int count) throws IOException {
         ByteBuffer answer = ByteBuffer.allocate(1024);
         for (int i = 0; i < count; i++) {
             SocketChannel client = SocketChannel.open(new InetSocketAddress("127.0.0.1", port));
@@ -86,15 +88,15 @@ public final class CrowdedServer {
                 for (int i = 0; i < slow.length; i++) {
                     sendOne(i, message);
                 }
-            } while (!over.await(1, TimeUnit.SECONDS));
+            } while (!finished.await(1, TimeUnit.SECONDS));
         } catch (IOException | InterruptedException e) {
             throw new IllegalStateException(e);
         }
     }
 
     /**
-     * Sends the next byte, on a new connection if the server has ended the one before, as it does if no message is
-     * complete in time.
+     * Sends the next byte of the message. Reconnects if the server has closed the connection, which it does when no
+     * complete message arrives in time.
      */
     private void sendOne(int i, byte[] message) throws IOException {
         try {
@@ -110,7 +112,7 @@ public final class CrowdedServer {
         sent[i] = 0;
     }
 
-    /** Nanoseconds of each lock and unlock at the one and at the other server, sorted. */
+    /** Alternates between two servers, and returns the sorted durations of the lock cycles on each, in nanoseconds. */
     static long[][] measure(LoadClient one, LoadClient other, int seconds) throws IOException {
         LoadClient[] clients = {one, other};
         long[][] nanos = {new long[1 << 20], new long[1 << 20]};

@@ -18,13 +18,11 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 
-/**
- * Clients that take and release locks of an etcd, each one its own, one after the other. None has a thread of its own.
- */
+/** Asynchronous etcd clients, each of which repeatedly acquires and releases its own lock. */
 final class EtcdClients implements AutoCloseable {
     /**
-     * How a lock is taken: by etcd's lock service, or by a transaction that creates a key, which is the least that a
-     * client can do.
+     * How a lock is acquired: through etcd's lock service, or with a transaction that creates a key, which is the
+     * cheapest method available to a client.
      */
     enum Way {
         LOCK_SERVICE,
@@ -32,7 +30,8 @@ final class EtcdClients implements AutoCloseable {
     }
 
     /**
-     * Messages as numbered fields; so few are needed that classes made of etcd's definitions are not worth their while.
+     * Encodes messages as numbered protobuf fields. So few messages are needed that generating classes from etcd's
+     * definitions is not worthwhile.
      */
     private static final MethodDescriptor.Marshaller<UnknownFieldSet> FIELDS = new MethodDescriptor.Marshaller<>() {
         @Override
@@ -72,14 +71,14 @@ final class EtcdClients implements AutoCloseable {
     }
 
     /**
-     * Result of a run.
+     * The result of a run.
      *
-     * @param perSecond locks, each with its release
-     * @param medianMicros from the request to the grant
+     * @param perSecond locks acquired and released per second
+     * @param medianMicros median time from request to grant
      */
     record Figures(double perSecond, double medianMicros) {}
 
-    /** Runs this many clients for that time. */
+    /** Runs the given number of clients for the given time. */
     Figures run(int clients, Way way, double seconds) throws InterruptedException {
         ConcurrentLinkedQueue<Long> times = new ConcurrentLinkedQueue<>();
         CountDownLatch running = new CountDownLatch(clients);
@@ -168,7 +167,7 @@ final class EtcdClients implements AutoCloseable {
                         answer -> unlock.accept(
                                 answer.getField(2).getLengthDelimitedList().get(0)));
             } else {
-                // If the key was never created: put it, with the lease.
+                // If the key does not exist, create it and attach it to the lease.
                 UnknownFieldSet compare = all(number(2, 1), bytes(3, name), number(5, 0));
                 UnknownFieldSet put =
                         bytes(2, all(bytes(1, name), number(3, lease)).toByteString());
@@ -209,7 +208,7 @@ final class EtcdClients implements AutoCloseable {
 
                         @Override
                         public void onCompleted() {
-                            // The answer was all.
+                            // The only response has already been handled in onNext.
                         }
                     });
         }

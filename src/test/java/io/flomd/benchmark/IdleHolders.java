@@ -11,8 +11,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What clients cost that hold a lock and are silent: {@code IdleHolders flomd.jar [holders]} writes the memory for each
- * of them, and how long 100 active clients wait beside them and without them.
+ * Measures the cost of idle clients that hold a lock. It prints the memory per holder, and the latency of 100 active
+ * clients with and without the holders.
+ *
+ * <p>Usage: {@code IdleHolders flomd.jar [holders]}
  */
 public final class IdleHolders {
     private static final Pattern TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
@@ -30,7 +32,7 @@ public final class IdleHolders {
             long heapBytes = liveHeapBytes(server);
             long residentBytes = server.residentBytes();
             try (LoadClient idle = new LoadClient(server.port(), holders, null)) {
-                idle.lineUp();
+                idle.requestLocks();
                 System.out.printf(
                         "%,d holders: %,d bytes of heap and %,d bytes of resident memory for each%n",
                         holders,
@@ -53,7 +55,7 @@ public final class IdleHolders {
         return figures.get(ROUNDS / 2).p99();
     }
 
-    /** What is left on the heap after a collection. */
+    /** Returns the size of the live objects after a garbage collection. */
     private static long liveHeapBytes(LoadTarget server) throws IOException {
         Process jcmd = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),

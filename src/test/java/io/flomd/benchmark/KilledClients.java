@@ -17,22 +17,24 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Holders and waiters that are killed at random: {@code KilledClients flomd.jar KILLS}. 64 processes hold or await
- * eight exclusive locks; each that dies (SIGKILL) is replaced by another one. Fails if a lock whose holder was killed
- * has no next holder in time, a token is not greater than the one before, or anything is left when all are dead.
+ * Kills lock holders and waiters at random. 64 processes hold or wait for eight exclusive locks, and each process that
+ * is killed with SIGKILL is replaced. The run fails if the lock of a killed holder is not granted again in time, if a
+ * fencing token does not increase, or if a lock remains after all clients have been killed.
+ *
+ * <p>Usage: {@code KilledClients flomd.jar KILLS}
  */
 public final class KilledClients {
     private static final int CLIENTS = 64;
     private static final int NAMES = 8;
-    /** Generous, for a busy machine: what is measured is written. */
-    private static final int PATIENCE_SECONDS = 30;
-    /** What is aimed at: later ones are counted. */
-    private static final long SOON_MILLIS = 1000;
+    /** The time after which the run is aborted. It is generous, to allow for a busy machine. */
+    private static final int TIMEOUT_SECONDS = 30;
+    /** The target time for granting the lock of a killed holder again. Slower grants are counted as late. */
+    private static final long TARGET_MILLIS = 1000;
 
     private static final Pattern TOKEN = Pattern.compile("rc=\"0\"[^>]* token=\"(\\d+)\"");
     /**
-     * One process with one connection, so that killing it closes that. It writes what the server says, a message a
-     * line.
+     * The client script. It runs as a single process, so that killing it closes its connection. It prints what the
+     * server sends, one XML tag per line.
      */
     private static final String SCRIPT =
             "exec 3<>/dev/tcp/127.0.0.1/$0; printf %s \"$1\" >&3; while read -r -d '>' part <&3; do printf '%s>\\n' \"$part\"; done";
@@ -81,7 +83,7 @@ public final class KilledClients {
                     }
                 }
             } catch (IOException killed) {
-                // What it wrote before has been read.
+                // The process was killed, and all its earlier output has been read.
             }
         }
     }
@@ -98,7 +100,7 @@ public final class KilledClients {
             awaitEmpty(server.httpPort());
             System.out.printf(
                     "%d killed, %d of them holders; slowest next grant %.1f ms, %d later than %d ms; nothing left%n",
-                    kills, run.holdersKilled, run.slowestNanos / 1e6, run.late, SOON_MILLIS);
+                    kills, run.holdersKilled, run.slowestNanos / 1e6, run.late, TARGET_MILLIS);
             System.exit(run.late == 0 ? 0 : 1);
         }
     }
@@ -120,7 +122,7 @@ public final class KilledClients {
                 holders[victim.name] = null;
                 long took = awaitHolder(victim.name).grantedNanos - killedNanos;
                 slowestNanos = Math.max(slowestNanos, took);
-                late += took > TimeUnit.MILLISECONDS.toNanos(SOON_MILLIS) ? 1 : 0;
+                late += took > TimeUnit.MILLISECONDS.toNanos(TARGET_MILLIS) ? 1 : 0;
             }
             clients.set(clients.indexOf(victim), new Client(victim.name));
         }
@@ -128,7 +130,7 @@ public final class KilledClients {
 
     private Client awaitHolder(int name) throws Exception {
         while (holders[name] == null) {
-            Client client = granted.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            Client client = granted.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             if (client == null) {
                 throw new IllegalStateException("lock " + name + " has nobody who holds it");
             }
@@ -147,7 +149,7 @@ public final class KilledClients {
     private static void awaitEmpty(int httpPort) throws Exception {
         HttpRequest locks = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort + "/locks"))
                 .build();
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         String view;
         do {
             view = HttpClient.newHttpClient()

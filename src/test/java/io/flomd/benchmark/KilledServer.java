@@ -19,26 +19,27 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A server that is killed (SIGKILL) and started again and again under load: {@code KilledServer flomd.jar KILLS LOCKS
- * [SETTING…]}, after at least LOCKS locks each time. A client that asks for a lock must get it or an error within five
- * seconds, whatever happens to the server, and fencing tokens must grow over every restart. With the settings of a
- * cluster of one node its disk is tested as well.
+ * Repeatedly kills a server with SIGKILL under load and restarts it, each time after at least LOCKS grants. Every lock
+ * request must be granted or fail within five seconds, and fencing tokens must increase across restarts. With the
+ * settings of a single-node cluster, this also tests the log on disk.
+ *
+ * <p>Usage: {@code KilledServer flomd.jar KILLS LOCKS [SETTING…]}
  */
 public final class KilledServer {
     private static final int CLIENTS = 16;
     private static final int NAMES = 4;
-    private static final long SILENCE_MILLIS = 5000;
+    private static final long MAX_RESPONSE_MILLIS = 5000;
 
     private final String jar;
     private final List<String> settings;
     private final int port;
     private final Random random = new Random(4711);
-    private final CountDownLatch over = new CountDownLatch(1);
+    private final CountDownLatch finished = new CountDownLatch(1);
     private final AtomicLong locks = new AtomicLong();
     private final AtomicLong errors = new AtomicLong();
     private final AtomicLong longestNanos = new AtomicLong();
     private final AtomicLong lastToken = new AtomicLong();
-    private final AtomicLong tokensBack = new AtomicLong();
+    private final AtomicLong tokenRegressions = new AtomicLong();
 
     private KilledServer(String jar, List<String> settings, int port) {
         this.jar = jar;
@@ -50,20 +51,20 @@ public final class KilledServer {
         int port = FreePorts.one();
         KilledServer run = new KilledServer(arguments[0], List.of(arguments).subList(3, arguments.length), port);
         run.kill(Integer.parseInt(arguments[1]), Integer.parseInt(arguments[2]));
-        System.exit(run.longestMillis() <= SILENCE_MILLIS && run.tokensBack.get() == 0 ? 0 : 1);
+        System.exit(run.longestMillis() <= MAX_RESPONSE_MILLIS && run.tokenRegressions.get() == 0 ? 0 : 1);
     }
 
     private void report(int kills) {
         System.out.printf(
                 "%d kills; %,d locks and %,d errors, the longest wait for either %.0f ms; %d tokens that did not grow%n",
-                kills, locks.get(), errors.get(), longestMillis(), tokensBack.get());
+                kills, locks.get(), errors.get(), longestMillis(), tokenRegressions.get());
     }
 
     private double longestMillis() {
         return longestNanos.get() / 1e6;
     }
 
-    private void kill(int kills, int leastLocks) throws Exception {
+    private void kill(int kills, int minLocks) throws Exception {
         List<Thread> threads = new ArrayList<>();
         Process server = start();
         for (int i = 0; i < CLIENTS; i++) {
@@ -74,20 +75,20 @@ public final class KilledServer {
         }
         for (int i = 0; i < kills; i++) {
             long before = locks.get();
-            while (locks.get() < before + leastLocks) {
+            while (locks.get() < before + minLocks) {
                 pause(1 + random.nextInt(300));
             }
             long highest = lastToken.get();
             server.destroyForcibly().waitFor();
-            // Grants that were under way when it died are counted to the old server.
+            // Wait for grants that were in flight when the server died, so that they are attributed to the old server.
             pause(100);
             highest = Math.max(highest, lastToken.get());
             server = start();
             long first = firstToken();
-            tokensBack.addAndGet(first > highest ? 0 : 1);
+            tokenRegressions.addAndGet(first > highest ? 0 : 1);
             report(i + 1);
         }
-        over.countDown();
+        finished.countDown();
         for (Thread thread : threads) {
             thread.join();
         }
@@ -101,8 +102,8 @@ public final class KilledServer {
                     HeldLock lock = client.acquire(LockRequest.of("own"))) {
                 return lock.token().orElseThrow();
             } catch (FlomException e) {
-                // A node of a cluster turns clients away until it leads.
-                if (System.nanoTime() - startNanos > TimeUnit.MILLISECONDS.toNanos(SILENCE_MILLIS)) {
+                // A cluster node rejects clients until it has become the leader.
+                if (System.nanoTime() - startNanos > TimeUnit.MILLISECONDS.toNanos(MAX_RESPONSE_MILLIS)) {
                     throw e;
                 }
                 pause(10);
@@ -116,15 +117,15 @@ public final class KilledServer {
 
     private void lock(LockRequest request) {
         try (FlomClient client = client()) {
-            while (over.getCount() > 0) {
+            while (finished.getCount() > 0) {
                 long startNanos = System.nanoTime();
                 try (HeldLock lock = client.acquire(request)) {
-                    took(startNanos);
+                    recordLatency(startNanos);
                     locks.incrementAndGet();
                     lastToken.accumulateAndGet(lock.token().orElseThrow(), Math::max);
                     pause(2);
                 } catch (FlomException e) {
-                    took(startNanos);
+                    recordLatency(startNanos);
                     errors.incrementAndGet();
                     pause(50);
                 }
@@ -134,16 +135,16 @@ public final class KilledServer {
         }
     }
 
-    /** Returns after that time, or when all is over. */
+    /** Waits for the given time, or until the run is over. */
     private void pause(int millis) throws InterruptedException {
-        over.await(millis, TimeUnit.MILLISECONDS);
+        finished.await(millis, TimeUnit.MILLISECONDS);
     }
 
-    private void took(long startNanos) {
+    private void recordLatency(long startNanos) {
         longestNanos.accumulateAndGet(System.nanoTime() - startNanos, Math::max);
     }
 
-    /** Returns when clients can connect. */
+    /** Starts the server and waits until it accepts connections. */
     private Process start() throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

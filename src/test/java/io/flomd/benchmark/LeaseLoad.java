@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How many requests by leases a server answers, beside the cheapest answers that it has, to a probe and that nothing is
- * there: {@code LeaseLoad flomd.jar [rounds [seconds]]}. Clients take a lock of their own with one request and give it
- * back with the next. All kinds of requests come in turn, so that what else the machine does meets all alike.
+ * Compares the throughput of HTTP lease requests with that of the server's cheapest responses: a liveness probe and a
+ * 404. Each client acquires its own lock with one request and releases it with the next. The kinds of request
+ * alternate, so that background load affects them equally.
+ *
+ * <p>Usage: {@code LeaseLoad flomd.jar [rounds [seconds]]}
  */
 public final class LeaseLoad {
     private static final int CLIENTS = 16;

@@ -17,8 +17,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * What leases cost a cluster of three nodes that are renewed as clients do: {@code LeasesBesideClusterLocks flomd.jar
- * LEASES [rounds]} measures the locks of 64 connections at the leader, with and without the renewals, in turn.
+ * Measures how much lease renewals slow down a three-node cluster. It measures the lock throughput of 64 connections to
+ * the leader, alternately with and without renewals.
+ *
+ * <p>Usage: {@code LeasesBesideClusterLocks flomd.jar LEASES [rounds]}
  */
 public final class LeasesBesideClusterLocks implements Runnable, AutoCloseable {
     private static final long TTL_MILLIS = 30_000;
@@ -72,7 +74,7 @@ public final class LeasesBesideClusterLocks implements Runnable, AutoCloseable {
         }
     }
 
-    /** Renews all leases once in a third of their time, evenly. */
+    /** Renews every lease three times per TTL, and spreads the renewals evenly over time. */
     @Override
     public void run() {
         try {

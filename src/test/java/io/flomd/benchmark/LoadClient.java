@@ -10,21 +10,20 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
-/** Connections to one server, used from one thread: what they cost is the same whichever server is measured. */
+/** A minimal single-threaded client with many connections to one server. Its overhead is the same for every server. */
 final class LoadClient implements AutoCloseable {
     private static final String HEADER = "<?xml version=\"1.0\" encoding=\"UTF-8\" ?><msg level=\"3\" verb=\"";
     private static final String END = "</msg>";
-    /** In an answer that refuses a lock. */
+    /** The return code in a response that refuses a lock. */
     private static final String BUSY = "rc=\"4\"";
 
     private static final int TIMEOUT_MILLIS = 20_000;
-    /** Requests that are sent in one go. */
-    private static final int TOGETHER = 50;
+    /** The number of requests that are sent in one write. */
+    private static final int BATCH_SIZE = 50;
 
     private final List<Connection> connections = new ArrayList<>();
 
-    /** One connection, and the messages about its name. */
-    /** Finds a word, whose first letter comes only once in it, in bytes that come in pieces. */
+    /** Searches for a word in a stream of bytes. The first letter of the word must not occur in it again. */
     private static final class Finder {
         private final String word;
         private int found;
@@ -33,12 +32,12 @@ final class LoadClient implements AutoCloseable {
             this.word = word;
         }
 
-        /** Whether the word ends with this byte. */
-        boolean isWholeWith(byte next) {
+        /** Consumes the next byte and returns whether it completes the word. */
+        boolean completesWord(byte next) {
             found = next == word.charAt(found) ? found + 1 : next == word.charAt(0) ? 1 : 0;
-            boolean isWhole = found == word.length();
-            found = isWhole ? 0 : found;
-            return isWhole;
+            boolean isComplete = found == word.length();
+            found = isComplete ? 0 : found;
+            return isComplete;
         }
     }
 
@@ -60,7 +59,7 @@ final class LoadClient implements AutoCloseable {
             socket.getOutputStream().write(message);
         }
 
-        /** Reads one answer; there is never more than one on its way. */
+        /** Reads one response. The caller must not have more than one outstanding. */
         void awaitAnswer() throws IOException {
             InputStream in = socket.getInputStream();
             int length = 0;
@@ -74,7 +73,7 @@ final class LoadClient implements AutoCloseable {
         }
 
         /**
-         * Reads so many answers and none of the next one.
+         * Reads the given number of responses.
          *
          * @throws IOException if one of them refuses a lock
          */
@@ -88,8 +87,8 @@ final class LoadClient implements AutoCloseable {
                     throw new IOException("the server has closed");
                 }
                 for (int i = 0; i < read; i++) {
-                    ends += end.isWholeWith(buffer[i]) ? 1 : 0;
-                    if (busy.isWholeWith(buffer[i])) {
+                    ends += end.completesWord(buffer[i]) ? 1 : 0;
+                    if (busy.completesWord(buffer[i])) {
                         throw new IOException("a lock is refused; the server may have no room for it");
                     }
                 }
@@ -101,7 +100,7 @@ final class LoadClient implements AutoCloseable {
         }
     }
 
-    /** @param sharedName the one name of all connections; null if each has its own */
+    /** @param sharedName the resource name that all connections use, or null to give each connection its own */
     LoadClient(int port, int count, String sharedName) throws IOException {
         for (int i = 0; i < count; i++) {
             connections.add(new Connection(port, sharedName == null ? "own" + i : sharedName));
@@ -113,7 +112,7 @@ final class LoadClient implements AutoCloseable {
                 + base64(name) + "\" mode=\"5\" wait=\"1\" create=\"1\" lifespan=\"0\"/></msg>");
     }
 
-    /** Locks and unlocks on every connection; one round has as many cycles as there are connections. */
+    /** Acquires and releases a lock once on every connection. */
     void lockAndUnlock() throws IOException {
         for (Connection connection : connections) {
             connection.send(connection.lock);
@@ -124,8 +123,10 @@ final class LoadClient implements AutoCloseable {
         }
     }
 
-    /** Locks with the first connection, and waits for the lock with all others. */
-    void lineUp() throws IOException {
+    /**
+     * Requests the lock on every connection. If they share a name, the first one holds the lock and the others wait.
+     */
+    void requestLocks() throws IOException {
         for (Connection connection : connections) {
             connection.send(connection.lock);
             connection.awaitAnswer();
@@ -142,12 +143,15 @@ final class LoadClient implements AutoCloseable {
         connections.add(holder);
     }
 
-    /** Asks for so many locks on one connection and keeps them, or waits for those that others have. */
+    /**
+     * Requests the given number of locks on one connection and does not release them. Requests for held locks stay
+     * queued.
+     */
     void hold(int locks, String prefix) throws IOException {
         Connection connection = connections.get(0);
-        for (int asked = 0; asked < locks; asked += TOGETHER) {
+        for (int asked = 0; asked < locks; asked += BATCH_SIZE) {
             ByteArrayOutputStream messages = new ByteArrayOutputStream();
-            int count = Math.min(TOGETHER, locks - asked);
+            int count = Math.min(BATCH_SIZE, locks - asked);
             for (int i = 0; i < count; i++) {
                 messages.writeBytes(lockMessage(prefix + (asked + i)));
             }

@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The programs of {@code src/test/c}, compiled: they need so little of a processor that it is the server that is
- * measured.
+ * Compiles and runs the load generators in {@code src/test/c}. They use so little CPU time that the server is the
+ * bottleneck.
  */
 final class LoadPrograms {
     private final Path folder;
 
-    /** Compiles them into a folder of their own. */
+    /** Compiles the programs into a temporary directory. */
     LoadPrograms() throws IOException, InterruptedException {
         folder = Files.createTempDirectory("flomd-load");
         for (String program : List.of("lock-load", "bare-server", "http-load")) {
@@ -27,24 +27,25 @@ final class LoadPrograms {
         }
     }
 
-    /** Where that program is. */
+    /** Returns the path of a compiled program. */
     String path(String program) {
         return folder.resolve(program).toString();
     }
 
     /**
-     * What one run of the load said of one server. Times are in microseconds; those of a lock from request to grant.
+     * The result of one load run against one server. Times are in microseconds, and latencies are measured from request
+     * to grant.
      *
-     * @param perSecond locks, each with its release
-     * @param cpu processor time that the server took for one
-     * @param allocatedBytes of its heap for one; 0 if that is not known
+     * @param perSecond locks acquired and released per second
+     * @param cpu the server's CPU time per lock
+     * @param allocatedBytes the server's heap allocation per lock, or 0 if it is unknown
      */
     record Figures(double perSecond, double median, double p99, double p999, double cpu, double allocatedBytes) {}
 
     /**
-     * Runs the load.
+     * Runs {@code lock-load} against a server.
      *
-     * @param shape the arguments of {@code lock-load} between protocol and seconds
+     * @param shape the NAMES, CONNECTIONS and BATCH arguments of {@code lock-load}
      */
     Figures measure(LoadTarget target, String shape, double seconds) throws IOException {
         List<String> command =
@@ -56,28 +57,28 @@ final class LoadPrograms {
         Process load = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        String[] said = new String(load.getInputStream().readAllBytes(), StandardCharsets.US_ASCII)
+        String[] output = new String(load.getInputStream().readAllBytes(), StandardCharsets.US_ASCII)
                 .strip()
                 .split(" ");
-        double cycles = Double.parseDouble(said[5]);
+        double cycles = Double.parseDouble(output[5]);
         return new Figures(
-                Double.parseDouble(said[0]),
-                Double.parseDouble(said[1]),
-                Double.parseDouble(said[2]),
-                Double.parseDouble(said[3]),
+                Double.parseDouble(output[0]),
+                Double.parseDouble(output[1]),
+                Double.parseDouble(output[2]),
+                Double.parseDouble(output[3]),
                 (target.cpuMicros() - cpu) / cycles,
                 (target.allocatedBytes() - allocated) / cycles);
     }
 
     /**
-     * What one run of requests over HTTP said.
+     * The result of one HTTP load run.
      *
-     * @param count all answers, also those while it got under way
-     * @param cpuMicros processor time that the server took for one
+     * @param count the total number of responses, including the warm-up
+     * @param cpuMicros the server's CPU time per request
      */
     record Answers(double perSecond, double count, double cpuMicros) {}
 
-    /** Sends requests over HTTP; {@code http-load} says which there are. */
+    /** Runs {@code http-load} against a server. See that program for the values of {@code what}. */
     Answers ask(LoadTarget target, String what, int connections, double seconds) throws IOException {
         long cpu = target.cpuMicros();
         Process load = new ProcessBuilder(
@@ -88,10 +89,10 @@ final class LoadPrograms {
                         String.valueOf(seconds))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        String[] said = new String(load.getInputStream().readAllBytes(), StandardCharsets.US_ASCII)
+        String[] output = new String(load.getInputStream().readAllBytes(), StandardCharsets.US_ASCII)
                 .strip()
                 .split(" ");
-        double count = Double.parseDouble(said[1]);
-        return new Answers(Double.parseDouble(said[0]), count, (target.cpuMicros() - cpu) / count);
+        double count = Double.parseDouble(output[1]);
+        return new Answers(Double.parseDouble(output[0]), count, (target.cpuMicros() - cpu) / count);
     }
 }

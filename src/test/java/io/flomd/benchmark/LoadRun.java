@@ -10,14 +10,16 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Locks a second over loopback, beside a program that does nothing but answer and beside Redis: {@code LoadRun
- * flomd.jar [TABLE [rounds [seconds [word]]]]} prints a table of {@code src/docs/performance.md}, each number the
- * median of the rounds; with a word, the lines that have it. All servers run all the time and are measured in turn, so
- * that what else the machine does meets all alike. The load and the program that only answers are written in C
- * ({@code src/test/c}) and compiled here.
+ * Measures the lock throughput over loopback, and compares it with Redis and with a baseline server that only sends a
+ * fixed response. It prints a table for {@code src/docs/performance.md}, in which each number is the median of all
+ * rounds. All servers keep running and are measured alternately, so that background load affects them equally. The load
+ * generator and the baseline server are compiled from {@code src/test/c}.
+ *
+ * <p>Usage: {@code LoadRun flomd.jar [TABLE [rounds [seconds [word]]]]}. If a word is given, only the workloads whose
+ * title contains it are measured.
  */
 public final class LoadRun {
-    /** What clients do: the arguments of {@code lock-load} between protocol and time. */
+    /** The workloads by title, each given as the NAMES, CONNECTIONS and BATCH arguments of {@code lock-load}. */
     private static final Map<String, String> SHAPES = new LinkedHashMap<>();
 
     static {
@@ -34,7 +36,7 @@ public final class LoadRun {
         SHAPES.put("64 connections, units of one pool", "pool 64 1");
     }
 
-    /** After so many locks most is compiled that will be. */
+    /** After this many locks, the JIT compiler has done most of its work. */
     private static final int WARM_UP_LOCKS = 300_000;
 
     private static final String QUICKEST = "own 64 16";
@@ -117,7 +119,8 @@ public final class LoadRun {
                         all.computeIfAbsent(target, key -> new ArrayList<>())
                                 .add(programs.measure(target, SHAPES.get(shape), seconds));
                     } else if (comparable && target.isJava()) {
-                        // What was compiled for another shape may have to be compiled again.
+                        // Warm up again, because the JIT compiler may have to recompile code that it optimized for
+                        // another workload.
                         programs.measure(target, SHAPES.get(shape), seconds);
                     }
                 }

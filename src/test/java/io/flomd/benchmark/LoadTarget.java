@@ -15,11 +15,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A server that is measured: what it listens on, and what it has needed of a processor so far.
+ * A server under test, with its port and its resource usage.
  *
- * @param name for the table
- * @param protocol what {@code lock-load} speaks with it
- * @param isJava whether its threads say how many bytes they have allocated
+ * @param name the label in the result table
+ * @param protocol the protocol that {@code lock-load} uses for this server
+ * @param isJava whether the server is a JVM, whose threads report their allocated bytes
  */
 record LoadTarget(String name, String protocol, long pid, int port, boolean isJava, AutoCloseable process)
         implements AutoCloseable {
@@ -27,7 +27,7 @@ record LoadTarget(String name, String protocol, long pid, int port, boolean isJa
             Pattern.compile("\"flom-(?:epoll|io_uring)-\\d+\".* allocated=(\\d+)([BKMG])");
     private static final int START_SECONDS = 20;
 
-    /** The program that does nothing but answer. */
+    /** Starts the baseline server, which only sends a fixed response. */
     static LoadTarget ceiling(LoadPrograms programs) throws IOException {
         Process process = new ProcessBuilder(programs.path("bare-server")).start();
         BufferedReader out =
@@ -36,13 +36,13 @@ record LoadTarget(String name, String protocol, long pid, int port, boolean isJa
         return new LoadTarget("ceiling", "flom", process.pid(), port, false, process::destroyForcibly);
     }
 
-    /** A packaged server of ours; the protocol is {@code flom} or {@code tokens}. */
+    /** Starts a packaged flomd server. The protocol is {@code flom} or {@code tokens}. */
     static LoadTarget flomd(String name, String protocol, String jar, String... more) throws IOException {
         ServerProcess server = new ServerProcess(jar, more);
         return new LoadTarget(name, protocol, server.pid(), server.lockPort(), true, server);
     }
 
-    /** Redis, if it is installed, without any persistence. */
+    /** Starts Redis without persistence. Returns an empty list if Redis is not installed. */
     static List<LoadTarget> redis() throws IOException {
         if (!Files.isExecutable(Path.of("/usr/bin/redis-server"))) {
             return List.of();
@@ -71,21 +71,21 @@ record LoadTarget(String name, String protocol, long pid, int port, boolean isJa
         }
     }
 
-    /** The processor time that the process has taken, in microseconds, to a hundredth of a second. */
+    /** Returns the CPU time that the process has used, in microseconds, with a resolution of 10 ms. */
     long cpuMicros() throws IOException {
         String state = Files.readString(Path.of("/proc", String.valueOf(pid), "stat"));
         String[] fields = state.substring(state.lastIndexOf(')') + 2).split(" ");
         return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * 10_000;
     }
 
-    /** The memory that the process has in use, in bytes. */
+    /** Returns the resident memory of the process, in bytes. */
     long residentBytes() throws IOException {
         String pages =
                 Files.readString(Path.of("/proc", String.valueOf(pid), "statm")).split(" ")[1];
         return Long.parseLong(pages) * 4096;
     }
 
-    /** The bytes that the event loops have allocated on the heap; 0 if that is not known. */
+    /** Returns the bytes that the event loops have allocated on the heap, or 0 if that is unknown. */
     long allocatedBytes() throws IOException {
         if (!isJava) {
             return 0;

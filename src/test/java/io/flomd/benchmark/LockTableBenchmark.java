@@ -26,7 +26,10 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** One operation is one lock and one release on one thread, beside so many resources, waiters or paths. */
+/**
+ * Measures the lock table on one thread, with varying numbers of other resources, waiters or paths. One operation
+ * acquires and releases one lock.
+ */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @Warmup(iterations = 3, time = 1)
@@ -39,10 +42,10 @@ public class LockTableBenchmark {
     private static final ResourceName POOL = ResourceName.of("pool[1000]");
     private static final ResourceName LEAF = ResourceName.of("/tree/mine/leaf");
 
-    /** A table with two sessions; what else is in it is for the benchmark to say. */
+    /** A lock table with two sessions. Each subclass fills it with its own background state. */
     @State(Scope.Thread)
     public abstract static class Table {
-        /** How many resources, waiters or paths there are besides. */
+        /** The number of other resources, waiters or paths in the table. */
         @Param({"1", "100", "10000", "100000"})
         public int others;
 
@@ -90,19 +93,19 @@ public class LockTableBenchmark {
             return table.apply(commands.release(session, ++now, name, false));
         }
 
-        /** Next of the waiting sessions, in turn. */
+        /** Returns the next session in round-robin order. */
         SessionId next() {
             turn = (turn + 1) % ring.length;
             return ring[turn];
         }
 
-        /** A new session in the place of the last one. */
+        /** Replaces the current session in the rotation with a new one, and returns the new one. */
         SessionId replacement() {
             ring[turn] = new SessionId(1, ++lastCounter);
             return ring[turn];
         }
 
-        void lineUp(ResourceName name, int sessions, int quantity) {
+        void enqueue(ResourceName name, int sessions, int quantity) {
             ring = new SessionId[sessions];
             for (turn = 0; turn < sessions; turn++) {
                 SessionId session = replacement();
@@ -113,7 +116,7 @@ public class LockTableBenchmark {
         }
     }
 
-    /** Many resources that others hold. */
+    /** Many resources that another session holds. */
     public static class ManyResources extends Table {
         @Override
         void fill() {
@@ -123,29 +126,29 @@ public class LockTableBenchmark {
         }
     }
 
-    /** A simple resource that is held, and waiters that are sessions of their own. */
-    public static class LongLine extends Table {
+    /** A simple resource with one holder and many waiters, each in its own session. */
+    public static class LongQueue extends Table {
         @Override
         void fill() {
             acquire(THEM, SIMPLE, 1);
-            lineUp(SIMPLE, others, 1);
+            enqueue(SIMPLE, others, 1);
         }
     }
 
-    /** As before, but one of the sessions in turn holds the resource. */
-    public static class HandOffLine extends Table {
+    /** A simple resource with many sessions that take turns holding it. */
+    public static class HandOffQueue extends Table {
         @Override
         void fill() {
-            lineUp(SIMPLE, others + 1, 1);
+            enqueue(SIMPLE, others + 1, 1);
         }
     }
 
-    /** A pool of which one unit is free, and waiters that want two. */
+    /** A numeric resource with one free unit, and waiters that each need two. */
     public static class WaitingForUnits extends Table {
         @Override
         void fill() {
             acquire(THEM, POOL, 999);
-            lineUp(POOL, others, 2);
+            enqueue(POOL, others, 2);
         }
 
         @Override
@@ -154,7 +157,7 @@ public class LockTableBenchmark {
         }
     }
 
-    /** A tree with paths that others hold. */
+    /** A tree with many paths that another session holds. */
     public static class ManyPaths extends Table {
         @Override
         void fill() {
@@ -170,17 +173,17 @@ public class LockTableBenchmark {
         return table.release(US, SIMPLE);
     }
 
-    /** The holder releases, the head of the line is granted, and the first lines up again at the end. */
+    /** The holder releases the lock, the first waiter is granted it, and the former holder rejoins the queue. */
     @Benchmark
-    public List<LockEffect> handOff(HandOffLine table) {
+    public List<LockEffect> handOff(HandOffQueue table) {
         SessionId holder = table.next();
         table.release(holder, SIMPLE);
         return table.acquire(holder, SIMPLE, 1);
     }
 
-    /** A waiter disconnects and lines up again at the end. */
+    /** A waiter disconnects, and a new one joins the end of the queue. */
     @Benchmark
-    public List<LockEffect> disconnectOfWaiter(LongLine table) {
+    public List<LockEffect> disconnectOfWaiter(LongQueue table) {
         table.close(table.next());
         SessionId waiter = table.replacement();
         table.open(waiter);

@@ -20,7 +20,7 @@ import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.RunnerException;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 
-/** How long reading and writing one message takes, for the messages of a lock and its release. */
+/** Measures the time to decode and encode the messages that acquire and release a lock. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -90,7 +90,7 @@ public class MessageCodecBenchmark {
         return MessageWriter.encode(lockAnswerWithToken);
     }
 
-    /** Runs this benchmark and shows what each call allocates, too. */
+    /** Runs this benchmark and also reports the allocation per call. */
     public static void main(String[] args) throws RunnerException {
         new Runner(new OptionsBuilder()
                         .include(MessageCodecBenchmark.class.getSimpleName())

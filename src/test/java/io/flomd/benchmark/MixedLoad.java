@@ -23,15 +23,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Whether anything stays behind: {@code MixedLoad flomd.jar MINUTES} uses one server with clients of all kinds, and
- * compares its heap, threads and descriptors before and after, when no client is connected.
+ * Checks a server for resource leaks. It runs a mixed load, and compares the heap, threads and file descriptors of the
+ * idle server before and after it.
  *
- * <p>Clients lock resources of all six types, over TLS and over a plain socket, over connections that stay and over new
- * ones; some give up waiting, and some are processes that are killed while they hold or wait.
+ * <p>Clients lock resources of all six types, with and without TLS, over both reused and new connections. Some clients
+ * time out, and some are processes that are killed while they hold or wait for a lock.
+ *
+ * <p>Usage: {@code MixedLoad flomd.jar MINUTES}
  */
 public final class MixedLoad {
     private static final int THREADS = 16;
-    /** Two names of each type, so that there is always a holder to wait for. */
+    /** There are only two names of each type, so that the locks are always contended. */
     private static final List<String> NAMES = List.of(
             "simple",
             "job",
@@ -47,12 +49,12 @@ public final class MixedLoad {
             "_t_%s[50]");
 
     private static final LockMode[] MODES = LockMode.values();
-    /** Of what comes and goes by itself: idle threads, connections that are ending. */
-    private static final Duration REST = Duration.ofSeconds(45);
+    /** The time allowed for idle threads to exit and for closing connections to disappear before a measurement. */
+    private static final Duration SETTLE_TIME = Duration.ofSeconds(45);
 
     private static final Duration KILL_EVERY = Duration.ofSeconds(2);
 
-    private volatile CountDownLatch over = new CountDownLatch(1);
+    private volatile CountDownLatch finished = new CountDownLatch(1);
     private final AtomicLong granted = new AtomicLong();
     private final AtomicLong refused = new AtomicLong();
     private final AtomicLong killed = new AtomicLong();
@@ -81,15 +83,15 @@ public final class MixedLoad {
                 "--flom.tls.ca-certificate=" + own.caCertificate(),
                 "--flom.daemon.socket-name=" + socket)) {
             MixedLoad load = new MixedLoad(authority.files("client"), server, socket);
-            // What is made once, such as classes and compiled code, is made in the first minutes.
+            // Warm up first, so that one-time allocations such as classes and compiled code are not mistaken for leaks.
             load.run(Duration.ofMinutes(2));
             ServerFootprint before = load.footprint("before");
             load.failed.set(0);
             load.run(Duration.ofMinutes(Integer.parseInt(arguments[1])));
             ServerFootprint after = load.footprint("after");
-            boolean same = after.isAsBefore(before) && load.failed.get() == 0;
+            boolean same = after.hasNotGrownSince(before) && load.failed.get() == 0;
             System.out.println(
-                    same ? "nothing stays behind" : "SOMETHING STAYS BEHIND, OR FAILED: " + after.moreThan(before));
+                    same ? "nothing stays behind" : "SOMETHING STAYS BEHIND, OR FAILED: " + after.addedSince(before));
             if (!(same)) {
                 throw new IllegalStateException("that is more than allowed");
             }
@@ -97,7 +99,7 @@ public final class MixedLoad {
     }
 
     private ServerFootprint footprint(String when) throws Exception {
-        pause(REST);
+        pause(SETTLE_TIME);
         ServerFootprint now = ServerFootprint.of(server.pid());
         System.out.printf(
                 "%s: %s; %,d locks, %,d refused or given up, %,d processes killed, %,d failures%n",
@@ -117,12 +119,12 @@ public final class MixedLoad {
             }
             threads.add(start(this::killProcesses));
             pause(time);
-            over.countDown();
+            finished.countDown();
             for (Thread thread : threads) {
                 thread.join();
             }
         }
-        over = new CountDownLatch(1);
+        finished = new CountDownLatch(1);
     }
 
     private static Thread start(Runnable work) {
@@ -140,7 +142,7 @@ public final class MixedLoad {
 
     private void lockAndRelease(List<FlomClient> clients) {
         ThreadLocalRandom random = ThreadLocalRandom.current();
-        while (over.getCount() > 0) {
+        while (finished.getCount() > 0) {
             try (HeldLock lock = clients.get(random.nextInt(clients.size())).acquire(request(random))) {
                 granted.incrementAndGet();
                 pause(Duration.ofMillis(random.nextInt(20)));
@@ -165,20 +167,21 @@ public final class MixedLoad {
         };
     }
 
-    /** Returns after that time, or when the load is over. */
+    /** Waits for the given time, or until the load has finished. */
     private void pause(Duration time) {
         try {
-            over.await(time.toMillis(), TimeUnit.MILLISECONDS);
+            finished.await(time.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
     /**
-     * Separate programs, which hold or await a lock when they are killed; every fifth in the middle of its handshake.
+     * Starts client processes and kills them while they hold or wait for a lock. Every fifth one is killed during its
+     * TLS handshake.
      */
     private void killProcesses() {
-        for (int i = 0; over.getCount() > 0; i++) {
+        for (int i = 0; finished.getCount() > 0; i++) {
             try {
                 Process client = new ProcessBuilder(
                                 "openssl",

@@ -14,7 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Three packaged servers on this machine that are one cluster, with TLS between them. */
+/** A cluster of three packaged servers on this machine, with TLS between the nodes. */
 final class NodeProcesses implements AutoCloseable {
     private static final int NODES = 3;
     private static final long PAUSE_NANOS = 20_000_000;
@@ -27,9 +27,9 @@ final class NodeProcesses implements AutoCloseable {
     private final HttpClient http = HttpClient.newHttpClient();
 
     /**
-     * Starts them; {@link #awaitReady} says when they take clients.
+     * Starts the nodes. Call {@link #awaitReady} to wait until they accept clients.
      *
-     * @param folder where each gets its data directory, with its name: n0, n1, n2
+     * @param folder the parent of the data directories, which are named after the nodes: n0, n1 and n2
      */
     NodeProcesses(String jar, int heapMegabytes, Path folder) throws IOException {
         this.jar = jar;
@@ -44,7 +44,7 @@ final class NodeProcesses implements AutoCloseable {
         }
     }
 
-    /** Starts a node, and returns when it is up, which is before it takes clients. */
+    /** Starts a node and waits until its process is up. The node may not accept clients yet. */
     ServerProcess start(String name) throws IOException {
         ServerProcess server = new ServerProcess(
                 heapMegabytes,
@@ -62,19 +62,19 @@ final class NodeProcesses implements AutoCloseable {
         servers.get(name).close();
     }
 
-    /** Waits until all take clients. */
+    /** Waits until all nodes accept clients. */
     void awaitReady() {
         while (!servers.values().stream().allMatch(server -> report(server).contains("\"ready\":true"))) {
             LockSupport.parkNanos(PAUSE_NANOS);
         }
     }
 
-    /** The node that leads, or one that does not. */
+    /** Returns the leader if {@code leads} is true, and a follower otherwise. */
     ServerProcess one(boolean leads) {
         return servers.get(nameOfOne(leads));
     }
 
-    /** Returns the process of the node with this name. */
+    /** Returns the name of the leader if {@code leads} is true, and the name of a follower otherwise. */
     String nameOfOne(boolean leads) {
         return servers.keySet().stream()
                 .filter(name -> report(servers.get(name)).contains("\"role\":\"leader\"") == leads)
@@ -82,7 +82,7 @@ final class NodeProcesses implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** What a node says of the cluster. */
+    /** Returns the cluster status that a node reports, as JSON. */
     private String report(ServerProcess server) {
         URI address = URI.create("http://127.0.0.1:" + server.httpPort() + "/api/v1/cluster");
         try {

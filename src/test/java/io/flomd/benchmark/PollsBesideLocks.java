@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * What clients of leases that wait cost those who lock over TCP: {@code PollsBesideLocks flomd.jar POLLS SECONDS}
- * measures locks at a server where so many requests over HTTP await one lock, and at one without them, in turn.
+ * Measures how much waiting HTTP long polls slow down TCP clients. It alternates between an empty server and a server
+ * on which POLLS HTTP requests wait for one lock.
+ *
+ * <p>Usage: {@code PollsBesideLocks flomd.jar POLLS SECONDS}
  */
 public final class PollsBesideLocks {
     private static final int WARM_UP_SECONDS = 10;
@@ -54,7 +56,7 @@ public final class PollsBesideLocks {
         }
     }
 
-    /** A client with a lease of its own asks for the one lock. */
+    /** Opens a connection that requests the contended lock with a new lease. */
     private static SocketChannel ask(int port, String times) throws IOException {
         String form = "resource=/awaited&" + times;
         SocketChannel client = SocketChannel.open(new InetSocketAddress("127.0.0.1", port));

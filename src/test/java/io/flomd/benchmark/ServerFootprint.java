@@ -11,33 +11,33 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Resources that an idle server uses.
+ * The resources that an idle server uses.
  *
- * @param heapBytes live objects, after a full collection
- * @param threads names of those of Java, but for compilers, which come and go
- * @param descriptors what is open: files, and kinds of what has no name
+ * @param heapBytes the size of the live objects after a full garbage collection
+ * @param threads the names of the Java threads, excluding compiler threads, whose number varies
+ * @param descriptors the open file descriptors, each as a path or as a type such as socket
  */
 record ServerFootprint(long heapBytes, List<String> threads, List<String> descriptors) {
     private static final Pattern TOTAL = Pattern.compile("Total +\\d+ +(\\d+)");
     private static final Pattern JAVA_THREAD = Pattern.compile("\"(.*)\" #\\d+ .*");
-    /** Tables of the JDK and of libraries that have grown to what was needed most. */
+    /** Allows for internal tables of the JDK and of libraries, which grow to their peak size and never shrink. */
     private static final double HEAP_TOLERANCE = 1.03;
 
-    /** Looks at a process of this user, by the tools of the JDK. */
+    /** Inspects a process of the current user with the JDK's tools. */
     static ServerFootprint of(long pid) throws IOException {
-        // The tools leave a thread and a socket in the process, so they come first.
+        // Run jcmd first, because attaching adds a thread and a socket to the process, which every count must include.
         long heapBytes = heap(pid);
         return new ServerFootprint(heapBytes, threads(pid), descriptors(pid));
     }
 
-    boolean isAsBefore(ServerFootprint before) {
+    boolean hasNotGrownSince(ServerFootprint before) {
         return heapBytes <= before.heapBytes * HEAP_TOLERANCE
                 && threads.size() <= before.threads.size()
                 && descriptors.size() <= before.descriptors.size();
     }
 
-    /** Threads and descriptors that were not there before. */
-    List<String> moreThan(ServerFootprint before) {
+    /** Returns the threads and file descriptors that the earlier footprint did not have. */
+    List<String> addedSince(ServerFootprint before) {
         List<String> more = new ArrayList<>(threads);
         more.addAll(descriptors);
         Stream.concat(before.threads.stream(), before.descriptors.stream()).forEach(more::remove);

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A packaged server that runs beside the benchmark. */
+/** A packaged server that the benchmark runs as a separate process. */
 final class ServerProcess implements AutoCloseable {
     private static final Pattern LOCKS = Pattern.compile("listening for locks on tcp 127\\.0\\.0\\.1:(\\d+)");
-    /** Most failures of a load are explained by these lines. */
-    private static final Pattern COMPLAINT = Pattern.compile(" (WARN|ERROR) ");
+    /** Matches the log lines that are passed on to the console, because they explain most failed runs. */
+    private static final Pattern WARNING_OR_ERROR = Pattern.compile(" (WARN|ERROR) ");
 
     private static final Pattern HTTP = Pattern.compile("HTTP on \\S+ port (\\d+)");
 
@@ -26,7 +26,7 @@ final class ServerProcess implements AutoCloseable {
     private int httpPort;
 
     /**
-     * Starts the jar and returns when it is up.
+     * Starts the server and waits until it is up.
      *
      * @param more further arguments
      */
@@ -34,7 +34,7 @@ final class ServerProcess implements AutoCloseable {
         this(HEAP_MEGABYTES, jar, more);
     }
 
-    /** Starts it with another heap. */
+    /** Starts the server with the given heap size. */
     ServerProcess(int heapMegabytes, String jar, String... more) throws IOException {
         List<String> words = new ArrayList<>();
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -50,7 +50,7 @@ final class ServerProcess implements AutoCloseable {
                 "--server.port=0"));
         words.addAll(List.of(more));
         process = new ProcessBuilder(words)
-                // Where no application.yml of another build lies.
+                // Use a working directory that does not contain the application.yml of another build.
                 .directory(new File(System.getProperty("java.io.tmpdir")))
                 .redirectErrorStream(true)
                 .start();
@@ -67,7 +67,10 @@ final class ServerProcess implements AutoCloseable {
         throw new IOException(jar + " does not start");
     }
 
-    /** As the script flomd sees it: a collector that the environment names takes the place of the usual one. */
+    /**
+     * Returns whether the options select a garbage collector. As in the flomd script, that choice overrides the
+     * default.
+     */
     private static boolean hasCollector(String options) {
         return options != null && options.matches(".*-XX:\\+Use\\w+GC\\b.*");
     }
@@ -80,7 +83,7 @@ final class ServerProcess implements AutoCloseable {
     private static void drain(BufferedReader log) {
         Thread drain = new Thread(
                 () -> log.lines()
-                        .filter(COMPLAINT.asPredicate())
+                        .filter(WARNING_OR_ERROR.asPredicate())
                         .forEach(line -> System.out.println("server: " + line)),
                 "log");
         drain.setDaemon(true);

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Compares two ways to do one thing. Rounds of both are taken in turn, so that what else the machine does meets both
- * alike.
+ * Compares the throughput of two implementations of one operation. Their rounds alternate, so that background load
+ * affects both equally.
  */
 final class SideBySide {
     private static final long ROUND_NANOS = 400_000_000;
@@ -14,15 +14,15 @@ final class SideBySide {
 
     private SideBySide() {}
 
-    /** One thing that is done again and again. */
+    /** An operation that is repeated during a round. */
     interface Work {
         void run() throws Exception;
     }
 
     /**
-     * Prints how often a second both are done, and the ratio of the medians, which it also returns.
+     * Prints the throughput of both implementations, and prints and returns the ratio of their medians.
      *
-     * @param perRun how many things one run does
+     * @param perRun the number of operations in one call of {@link Work#run}
      */
     static double compare(String what, int rounds, int perRun, Work before, Work after) throws Exception {
         for (int i = 0; i < WARM_UP_ROUNDS; i++) {
@@ -32,7 +32,7 @@ final class SideBySide {
         List<Double> old = new ArrayList<>();
         List<Double> now = new ArrayList<>();
         for (int i = 0; i < rounds; i++) {
-            // Who begins changes from round to round.
+            // Alternate which implementation runs first.
             if (i % 2 == 0) {
                 old.add(perSecond(before, perRun));
                 now.add(perSecond(after, perRun));
@@ -61,7 +61,9 @@ final class SideBySide {
         return median(values, value -> value);
     }
 
-    /** The median of one of the figures of several rounds; of two in the middle the greater one. */
+    /**
+     * Returns the median of one figure across the rounds. For an even number of rounds, it is the upper middle value.
+     */
     static <T> double median(List<T> rounds, ToDoubleFunction<T> figure) {
         double[] values = rounds.stream().mapToDouble(figure).sorted().toArray();
         return values[values.length / 2];

@@ -5,8 +5,8 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 
 /**
- * A Spring Boot application that does nothing: it says when it has started, with the processor time that this took its
- * thread in nanoseconds, and ends.
+ * An empty Spring Boot application. Once it has started, it prints the CPU time of its main thread in nanoseconds and
+ * exits.
  */
 @EnableAutoConfiguration
 public class SmallBoot {

@@ -17,13 +17,15 @@ import java.util.stream.Stream;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * How long a client waits for a lock while the nodes of a cluster write snapshots of a large table, and how long a node
- * needs to catch up: {@code SnapshotsBesideLocks flomd.jar [held [minutes]]}. Others lock all the time, so that the log
- * grows until there are snapshots; it ends after so many minutes at the latest. Needs a C compiler and 18 GB of memory.
+ * Measures the lock latency while the nodes of a cluster write snapshots of a large table, and the time that a
+ * restarted node needs to catch up. A background load makes the log grow until snapshots are taken. Requires a C
+ * compiler and 18 GB of memory.
+ *
+ * <p>Usage: {@code SnapshotsBesideLocks flomd.jar [held [minutes]]}, where {@code minutes} limits the run time.
  */
 public final class SnapshotsBesideLocks {
     private static final int HEAP_MEGABYTES = 6_000;
-    private static final int LOCKS_OF_A_CONNECTION = 10_000;
+    private static final int LOCKS_PER_CONNECTION = 10_000;
     private static final int FILLERS = 8;
     private static final int SNAPSHOTS = 3;
     private static final double LOAD_SECONDS = 5;
@@ -33,7 +35,7 @@ public final class SnapshotsBesideLocks {
     private final Path folder;
     private final long endNanos;
     private final List<LoadClient> holders = Collections.synchronizedList(new ArrayList<>());
-    private final LongStream.Builder beside = LongStream.builder();
+    private final LongStream.Builder duringSnapshots = LongStream.builder();
     private final LongStream.Builder without = LongStream.builder();
     private volatile boolean isOver;
 
@@ -69,13 +71,14 @@ public final class SnapshotsBesideLocks {
     private void fill(ExecutorService threads, int locks) throws Exception {
         int port = nodes.one(true).lockPort();
         List<Callable<Void>> parts = new ArrayList<>();
-        for (int i = 0; i < locks / LOCKS_OF_A_CONNECTION; i++) {
+        for (int i = 0; i < locks / LOCKS_PER_CONNECTION; i++) {
             String prefix = "held" + i + "x";
             parts.add(() -> {
-                // Not before it is its turn: a server closes connections that say nothing for long.
+                // Connect only when the task runs, because the server closes connections that send no first message in
+                // time.
                 LoadClient client = new LoadClient(port, 1, null);
                 holders.add(client);
-                client.hold(LOCKS_OF_A_CONNECTION, prefix);
+                client.hold(LOCKS_PER_CONNECTION, prefix);
                 return null;
             });
         }
@@ -123,7 +126,7 @@ public final class SnapshotsBesideLocks {
                 long start = System.nanoTime();
                 client.lockAndUnlock();
                 long nanos = System.nanoTime() - start;
-                (isWriting || isWriting(drafts) ? beside : without).add(nanos);
+                (isWriting || isWriting(drafts) ? duringSnapshots : without).add(nanos);
                 writingNanos += isWriting ? nanos : 0;
                 snapshots += wasWriting && !isWriting ? 1 : 0;
                 wasWriting = isWriting;
@@ -134,7 +137,7 @@ public final class SnapshotsBesideLocks {
                 "%.0f other locks a second, %d times snapshots, %.1f s in all%n",
                 load.get(), snapshots, writingNanos / 1e9);
         print("without a snapshot", without.build().toArray());
-        print("while snapshots are written", beside.build().toArray());
+        print("while snapshots are written", duringSnapshots.build().toArray());
     }
 
     private static void print(String what, long[] nanos) {
@@ -152,15 +155,15 @@ public final class SnapshotsBesideLocks {
                 nanos.length);
     }
 
-    /** Stops a node for a while and starts it again. */
+    /** Kills a follower, acquires more locks, and measures how long the follower takes to catch up after a restart. */
     private void catchUp() throws IOException {
-        String away = nodes.nameOfOne(false);
+        String follower = nodes.nameOfOne(false);
         int port = nodes.one(true).lockPort();
-        nodes.kill(away);
+        nodes.kill(follower);
         try (LoadClient client = new LoadClient(port, 1, "meanwhile")) {
-            client.hold(LOCKS_OF_A_CONNECTION, "meanwhile");
+            client.hold(LOCKS_PER_CONNECTION, "meanwhile");
             long begun = System.nanoTime();
-            nodes.start(away);
+            nodes.start(follower);
             double upSeconds = secondsSince(begun);
             nodes.awaitReady();
             System.out.printf(

@@ -12,9 +12,11 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
- * How much later a Spring Boot application has started that has the starter, and locks nothing: {@code StarterCost lib
- * [runs]}, with the folder of libraries that {@code java -Djarmode=tools -jar application.jar extract} writes.
- * Applications with and without the starter are started in turn.
+ * Measures how much the starter adds to the startup time of a Spring Boot application that takes no locks. The
+ * application is started alternately with and without the starter.
+ *
+ * <p>Usage: {@code StarterCost lib [runs]}, where {@code lib} is the library directory created by {@code java
+ * -Djarmode=tools -jar application.jar extract}.
  */
 public final class StarterCost {
     private static final int WARM_UP_RUNS = 2;
@@ -22,8 +24,8 @@ public final class StarterCost {
     private StarterCost() {}
 
     /**
-     * What one start took: by the clock, and of the processors for the thread that starts. The second one says more on
-     * a machine that others use.
+     * The elapsed time of one start, and the CPU time of its main thread. The CPU time is more reliable on a busy
+     * machine.
      */
     private record Start(double millis, double cpuMillis) {}
 
@@ -44,7 +46,7 @@ public final class StarterCost {
         List<Start> old = new ArrayList<>();
         List<Start> now = new ArrayList<>();
         for (int i = -WARM_UP_RUNS; i < runs; i++) {
-            // Who begins changes from round to round.
+            // Alternate which variant runs first.
             Start first = start(i % 2 == 0 ? without : with);
             Start second = start(i % 2 == 0 ? with : without);
             if (i >= 0) {
@@ -78,7 +80,9 @@ public final class StarterCost {
                 .orElseThrow();
     }
 
-    /** The application alone: the folder that it is in has the service, too. */
+    /**
+     * Copies only the application class, because the directory that it comes from also contains other flomd classes.
+     */
     private static void copyApplication(Path classes) throws IOException {
         String name = SmallBoot.class.getName().replace('.', '/') + ".class";
         Path target = classes.resolve(name);

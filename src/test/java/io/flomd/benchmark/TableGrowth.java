@@ -15,20 +15,20 @@ import java.util.Locale;
 import java.util.Random;
 
 /**
- * What one lock and its release take in a table with 1,000 to 1,000,000 resources, holders or waiters, and what each of
- * those takes of the heap. Prints a table of {@code src/docs/performance.md}, which says how to run it.
+ * Measures the time to acquire and release a lock in a table with 1,000 to 1,000,000 resources, holders or waiters, and
+ * the heap that each of them uses. It prints a table for {@code src/docs/performance.md}, which explains how to run it.
  */
 final class TableGrowth {
     private static final int[] SIZES = {1_000, 10_000, 100_000, 1_000_000};
-    private static final int MIN_WEIGHED = 100_000;
+    private static final int MIN_SIZE_FOR_HEAP_FIGURE = 100_000;
     private static final int CYCLES = 300_000;
     private static final ResourceName ONE = ResourceName.of("one");
 
-    /** What there are many of. */
+    /** The kind of entry that fills the table. */
     private enum Crowd {
-        /** One client holds each for reading; another reads one of them, and next time any other. */
+        /** Each resource has one reader. The measured client takes a read lock on a random resource. */
         RESOURCES("resources that a client holds"),
-        /** All read one resource, and one more client does so. */
+        /** All clients hold a read lock on the same resource, and the measured client takes another one. */
         HOLDERS("holders of one resource"),
         /** The holder releases, the first waiter is granted the lock, and the last holder requests it again. */
         WAITERS("waiters in one line");
@@ -44,7 +44,7 @@ final class TableGrowth {
     private final int size;
     private final Random random = new Random(1);
     private final LockTable table;
-    /** The number of each session's last command. */
+    /** The sequence number of each session's last command. */
     private final long[] numbers;
 
     private final ResourceName[] names;
@@ -72,7 +72,7 @@ final class TableGrowth {
         System.out.println("| beside | number | locks/s | 99th percentile | bytes for each |");
         System.out.println("|---|---|---|---|---|");
         for (Crowd crowd : Crowd.values()) {
-            // What the smallest one shows first is compiled for it.
+            // Warm up the JIT compiler before the smallest size is measured.
             new TableGrowth(crowd, SIZES[0]).measure();
             for (int size : SIZES) {
                 System.out.printf(
@@ -103,8 +103,8 @@ final class TableGrowth {
                 "%,.0f | %.1f µs | %s",
                 CYCLES / seconds,
                 nanos[CYCLES * 99 / 100] / 1e3,
-                // Beside fewer of them the rest of the heap changes by as much.
-                size < MIN_WEIGHED ? "" : bytes);
+                // For smaller tables, the noise in the heap size is as large as the value being measured.
+                size < MIN_SIZE_FOR_HEAP_FIGURE ? "" : bytes);
     }
 
     private void cycle() {
@@ -138,7 +138,9 @@ final class TableGrowth {
         return new SessionId(0, client + 1L);
     }
 
-    /** What the first collection finds to be unused may need a second one to go. */
+    /**
+     * Returns the used heap. It collects twice, because some unreachable objects are freed only by a second collection.
+     */
     private static long usedBytes() {
         System.gc();
         System.gc();

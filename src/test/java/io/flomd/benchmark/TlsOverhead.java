@@ -12,8 +12,10 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What TLS 1.3 costs: {@code TlsOverhead flomd.jar [rounds]} locks over a plain connection and one with TLS in turn,
- * and over new ones.
+ * Measures the overhead of TLS 1.3. It alternates between plain and TLS connections, first reusing a connection and
+ * then opening a new one for each lock.
+ *
+ * <p>Usage: {@code TlsOverhead flomd.jar [rounds]}
  */
 public final class TlsOverhead {
     private static final LockRequest REQUEST = LockRequest.of("benchmark");

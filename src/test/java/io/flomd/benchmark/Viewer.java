@@ -17,16 +17,16 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * A process that reads the locks of a server, one view after the other over one connection. It is a process of its own
- * so that it takes no processor time from the client that is measured.
+ * Continuously requests lock listings from a server over one HTTP connection. It runs as a separate process, so that it
+ * does not disturb the JVM of the client being measured.
  */
 final class Viewer implements AutoCloseable {
     private final Process process;
-    private final PrintWriter orders;
+    private final PrintWriter commands;
     private final BufferedReader answers;
     private final List<List<Long>> micros = new ArrayList<>();
 
-    /** @param paths what is looked at, in turn */
+    /** @param paths the HTTP paths to request, in rotation */
     Viewer(int httpPort, List<String> paths) throws IOException {
         paths.forEach(path -> micros.add(new ArrayList<>()));
         process = new ProcessBuilder(Stream.concat(
@@ -40,17 +40,17 @@ final class Viewer implements AutoCloseable {
                         .toList())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        orders = new PrintWriter(process.getOutputStream(), true, StandardCharsets.UTF_8);
+        commands = new PrintWriter(process.getOutputStream(), true, StandardCharsets.UTF_8);
         answers = process.inputReader(StandardCharsets.UTF_8);
     }
 
-    /** Looks on until {@link #stop}. */
+    /** Starts sending requests, which continue until {@link #stop} is called. */
     void start() {
-        orders.println("start");
+        commands.println("start");
     }
 
     void stop() throws IOException {
-        orders.println("stop");
+        commands.println("stop");
         for (List<Long> ofPath : micros) {
             Stream.of(answers.readLine().split(" "))
                     .filter(text -> !text.isEmpty())
@@ -59,35 +59,35 @@ final class Viewer implements AutoCloseable {
         }
     }
 
-    /** Leaves out the views until now. */
-    void forget() {
+    /** Discards the measurements taken so far. */
+    void discardMeasurements() {
         micros.forEach(List::clear);
     }
 
-    /** How long each view of a path took, in microseconds, in order of length. */
+    /** Returns the sorted response times for one path, in microseconds. */
     long[] micros(int path) {
         return micros.get(path).stream().mapToLong(Long::longValue).sorted().toArray();
     }
 
     @Override
     public void close() {
-        orders.close();
+        commands.close();
         process.destroy();
     }
 
     /**
-     * Looks while there is no next line, from one line to the next in turn, and writes a line of times for each
-     * address.
+     * Starts requesting the given URLs when a line arrives on standard input, and stops at the next line. It then
+     * prints one line of response times for each URL, and waits to be started again.
      */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         HttpClient http =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-        BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         int next = 0;
-        while (orders.readLine() != null) {
+        while (commands.readLine() != null) {
             List<LongStream.Builder> micros =
                     Stream.of(arguments).map(path -> LongStream.builder()).toList();
-            while (!orders.ready()) {
+            while (!commands.ready()) {
                 int path = next++ % arguments.length;
                 long begin = System.nanoTime();
                 HttpResponse<Void> response = http.send(
@@ -98,7 +98,7 @@ final class Viewer implements AutoCloseable {
                     throw new IllegalStateException("GET " + arguments[path] + ": status " + response.statusCode());
                 }
             }
-            orders.readLine();
+            commands.readLine();
             micros.forEach(ofPath ->
                     System.out.println(ofPath.build().mapToObj(Long::toString).collect(Collectors.joining(" "))));
         }

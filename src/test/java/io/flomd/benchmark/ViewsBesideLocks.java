@@ -10,14 +10,16 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * How long views of a large table take, and how long a client waits for a lock while others look all the time:
- * {@code ViewsBesideLocks flomd.jar [locks [path...]]}, where two more wait for each lock, and the paths say at which
- * views (those of an operator, if there is none). Rounds without views, with views of another server of the same
- * machine, and with views of the same server are taken in turn: the second tells what the processors that the views
- * need cost, the third what the views themselves cost.
+ * Measures the response time of HTTP queries on a large table, and how much continuous queries delay a lock client.
+ * Three kinds of round alternate: without queries, with queries to another server on the same machine, and with queries
+ * to the same server. The second kind shows the cost of competing for processors, and the third adds the cost within
+ * the server.
+ *
+ * <p>Usage: {@code ViewsBesideLocks flomd.jar [locks [path...]]}. Each lock has two waiters. The default paths are
+ * typical queries of an operator.
  */
 public final class ViewsBesideLocks {
-    private static final List<String> OF_AN_OPERATOR = List.of(
+    private static final List<String> OPERATOR_QUERIES = List.of(
             "/api/v1/resources",
             "/api/v1/resources?sort=longestWait",
             "/api/v1/resources?sort=waiters&limit=500",
@@ -27,10 +29,10 @@ public final class ViewsBesideLocks {
             "/api/v1/info");
 
     private static final int HEAP_MEGABYTES = 1_500;
-    private static final int LOCKS_OF_A_CONNECTION = 10_000;
-    private static final int WAITERS_OF_EACH = 2;
+    private static final int LOCKS_PER_CONNECTION = 10_000;
+    private static final int WAITERS_PER_LOCK = 2;
     private static final int ROUNDS = 4;
-    /** Until the machine of Java has compiled what it runs. */
+    /** The number of rounds that warm up the JIT compiler. */
     private static final int WARM_UP_ROUNDS = 2;
 
     private static final int SAMPLES = 25_000;
@@ -40,7 +42,7 @@ public final class ViewsBesideLocks {
 
     public static void main(String[] arguments) throws Exception {
         int locks = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 100_000;
-        List<String> paths = arguments.length > 2 ? List.of(arguments).subList(2, arguments.length) : OF_AN_OPERATOR;
+        List<String> paths = arguments.length > 2 ? List.of(arguments).subList(2, arguments.length) : OPERATOR_QUERIES;
         try (ServerProcess server = new ServerProcess(HEAP_MEGABYTES, arguments[0]);
                 ServerProcess other = new ServerProcess(HEAP_MEGABYTES, arguments[0])) {
             List<LoadClient> holders = fill(server, locks);
@@ -49,21 +51,21 @@ public final class ViewsBesideLocks {
                     Viewer viewer = new Viewer(server.httpPort(), paths);
                     Viewer otherViewer = new Viewer(other.httpPort(), paths)) {
                 for (int round = 0; round < WARM_UP_ROUNDS; round++) {
-                    measureBeside(client, otherViewer);
-                    measureBeside(client, viewer);
+                    measureDuringQueries(client, otherViewer);
+                    measureDuringQueries(client, viewer);
                 }
-                viewer.forget();
+                viewer.discardMeasurements();
                 List<Waits> without = new ArrayList<>();
                 List<Waits> elsewhere = new ArrayList<>();
                 List<Waits> here = new ArrayList<>();
                 for (int round = 0; round < ROUNDS; round++) {
                     without.add(measure(client));
-                    elsewhere.add(measureBeside(client, otherViewer));
-                    here.add(measureBeside(client, viewer));
+                    elsewhere.add(measureDuringQueries(client, otherViewer));
+                    here.add(measureDuringQueries(client, viewer));
                 }
                 System.out.printf(
                         "lock+unlock beside %d locks held and %d awaited, medians of %d rounds:%n",
-                        locks, locks * WAITERS_OF_EACH, ROUNDS);
+                        locks, locks * WAITERS_PER_LOCK, ROUNDS);
                 print("without views", without);
                 print("with views of another server", elsewhere);
                 print("with views of this server", here);
@@ -107,22 +109,22 @@ public final class ViewsBesideLocks {
     }
 
     /**
-     * Opens connections that hold this many locks, and others that wait for all of these. They end when they are no
-     * longer referenced.
+     * Opens connections that hold the given number of locks, and further connections that wait for each of them. The
+     * caller must keep the result, because the connections close when they are garbage collected.
      */
     private static List<LoadClient> fill(ServerProcess server, int locks) throws IOException {
         List<LoadClient> clients = new ArrayList<>();
-        for (int i = 0; i < locks / LOCKS_OF_A_CONNECTION; i++) {
-            for (int place = 0; place <= WAITERS_OF_EACH; place++) {
+        for (int i = 0; i < locks / LOCKS_PER_CONNECTION; i++) {
+            for (int place = 0; place <= WAITERS_PER_LOCK; place++) {
                 LoadClient client = new LoadClient(server.lockPort(), 1, null);
-                client.hold(LOCKS_OF_A_CONNECTION, "held" + i + "x");
+                client.hold(LOCKS_PER_CONNECTION, "held" + i + "x");
                 clients.add(client);
             }
         }
         return clients;
     }
 
-    private static Waits measureBeside(LoadClient client, Viewer viewer) throws IOException {
+    private static Waits measureDuringQueries(LoadClient client, Viewer viewer) throws IOException {
         viewer.start();
         Waits waits = measure(client);
         viewer.stop();
@@ -140,7 +142,7 @@ public final class ViewsBesideLocks {
         return new Waits(nanos[SAMPLES * 99 / 100], nanos[SAMPLES - 1]);
     }
 
-    /** How long it takes from a lock to its event in a stream, in microseconds. */
+    /** Measures the time from a lock request until its release event arrives on the event stream, in microseconds. */
     private static long[] events(LoadClient client, int httpPort) throws IOException {
         long[] micros = new long[EVENTS];
         URI address = URI.create("http://127.0.0.1:" + httpPort + "/api/v1/events?name=streamed");

@@ -1,4 +1,8 @@
-/** JMH benchmarks. Each has a {@code main} method that runs it. */
+/**
+ * Benchmarks and load tests that are run by hand. Classes whose names end in {@code Benchmark} are JMH microbenchmarks.
+ * The others are programs with a {@code main} method, and their helpers. See {@code src/docs/performance.md} for the
+ * results.
+ */
 @NullMarked
 package io.flomd.benchmark;
 

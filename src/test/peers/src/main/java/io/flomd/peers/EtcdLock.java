@@ -5,7 +5,7 @@ import io.etcd.jetcd.Client;
 import io.etcd.jetcd.support.Observers;
 import java.nio.charset.StandardCharsets;
 
-/** A lock of etcd's lock service, which knows holders by their leases: so each thread has one. */
+/** A lock from etcd's lock service. The service identifies holders by their lease, so each thread has its own lease. */
 final class EtcdLock {
     /** Lease time of {@code etcdctl lock}; the library has no default. */
     private static final long LEASE_SECONDS = 10;

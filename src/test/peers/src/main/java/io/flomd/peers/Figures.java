@@ -6,15 +6,15 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * What threads measured that locked at the same time.
+ * The results of threads that acquired locks concurrently.
  *
- * @param median of the times of all locks, in microseconds
- * @param p99 their 99th percentile
- * @param perSecond how many locks they took and released
- * @param share how many locks the thread with the fewest had, for each of the thread with the most
+ * @param median the median latency of all locks, in microseconds
+ * @param p99 the 99th percentile of the latency, in microseconds
+ * @param perSecond locks acquired and released per second
+ * @param share a measure of fairness: the lowest lock count of any thread divided by the highest
  */
 record Figures(double median, double p99, double perSecond, double share) {
-    /** @param times of the locks of each thread, in nanoseconds */
+    /** @param times the lock latencies of each thread, in nanoseconds */
     static Figures of(List<long[]> times, double seconds) {
         long[] all = times.stream().flatMapToLong(LongStream::of).sorted().toArray();
         List<Integer> counts = times.stream()
@@ -28,7 +28,10 @@ record Figures(double median, double p99, double perSecond, double share) {
                 (double) counts.get(0) / counts.get(counts.size() - 1));
     }
 
-    /** Combines the figures of two processes: the sum of their locks, and the worse of all others. */
+    /**
+     * Combines the results of two processes by adding their throughput and taking the worse value of every other
+     * figure.
+     */
     Figures and(Figures other) {
         return new Figures(
                 Math.max(median, other.median),
@@ -37,7 +40,7 @@ record Figures(double median, double p99, double perSecond, double share) {
                 Math.min(share, other.share));
     }
 
-    /** One line, which {@link #parse} reads. */
+    /** Formats the figures as one line that {@link #parse} can read. */
     String line() {
         return median + " " + p99 + " " + perSecond + " " + share;
     }

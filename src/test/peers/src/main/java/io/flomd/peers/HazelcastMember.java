@@ -4,7 +4,7 @@ import com.hazelcast.config.Config;
 import com.hazelcast.config.JoinConfig;
 import com.hazelcast.core.Hazelcast;
 
-/** A server of Hazelcast on loopback, which looks for no others: {@code HazelcastMember PORT}. */
+/** Runs a Hazelcast server on loopback with discovery disabled. Usage: {@code HazelcastMember PORT} */
 final class HazelcastMember {
     private HazelcastMember() {}
 

@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Commands that run Java as this process does. */
+/** Builds command lines that use the same JDK as this process. */
 final class JavaCommand {
     static final String PROGRAM =
             Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
     private JavaCommand() {}
 
-    /** Runs a class of our class path, in any folder. */
+    /** Returns a command that runs a class from this process's class path and works in any directory. */
     static List<String> of(String main, String... arguments) {
         String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .map(entry -> Path.of(entry).toAbsolutePath().toString())

@@ -20,7 +20,10 @@ import org.springframework.integration.jdbc.lock.JdbcLockRegistry;
 import org.springframework.integration.redis.util.RedisLockRegistry;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 
-/** A column of the table: a library as its documentation shows it, with its defaults, and the server that it uses. */
+/**
+ * A lock library and the server that it uses, which form one column of the result table. Each library is used as its
+ * documentation recommends, with its default settings.
+ */
 enum Library {
     FLOMD("flomd", Server.FLOMD, Library::flomd),
     FLOMD_ON_DISK("flomd, log on disk", Server.FLOMD_ON_DISK, Library::flomd),
@@ -32,24 +35,24 @@ enum Library {
     CURATOR_SEMAPHORE("Curator, semaphore", Server.ZOOKEEPER, Library::curatorSemaphore),
     SPRING_JDBC("Spring, PostgreSQL", Server.POSTGRESQL, Library::springJdbc);
 
-    /** Connects a client to a port of this host. */
-    private interface Opening {
+    /** Connects a client to a local port. */
+    private interface Connector {
         NamedLock.Source open(int port);
     }
 
     final String title;
     final Server server;
-    private final Opening opening;
+    private final Connector connector;
 
-    Library(String title, Server server, Opening opening) {
+    Library(String title, Server server, Connector connector) {
         this.title = title;
         this.server = server;
-        this.opening = opening;
+        this.connector = connector;
     }
 
-    /** @param port of its server */
+    /** @param port the port of the library's server */
     NamedLock.Source open(int port) {
-        return opening.open(port);
+        return connector.open(port);
     }
 
     boolean isFlomd() {

@@ -11,17 +11,17 @@ import java.util.stream.Stream;
 
 /** Two processes that use one library. */
 final class LibraryProcesses implements AutoCloseable {
-    /** Some libraries give up a killed holder after a minute. */
+    /** The timeout for the next grant. Some libraries take a minute to release the lock of a killed holder. */
     private static final int NEXT_HOLDER_MINUTES = 3;
 
     private final Library library;
     private final int port;
     private final Path folder;
     private final WorkerProcess first;
-    /** The one that is killed. */
+    /** The process that {@link #killHolder} kills. */
     private WorkerProcess second;
 
-    /** @param folder for what they print */
+    /** @param folder the directory for the logs of the processes */
     LibraryProcesses(Library library, int port, Path folder) throws IOException {
         this.library = library;
         this.port = port;
@@ -41,7 +41,7 @@ final class LibraryProcesses implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** Starts the process that was killed again. */
+    /** Restarts the process that was killed. */
     void restart() throws IOException {
         if (!second.isAlive()) {
             second = new WorkerProcess(library, port, folder);
@@ -49,9 +49,9 @@ final class LibraryProcesses implements AutoCloseable {
     }
 
     /**
-     * Kills a holder for whose lock the other process has waited a second.
+     * Kills a lock holder after the other process has waited one second for the lock.
      *
-     * @return the time from then until the other has the lock, in microseconds, when that is so
+     * @return the time from the kill until the other process acquires the lock, in microseconds
      */
     CompletableFuture<Double> killHolder(String name) throws InterruptedException, ExecutionException {
         second.ask("lock " + name).join();

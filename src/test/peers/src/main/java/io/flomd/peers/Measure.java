@@ -3,7 +3,7 @@ package io.flomd.peers;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
-/** A row of the table. */
+/** A measurement, which forms one row of the result table. */
 enum Measure {
     ALONE_MEDIAN(Shape.ALONE, "`lock()`, median", Unit.MICROSECONDS, Figures::median),
     ALONE_P99(Shape.ALONE, "`lock()`, p99", Unit.MICROSECONDS, Figures::p99),
@@ -35,7 +35,7 @@ enum Measure {
         this.figure = figure;
     }
 
-    /** A time that no load measures. */
+    /** Creates a row for a duration that is not measured by a workload. */
     Measure(String title) {
         this.title = title;
         this.unit = Unit.MICROSECONDS;
@@ -43,7 +43,7 @@ enum Measure {
         this.figure = null;
     }
 
-    /** Whether the figures of this shape have it. */
+    /** Returns whether this row is measured by the given workload. */
     boolean isOf(Shape measured) {
         return shape == measured;
     }
@@ -52,7 +52,9 @@ enum Measure {
         return figure.applyAsDouble(figures);
     }
 
-    /** Whether the first of two values is better, as far as their texts show. */
+    /**
+     * Returns whether the first value is better than the second. Values that are formatted identically count as equal.
+     */
     boolean isBetter(double one, double other) {
         return !text(one).equals(text(other)) && (unit == Unit.MICROSECONDS ? one < other : one > other);
     }

@@ -2,14 +2,14 @@ package io.flomd.peers;
 
 import java.util.concurrent.locks.Lock;
 
-/** The lock of one name, as one thread uses it. */
+/** A named lock that is used by one thread. */
 record NamedLock(Call lock, Call unlock) {
-    /** One call of a library. */
+    /** A call to a lock library. */
     interface Call {
         void run() throws Exception;
     }
 
-    /** A client of a library, which gives locks by name. */
+    /** A library's client, which provides locks by name. */
     interface Source {
         NamedLock named(String name) throws Exception;
     }

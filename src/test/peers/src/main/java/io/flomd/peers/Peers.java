@@ -10,8 +10,10 @@ import java.util.concurrent.ExecutionException;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Compares the Java client with other lock libraries, each with its server on this machine: {@code Peers flomd.jar
- * [rounds [seconds]]} prints the table of {@code src/docs/performance.md}. Needs Redis, etcd and PostgreSQL.
+ * Compares the Java client with other lock libraries, each with its server on this machine, and prints the table for
+ * {@code src/docs/performance.md}. Requires Redis, etcd and PostgreSQL.
+ *
+ * <p>Usage: {@code Peers flomd.jar [rounds [seconds]]}
  */
 public final class Peers implements AutoCloseable {
     private final Map<Library, LibraryProcesses> libraries = new EnumMap<>(Library.class);
@@ -22,7 +24,7 @@ public final class Peers implements AutoCloseable {
     public static void main(String[] arguments) throws Exception {
         int rounds = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 3;
         long seconds = arguments.length > 2 ? Long.parseLong(arguments[2]) : 4;
-        // On a disk: /tmp may be in memory.
+        // The data must be on a disk, and /tmp may be in memory.
         Path folder = Files.createTempDirectory(Path.of("/var/tmp"), "flomd-peers");
         folder.toFile().setExecutable(true, false);
         try (Servers servers = new Servers(folder);
@@ -65,9 +67,9 @@ public final class Peers implements AutoCloseable {
         }
     }
 
-    /** Most libraries then wait for a timer, so they do it side by side. */
+    /** Kills a holder for every library. The measurements overlap, because most libraries only wait for a timeout. */
     private void killHolders(String name) throws IOException, InterruptedException, ExecutionException {
-        // Before the first is killed, because the start of a process would delay the others.
+        // Restart all processes before the first kill, because starting a process would distort the other measurements.
         for (LibraryProcesses processes : libraries.values()) {
             processes.restart();
         }

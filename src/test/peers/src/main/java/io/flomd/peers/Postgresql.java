@@ -19,7 +19,7 @@ final class Postgresql {
         return "jdbc:postgresql://127.0.0.1:" + port + "/postgres";
     }
 
-    /** Prepares this folder, and gives the command that runs the server there. */
+    /** Initializes a database in the directory, and returns the command that runs the server there. */
     static List<String> command(Path folder, int port) throws IOException, InterruptedException {
         if (isRoot()) {
             Files.setOwner(
@@ -53,7 +53,10 @@ final class Postgresql {
                 .execute(new DriverManagerDataSource(url(port), USER, ""));
     }
 
-    /** User for the server, which refuses to run as root. */
+    /**
+     * Returns the command, prefixed with a switch to the postgres user if necessary, because PostgreSQL refuses to run
+     * as root.
+     */
     private static List<String> command(String... words) {
         List<String> command = new ArrayList<>();
         if (isRoot()) {

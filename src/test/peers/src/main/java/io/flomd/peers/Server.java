@@ -1,17 +1,17 @@
 package io.flomd.peers;
 
-/** What gives the locks. */
+/** The servers that grant the locks. */
 enum Server {
     FLOMD(false),
     FLOMD_ON_DISK(true),
-    /** Redis, which writes to disk later, so that the last locks may be lost. */
+    /** Redis writes to disk asynchronously, so it may lose the most recent locks. */
     REDIS(false),
     HAZELCAST(false),
     ETCD(true),
     ZOOKEEPER(true),
     POSTGRESQL(true);
 
-    /** Whether a lock is on disk when its client has it. */
+    /** Whether a lock is written to disk before it is granted. */
     final boolean onDisk;
 
     Server(boolean onDisk) {

@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** One server of each kind on loopback, each a process of its own, with its defaults and without discovery. */
+/** Runs one server of each kind as a separate process on loopback, with default settings and without discovery. */
 final class Servers implements AutoCloseable {
     private static final long START_NANOS = TimeUnit.MINUTES.toNanos(2);
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final int END_SECONDS = 10;
+    private static final int STOP_TIMEOUT_SECONDS = 10;
 
-    /** How a server is run that listens on this port; it is run in a folder of its own. */
+    /** Builds the command that runs a server on the given port, in its own directory. */
     private interface Command {
         List<String> of(int port, Path folder) throws IOException, InterruptedException;
     }
@@ -28,15 +28,15 @@ final class Servers implements AutoCloseable {
     private final List<Process> processes = new ArrayList<>();
     private final Path folder;
 
-    /** @param folder where each has a folder and a log; the user postgres may enter it */
+    /** @param folder the parent of each server's directory and log; the postgres user must be able to enter it */
     Servers(Path folder) {
         this.folder = folder;
         Runtime.getRuntime().addShutdownHook(new Thread(() -> processes.forEach(Process::destroy)));
     }
 
-    /** Returns when all take clients. */
+    /** Starts all servers and waits until they accept connections. */
     void start(Path flomdJar) throws IOException, InterruptedException {
-        // Begins with the servers that must be installed, to fail at once if one is missing.
+        // Start the servers that must be installed first, so that a missing one is reported immediately.
         start(Server.REDIS, (port, home) -> List.of("redis-server", "--bind", "127.0.0.1", "--port", "" + port));
         start(Server.ETCD, (port, home) -> etcd(port));
         start(Server.POSTGRESQL, (port, home) -> Postgresql.command(home, port));
@@ -61,7 +61,7 @@ final class Servers implements AutoCloseable {
     private static List<String> flomd(Path jar, int port, String... more) {
         List<String> command = new ArrayList<>(List.of(
                 JavaCommand.PROGRAM,
-                // As the script flomd does.
+                // The flomd script selects the same collector.
                 "-XX:+UseSerialGC",
                 "-jar",
                 jar.toString(),
@@ -130,13 +130,13 @@ final class Servers implements AutoCloseable {
         }
     }
 
-    /** Returns when they have ended. */
+    /** Stops all servers and waits until they have exited. */
     @Override
     public void close() {
         processes.forEach(Process::destroy);
         for (Process process : processes) {
             process.onExit()
-                    .completeOnTimeout(process, END_SECONDS, TimeUnit.SECONDS)
+                    .completeOnTimeout(process, STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .join();
             process.destroyForcibly().onExit().join();
         }

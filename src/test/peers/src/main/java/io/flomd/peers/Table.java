@@ -5,7 +5,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** The figures of all rounds, and their medians as Markdown. */
+/** Collects the results of all rounds and formats their medians as Markdown. */
 final class Table {
     private final Map<Measure, Map<Library, List<Double>>> values = new EnumMap<>(Measure.class);
 
@@ -15,7 +15,10 @@ final class Table {
                 .add(value);
     }
 
-    /** A row for each measure, a column for each library, and below them the rows in which flomd is not first. */
+    /**
+     * Returns a table with a row per measurement and a column per library, followed by the rows in which flomd is not
+     * the best.
+     */
     String markdown() {
         List<Library> libraries = List.of(Library.values());
         StringBuilder text = new StringBuilder("| medians |");
@@ -38,7 +41,7 @@ final class Table {
         return text.toString();
     }
 
-    /** In how many rows a library is first, and who is in each of the others. */
+    /** Describes in how many rows a library is the best, and which library is the best in each remaining row. */
     private String rank(Library own, List<Library> others) {
         List<String> lost = new ArrayList<>();
         for (Measure measure : Measure.values()) {
@@ -57,7 +60,7 @@ final class Table {
                 + (lost.isEmpty() ? ".\n" : ". Others are first in\n\n" + String.join("", lost));
     }
 
-    /** Of two in the middle the greater one. */
+    /** Returns the median. For an even number of rounds, it is the upper middle value. */
     private double median(Measure measure, Library library) {
         List<Double> sorted = values.get(measure).get(library).stream().sorted().toList();
         return sorted.get(sorted.size() / 2);

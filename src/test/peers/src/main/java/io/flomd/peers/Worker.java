@@ -14,9 +14,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A process that uses one library: {@code Worker LIBRARY PORT}. It says when it is ready, does what each line of its
- * input says, answers it with a line, and ends with its input: {@code measure SHAPE SECONDS}, {@code lock NAME} and
- * {@code unlock NAME}.
+ * A process that uses one library. It prints {@code ready}, and then executes one command per input line and prints one
+ * line in reply. The commands are {@code measure SHAPE SECONDS}, {@code lock NAME} and {@code unlock NAME}. It exits at
+ * the end of its input.
+ *
+ * <p>Usage: {@code Worker LIBRARY PORT}
  */
 final class Worker {
     private final NamedLock.Source source;
@@ -28,7 +30,7 @@ final class Worker {
 
     public static void main(String[] arguments) {
         PrintStream answers = System.out;
-        // Libraries print, too.
+        // Keep the output of the libraries separate from the replies.
         System.setOut(System.err);
         int status = 1;
         try (Scanner lines = new Scanner(System.in)) {
@@ -41,7 +43,7 @@ final class Worker {
         } catch (Exception e) {
             e.printStackTrace();
         }
-        // The threads of libraries would go on.
+        // Halt, because the threads of the libraries would keep the process alive.
         Runtime.getRuntime().halt(status);
     }
 
@@ -58,7 +60,7 @@ final class Worker {
         return "done";
     }
 
-    /** The lock that a thread uses: the same each time, and none of another thread. */
+    /** Returns the lock object for a name and a thread. It is reused across calls, but never shared between threads. */
     private NamedLock lock(String name, int thread) throws Exception {
         String key = name + " " + thread;
         if (!locks.containsKey(key)) {
@@ -86,7 +88,7 @@ final class Worker {
         return Figures.of(times, took);
     }
 
-    /** Takes and releases a lock again and again. */
+    /** Acquires and releases a lock repeatedly, and returns the latencies in nanoseconds. */
     private static long[] times(NamedLock lock, boolean withRelease, long end) throws Exception {
         long[] times = new long[1024];
         int count = 0;

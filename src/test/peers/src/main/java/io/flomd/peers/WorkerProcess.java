@@ -7,27 +7,27 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 
-/** A {@link Worker}, as the process that started it sees it. */
+/** Starts a {@link Worker} process and sends commands to it. */
 final class WorkerProcess implements AutoCloseable {
     private final Process process;
     private final Path log;
     private final BufferedReader answers;
-    private final PrintStream questions;
+    private final PrintStream commands;
 
-    /** Returns when it is connected. */
+    /** Starts the worker and waits until it is ready. */
     WorkerProcess(Library library, int port, Path folder) throws IOException {
         log = folder.resolve("client-" + library + ".txt");
         process = new ProcessBuilder(JavaCommand.of(Worker.class.getName(), library.name(), Integer.toString(port)))
                 .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
         answers = process.inputReader();
-        questions = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
+        commands = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
         answer();
     }
 
-    /** Gives the answer when there is one. One question at a time. */
-    CompletableFuture<String> ask(String question) {
-        questions.println(question);
+    /** Sends a command and returns its future reply. Only one command may be outstanding at a time. */
+    CompletableFuture<String> ask(String command) {
+        commands.println(command);
         return CompletableFuture.supplyAsync(this::answer, task -> new Thread(task).start());
     }
 
@@ -47,7 +47,7 @@ final class WorkerProcess implements AutoCloseable {
         return process.isAlive();
     }
 
-    /** Kills it. */
+    /** Kills the process. */
     @Override
     public void close() {
         process.destroyForcibly();
