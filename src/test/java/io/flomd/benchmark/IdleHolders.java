@@ -32,7 +32,7 @@ public final class IdleHolders {
             long heapBytes = liveHeapBytes(server);
             long residentBytes = server.residentBytes();
             try (LoadClient idle = new LoadClient(server.port(), holders, null)) {
-                idle.requestLocks();
+                idle.lineUp();
                 System.out.printf(
                         "%,d holders: %,d bytes of heap and %,d bytes of resident memory for each%n",
                         holders,

@@ -126,7 +126,7 @@ final class LoadClient implements AutoCloseable {
     /**
      * Requests the lock on every connection. If they share a name, the first one holds the lock and the others wait.
      */
-    void requestLocks() throws IOException {
+    void lineUp() throws IOException {
         for (Connection connection : connections) {
             connection.send(connection.lock);
             connection.awaitAnswer();
