@@ -67,7 +67,7 @@ final class ClusterNode implements AutoCloseable {
      *
      * @param cluster settings that have been {@linkplain ClusterProperties#check validated}
      * @param drain disconnects the clients when this node is removed; it is looked up lazily because it depends on the
-     * engine
+     *     engine
      * @throws StartException if the settings, the disk or the port cannot be used
      */
     ClusterNode(

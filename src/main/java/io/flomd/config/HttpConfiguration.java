@@ -240,8 +240,8 @@ class HttpConfiguration {
     }
 
     /**
-     * Authenticates requests. It also accepts tokens from an identity provider that is configured under {@code
-     * spring.security.oauth2.resourceserver.jwt}.
+     * Authenticates requests. It also accepts tokens from an identity provider that is configured under
+     * {@code spring.security.oauth2.resourceserver.jwt}.
      */
     @Bean
     CredentialFilter credentialFilter(

@@ -15,8 +15,8 @@ import java.util.stream.IntStream;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Compares a three-node flomd cluster with a three-node etcd cluster on this machine, and prints the table for {@code
- * src/docs/performance.md}. Both write every change to disk before they respond. Requires a C compiler and etcd.
+ * Compares a three-node flomd cluster with a three-node etcd cluster on this machine, and prints the table for
+ * {@code src/docs/performance.md}. Both write every change to disk before they respond. Requires a C compiler and etcd.
  *
  * <p>Usage: {@code ClusterComparison flomd.jar [rounds [seconds]]}. With {@code -Dbaseline=old.jar}, three nodes of
  * that build replace etcd.

@@ -100,7 +100,8 @@ final class CompoundPauses {
 
     private void groups() {
         acquire(Wish.of("a"));
-        addWaiters(index -> (index % 2 == 0 ? Wish.of("a", "b") : Wish.of("a")).group("group " + index), LockTimes.NONE);
+        addWaiters(
+                index -> (index % 2 == 0 ? Wish.of("a", "b") : Wish.of("a")).group("group " + index), LockTimes.NONE);
         step = "replace";
         for (int i = 0; i < REPEATS; i++) {
             acquire(Wish.of("a", "c").group("group " + i));
