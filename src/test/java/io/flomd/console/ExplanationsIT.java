@@ -135,7 +135,7 @@ class ExplanationsIT extends ConsoleFixture {
             assertThat(row(page, "/export-a")).containsText("1 of 2 locks");
             row(page, "/export-a").getByText("Release…").click();
             assertThat(page.getByRole(AriaRole.DIALOG)).containsText("Requested together with /export-b (held)");
-            assertThat(page.locator("#outcome")).containsText("keeps the other locks of its request");
+            assertThat(page.locator("#outcome")).containsText("will keep the other locks in its request");
             page.keyboard().press("Escape");
 
             row(page, "migration").locator(".name").click();

@@ -78,7 +78,7 @@ class OperatorIT extends ConsoleFixture {
         Page page = openAsOperator("#/resource?name=/disks");
         reserve(page, "disks <b>are</b> exchanged");
         assertThat(page.getByRole(AriaRole.ALERT)).containsText("Another client has the lock");
-        page.getByLabel("Take the lock from its holders").check();
+        page.getByLabel("Revoke the lock from its current holders").check();
         button(page, "Reserve lock").click();
         String command = page.locator(".key").innerText();
         assertThat(command).matches("flom --release-key=[0-9a-f]{32}");
