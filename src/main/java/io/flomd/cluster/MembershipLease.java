@@ -20,8 +20,7 @@ import java.util.Deque;
  * answers until the next heartbeat.
  *
  * <p>Note that "not expired" is weaker than "confirmed". A node keeps its sessions until {@link #isExpired}, but may
- * deliver effects only while {@link #isConfirmed}. {@link Quiescence} uses that gap on purpose, through
- * {@link #pause}.
+ * deliver effects only while {@link #isConfirmed}. {@link Quiescence} uses that gap on purpose, through {@link #pause}.
  *
  * <p>Changes require the engine's lock. Any thread may read.
  */
@@ -42,8 +41,7 @@ final class MembershipLease {
     private record Heartbeat(long sentMicros, long wallOffsetMicros) {}
 
     /** @param pausedUntilMicros end of a {@linkplain #pause paused} lease, which is not confirmed */
-    private record Confirmation(
-            long endMicros, long wallOffsetMicros, long toleranceMicros, long pausedUntilMicros) {}
+    private record Confirmation(long endMicros, long wallOffsetMicros, long toleranceMicros, long pausedUntilMicros) {}
 
     MembershipLease(SlewingClock clock) {
         this.clock = clock;

@@ -19,25 +19,30 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * Settings of a node in a Raft cluster. If {@code members} is empty, the server runs standalone and keeps its locks
  * only in memory.
  *
- * @param members Up to 7 nodes, each written as name=host or name=host:port. Use the same list on every node. A new cluster needs an odd number of nodes.
+ * @param members Up to 7 nodes, each written as name=host or name=host:port. Use the same list on every node. A new
+ *     cluster needs an odd number of nodes.
  * @param node Name of this node in the member list.
  * @param dataDirectory Directory for this node's Raft log and snapshots. It must be on a persistent disk.
- * @param bootstrap Whether this node is allowed to form a new cluster if its data directory is empty. Set it to false once the
- *     cluster is running.
+ * @param bootstrap Whether this node is allowed to form a new cluster if its data directory is empty. Set it to false
+ *     once the cluster is running.
  * @param port Port for traffic between nodes, unless the member list specifies one.
- * @param listenAddress Address on which this node accepts connections from other nodes. By default, the node listens on the address that the member list gives for it.
+ * @param listenAddress Address on which this node accepts connections from other nodes. By default, the node listens on
+ *     the address that the member list gives for it.
  * @param secret Shared secret of at least 16 characters that authenticates the nodes. Unless all nodes use loopback, a
  *     secret or a bundle is required.
  * @param bundle Spring SSL bundle that authenticates the nodes instead of a secret.
- * @param nodeLease If a node sends no heartbeat for this long, the cluster releases the locks that its clients hold. The value must be
- *     at least 10 times renew-interval and 4 times election-timeout.
+ * @param nodeLease If a node sends no heartbeat for this long, the cluster releases the locks that its clients hold.
+ *     The value must be at least 10 times renew-interval and 4 times election-timeout.
  * @param renewInterval Interval between a node's heartbeats.
  * @param electionTimeout If the followers receive no message from the leader for this long, they start an election.
- * @param maxClockDifference A node cannot be the leader if its clock differs from the median of all members' clocks by more than this value.
- * @param maxLevel Highest table level that this node allows; auto means the newest that it supports. Set a lower level to be able to roll back an upgrade.
+ * @param maxClockDifference A node cannot be the leader if its clock differs from the median of all members' clocks by
+ *     more than this value.
+ * @param maxLevel Highest table level that this node allows; auto means the newest that it supports. Set a lower level
+ *     to be able to roll back an upgrade.
  * @param checkInterval Interval at which the nodes compare their lock tables; 0s disables the check. A node stops if
  *     its table differs from the majority's.
- * @param snapshotBytes When the in-memory log reaches this size in bytes, the node writes a snapshot and discards older entries. The value is capped at 1/16 of the heap.
+ * @param snapshotBytes When the in-memory log reaches this size in bytes, the node writes a snapshot and discards older
+ *     entries. The value is capped at 1/16 of the heap.
  */
 @ConfigurationProperties("flom.cluster")
 public record ClusterProperties(

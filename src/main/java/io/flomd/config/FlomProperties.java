@@ -24,7 +24,8 @@ public final class FlomProperties {
      * @param unicastPort TCP port for lock clients; 0 selects a free port.
      * @param multicastAddress Multicast group for discovery queries. An empty value disables discovery.
      * @param multicastPort UDP port for discovery queries; 0 selects a free port.
-     * @param lifespan The server exits after this many milliseconds without clients or resources. If the value is 0 or less, the server keeps running.
+     * @param lifespan The server exits after this many milliseconds without clients or resources. If the value is 0 or
+     *     less, the server keeps running.
      * @param socketName Path of an optional Unix domain socket for local clients.
      */
     @ConfigurationProperties("flom.daemon")
@@ -51,7 +52,8 @@ public final class FlomProperties {
      * Multicast and TCP keepalive settings, which correspond to the [Network] section of flom.conf. The server accepts
      * the three discovery settings only so that it can share a file with its clients.
      *
-     * @param networkInterface Interface on which the server joins the multicast group. By default, the server joins the group on all interfaces.
+     * @param networkInterface Interface on which the server joins the multicast group. By default, the server joins the
+     *     group on all interfaces.
      * @param discoveryAttempts Number of discovery queries that a client sends.
      * @param discoveryTimeout Milliseconds that a client waits for a reply to each query; 0 means no timeout.
      * @param discoveryTtl IP time to live of a client's discovery queries.
@@ -85,7 +87,8 @@ public final class FlomProperties {
      * How the server replies to multicast discovery queries.
      *
      * @param enabled Whether the server replies to discovery queries.
-     * @param advertisedAddress Host name or address that the server announces to clients. By default, the server announces the address that it listens on.
+     * @param advertisedAddress Host name or address that the server announces to clients. By default, the server
+     *     announces the address that it listens on.
      * @param maxDatagramsPerSecond Maximum number of datagrams read per second. The kernel buffers or drops the rest.
      * @param maxRepliesPerSecond Maximum number of replies per second, in total.
      * @param maxRepliesPerSourcePerSecond Maximum number of replies per second to one address.
@@ -196,14 +199,16 @@ public final class FlomProperties {
      * @param clientTokenFile File that contains the client token.
      * @param operatorToken Bearer token that lets remote clients release any lock and close any session.
      * @param operatorTokenFile File that contains the operator token.
-     * @param tokenDirectory Directory in which the server stores a generated operator token at startup. The flom command finds the token only if this setting is auto. The server then uses /run/flomd if that directory exists, and otherwise flomd-USER in the temporary directory.
+     * @param tokenDirectory Directory in which the server stores a generated operator token at startup. The flom
+     *     command finds the token only if this setting is auto. The server then uses /run/flomd if that directory
+     *     exists, and otherwise flomd-USER in the temporary directory.
      * @param trustLoopback Whether clients on 127.0.0.1 or ::1 can view and take locks without a token. Set it to false
      *     if a local proxy forwards remote requests.
-     * @param maxWrongTokens Number of distinct wrong tokens that one address is allowed to try per minute. Further attempts are
-     *     delayed, and get status 429 if the token is wrong.
+     * @param maxWrongTokens Number of distinct wrong tokens that one address is allowed to try per minute. Further
+     *     attempts are delayed, and get status 429 if the token is wrong.
      * @param maxEventStreams Maximum number of open event streams. Further requests get status 503.
-     * @param maxKeptEvents Number of events that the server retains so that interrupted event streams can resume. The same limit applies to resource
-     *     histories and to timelines.
+     * @param maxKeptEvents Number of events that the server retains so that interrupted event streams can resume. The
+     *     same limit applies to resource histories and to timelines.
      * @param environmentName Label that the console shows for this environment, such as Production.
      * @param environmentColor Color of the environment label. In YAML, quote a value that starts with #.
      */
@@ -238,7 +243,8 @@ public final class FlomProperties {
      * Limits that keep logging from slowing down the server.
      *
      * @param maxQueuedLines Maximum number of lines buffered while the log output is blocked.
-     * @param maxLinesPerSecond Maximum number of warnings or errors per second from one log statement. A single client address can use up to a quarter of this limit.
+     * @param maxLinesPerSecond Maximum number of warnings or errors per second from one log statement. A single client
+     *     address can use up to a quarter of this limit.
      */
     @ConfigurationProperties("flom.logging")
     public record Logging(

@@ -15,8 +15,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param maxResourcesPerSource Maximum number of resources created by one source; 0 means no limit.
  * @param maxWaitersPerResource Maximum number of requests in one resource's queue.
  * @param maxLocksPerSession Maximum number of locks that one session holds or waits for.
- * @param maxOvertakes Number of times that later requests are allowed to overtake a waiting request. Use 0 for strict FIFO order,
- *     or -1 for no limit.
+ * @param maxOvertakes Number of times that later requests are allowed to overtake a waiting request. Use 0 for strict
+ *     FIFO order, or -1 for no limit.
  * @param maxTimestampElements Maximum number of values that a timestamp resource remembers to avoid granting one twice.
  * @param maxTableBytes Maximum heap memory used by all resources, holders and waiters, in bytes.
  * @param maxPathLevels Maximum number of levels in a hierarchical name. Deeper names are refused with return code -14.
@@ -24,8 +24,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param maxLeasesPerSource Maximum number of leases opened by one source; 0 means no limit.
  * @param deadlocks How deadlocks are handled: "end" refuses the newest request, "report" only logs and counts the
  *     deadlock, and "ignore" disables detection.
- * @param timeZone Time zone of timestamp resources, such as Europe/Rome. By default, a standalone server uses its host's zone, and a
- *     cluster keeps its current zone.
+ * @param timeZone Time zone of timestamp resources, such as Europe/Rome. By default, a standalone server uses its
+ *     host's zone, and a cluster keeps its current zone.
  */
 @ConfigurationProperties("flom.locking")
 public record LockingProperties(

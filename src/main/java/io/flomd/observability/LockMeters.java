@@ -21,7 +21,8 @@ public enum LockMeters implements MeterDocumentation {
     HOLDERS("flom.holders", GAUGE, "Locks currently held", Tag.TYPE, Tag.MODE),
     WAITERS("flom.waiters", GAUGE, "Requests waiting for a lock or for a resource to be created", Tag.TYPE, Tag.MODE),
     OLDEST_WAITER("flom.waiters.oldest", GAUGE, "seconds", "Age of the oldest waiting request, or 0 if there is none"),
-    OLDEST_HOLDER("flom.holders.oldest", GAUGE, "seconds", "Age of the oldest held lock, or 0 if there is none (sampled)"),
+    OLDEST_HOLDER(
+            "flom.holders.oldest", GAUGE, "seconds", "Age of the oldest held lock, or 0 if there is none (sampled)"),
     LONGEST_QUEUE("flom.waiters.longest.line", GAUGE, "Length of the longest queue (sampled)"),
     RESOURCE_HOLDERS(
             "flom.resource.holders", GAUGE, "Holders of each resource listed in flom.metrics.resources", Tag.RESOURCE),
@@ -66,7 +67,11 @@ public enum LockMeters implements MeterDocumentation {
             "Older name for flom_connections_lost_total with the reason vanished"),
     PROTOCOL_ERRORS(
             "flom.protocol.errors", COUNTER, "Connections closed because a message was invalid or late", Tag.REASON),
-    SHUTDOWN_MESSAGES("flom.shutdown.messages", COUNTER, "Shutdown messages received from clients, whether obeyed or ignored", Tag.OUTCOME),
+    SHUTDOWN_MESSAGES(
+            "flom.shutdown.messages",
+            COUNTER,
+            "Shutdown messages received from clients, whether obeyed or ignored",
+            Tag.OUTCOME),
     ACCESS_REFUSED(
             "flom.access.refused",
             COUNTER,
@@ -93,7 +98,8 @@ public enum LockMeters implements MeterDocumentation {
             Tag.LIMIT),
     LIMITS_ALLOWED("flom.limits.allowed", GAUGE, "Effective value of each limit", Tag.LIMIT),
     TABLE_BYTES("flom.table.bytes", GAUGE, "Estimated size of the lock table, limited by flom.locking.max-table-bytes"),
-    ANSWERS_PENDING("flom.answers.pending", GAUGE, "bytes", "Total size of the responses that clients have not yet read"),
+    ANSWERS_PENDING(
+            "flom.answers.pending", GAUGE, "bytes", "Total size of the responses that clients have not yet read"),
     TLS_EXPIRY(
             "flom.tls.certificate.expiry",
             GAUGE,
@@ -146,9 +152,13 @@ public enum LockMeters implements MeterDocumentation {
             "How far this node's clock is ahead of the median of all members' clocks"),
     CLUSTER_LOG_BYTES("flom.cluster.log", GAUGE, "bytes", "Disk space used by this node's log and snapshots"),
     CLUSTER_FREE_BYTES("flom.cluster.disk.free", GAUGE, "bytes", "Free space on the disk that holds the Raft log"),
-    CLUSTER_SNAPSHOT_BYTES("flom.cluster.snapshot", GAUGE, "bytes", "Size of this node's latest snapshot, or 0 if there is none"),
+    CLUSTER_SNAPSHOT_BYTES(
+            "flom.cluster.snapshot", GAUGE, "bytes", "Size of this node's latest snapshot, or 0 if there is none"),
     CLUSTER_SNAPSHOT_TIME(
-            "flom.cluster.snapshot.time", GAUGE, "seconds", "Unix time of this node's latest snapshot, or 0 if there is none"),
+            "flom.cluster.snapshot.time",
+            GAUGE,
+            "seconds",
+            "Unix time of this node's latest snapshot, or 0 if there is none"),
     CLUSTER_TLS_EXPIRY(
             "flom.cluster.tls.certificate.expiry",
             GAUGE,
@@ -162,7 +172,8 @@ public enum LockMeters implements MeterDocumentation {
     METERS_FAILED("flom.meters.failed", COUNTER, "Meters that failed and are no longer updated"),
     CLOCK_DIFFERENCE(
             "flom.clock.difference", GAUGE, "seconds", "How far the host's clock is ahead of the server's time"),
-    BUILD_INFO("flom.build.info", GAUGE, "Always 1; the labels show the flomd and Java versions", Tag.VERSION, Tag.JAVA);
+    BUILD_INFO(
+            "flom.build.info", GAUGE, "Always 1; the labels show the flomd and Java versions", Tag.VERSION, Tag.JAVA);
 
     public enum Tag implements KeyName {
         /** The resource type, as returned by {@link io.flomd.resource.ResourceType#word()}. */

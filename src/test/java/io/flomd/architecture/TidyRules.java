@@ -20,10 +20,11 @@ public final class TidyRules {
             Pattern.compile("Thread\\s*\\.\\s*" + "sleep|TimeUnit\\.\\w+\\s*\\.\\s*" + "sleep");
 
     /**
-     * The command and the training run wait for servers, and a program that plays a user's job sleeps in place of its work.
-     * Everywhere else there is something better to wait for.
+     * The command and the training run wait for servers, and a program that plays a user's job sleeps in place of its
+     * work. Everywhere else there is something better to wait for.
      */
-    private static final List<String> MAY_SLEEP = List.of("src/main/java/io/flomd/cli/", "src/main/java/io/flomd/TrainingRun.java", "src/clients/tests/programs/");
+    private static final List<String> MAY_SLEEP = List.of(
+            "src/main/java/io/flomd/cli/", "src/main/java/io/flomd/TrainingRun.java", "src/clients/tests/programs/");
 
     private static final String TAG_SYSTEM = "@Tag" + "(\"system\")";
 

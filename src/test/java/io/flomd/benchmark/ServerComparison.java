@@ -49,7 +49,11 @@ public final class ServerComparison {
         for (int connections : new int[] {64, 1}) {
             try (LoadClient old = new LoadClient(oldPort, connections, null);
                     LoadClient now = new LoadClient(newPort, connections, null)) {
-                measure("lock+unlock, connections: " + connections, connections, old::lockAndUnlock, now::lockAndUnlock);
+                measure(
+                        "lock+unlock, connections: " + connections,
+                        connections,
+                        old::lockAndUnlock,
+                        now::lockAndUnlock);
             }
         }
         try (LoadClient old = new LoadClient(oldPort, WAITERS + 1, "handoff");
@@ -61,6 +65,7 @@ public final class ServerComparison {
     }
 
     private void measure(String load, int locksPerRun, SideBySide.Work old, SideBySide.Work now) throws Exception {
-        ratios.computeIfAbsent(load, key -> new ArrayList<>()).add(SideBySide.compare(load, rounds, locksPerRun, old, now));
+        ratios.computeIfAbsent(load, key -> new ArrayList<>())
+                .add(SideBySide.compare(load, rounds, locksPerRun, old, now));
     }
 }
