@@ -21,12 +21,14 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Holds the code to the {@link ArchitectureRules}, and the rules to code that breaks them. */
+/**
+ * Checks the code against the {@link ArchitectureRules}, and checks that each rule rejects sample code that breaks it.
+ */
 class ArchitectureTest {
     private static final String BASE = "io.flomd";
     private static final String TANGLED = "io.flomd.architecture.tangled";
 
-    /** Each rule, and what in the tangled packages breaks it. */
+    /** Each rule, with the sample code in the package {@code tangled} that violates it. */
     private static final Map<String, List<String>> VIOLATIONS = Map.ofEntries(
             Map.entry("table uses only its siblings of the table", List.of("LockTable.message")),
             Map.entry("wire uses only its siblings of the table", List.of("Message.application", "Message.table")),
@@ -98,17 +100,17 @@ class ArchitectureTest {
     }
 
     @Test
-    void eachKindOfRuleHasBeenSeenFailing() {
+    void eachKindOfRuleHasAViolatingSample() {
         List<String> unseen = new ArchitectureRules(TANGLED)
                 .all().keySet().stream()
                         .filter(rule -> !VIOLATIONS.containsKey(rule))
                         .toList();
-        // The rest are the same kinds of rules for other rows of the tables.
+        // The remaining rules are of the same kinds and apply to other packages.
         assertThat(unseen).allMatch(rule -> rule.matches(".* uses only its (siblings of the table|libraries)"));
     }
 
     @Test
-    void thePageOfThePackagesSaysWhatTheRulesSay() throws IOException {
+    void packageTableInAdrMatchesTheRules() throws IOException {
         Path page = Path.of("src/docs/adr/ADR-1.md");
         String text = Files.readString(page);
         String head = "| package | holds | may use |\n|---|---|---|\n";
@@ -120,7 +122,7 @@ class ArchitectureTest {
         GoldenFiles.check(page, text.substring(0, from) + rows + text.substring(text.indexOf("\n\n", from) + 1));
     }
 
-    /** What the first paragraph about a package says. */
+    /** Returns the first paragraph of the package's overview. */
     private static String summary(String name) throws IOException {
         Path file = Path.of("src/main/java/io/flomd", name, "package-info.java");
         Matcher comment = Pattern.compile("(?s)/\\*\\*(.*?)(?: \\*\n| \\*/)").matcher(Files.readString(file));

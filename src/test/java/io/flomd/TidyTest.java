@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Holds the source to the {@link TidyRules}, and the rules to source that breaks them. */
+/** Checks the source against the {@link TidyRules}, and checks that each rule rejects source that breaks it. */
 class TidyTest {
     private static final String INFO = "@NullMarked\npackage io.flomd.table;\n";
 
@@ -19,7 +19,7 @@ class TidyTest {
     private Path project;
 
     @Test
-    void theSourceIsTidy() {
+    void projectSourceHasNoFindings() {
         Path root = Path.of("").toAbsolutePath();
         assertThat(root.resolve("src/main/java/io/flomd/table/LockTable.java")).exists();
         assertThat(TidyRules.findings(root)).isEmpty();
@@ -50,7 +50,7 @@ class TidyTest {
                 "name.toUpper" + "Case( )",
                 "map(String::toUpper" + "Case)"
             })
-    void whatIsForbiddenIsFoundInMainAndTestSource(String line) throws IOException {
+    void reportsForbiddenTextInMainAndTestSource(String line) throws IOException {
         write("src/main/java/io/flomd/table/package-info.java", INFO);
         write("src/main/java/io/flomd/table/A.java", "class A {\n" + line + "\n}\n");
         write("src/test/java/io/flomd/table/ATest.java", line);
@@ -61,7 +61,7 @@ class TidyTest {
     }
 
     @Test
-    void aSystemTestThatIsNeverRunIsFound() throws IOException {
+    void reportsSystemTagOutsideAnIntegrationTest() throws IOException {
         String tag = "@Tag" + "(\"system\")\n";
         write("src/test/java/io/flomd/table/AIT.java", tag);
         write("src/test/java/io/flomd/table/ATest.java", tag);
@@ -72,7 +72,7 @@ class TidyTest {
     }
 
     @Test
-    void aPackageWithoutNullMarkedIsFound() throws IOException {
+    void reportsPackageWithoutNullMarked() throws IOException {
         write("src/main/java/io/flomd/table/A.java", "class A {}\n");
         write("src/main/java/io/flomd/wire/package-info.java", "package io.flomd.wire;\n");
         assertThat(TidyRules.findings(project))

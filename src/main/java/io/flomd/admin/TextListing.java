@@ -1,10 +1,10 @@
 package io.flomd.admin;
 
 import io.flomd.admin.Claim.SessionClient;
-import io.flomd.text.EscapedText;
 import io.flomd.table.AcquireOptions;
 import io.flomd.table.LockView;
 import io.flomd.table.SessionInfo;
+import io.flomd.text.EscapedText;
 import io.flomd.web.ApiJson;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -19,11 +19,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Which package may use which, and which library. One package more, or one arrow more, is a decision: change the tables
- * here.
+ * Defines which packages and libraries each package may use. To add a package or a dependency, change the tables in
+ * this class.
  */
 public final class ArchitectureRules {
-    /** Package to the sibling packages that it may use. */
+    /** Maps each package to the other packages that it may use. */
     private static final Map<String, Set<String>> MAY_USE = new TreeMap<>(Map.ofEntries(
             Map.entry("resource", Set.of("text")),
             Map.entry("text", Set.of()),
@@ -87,7 +87,10 @@ public final class ArchitectureRules {
                             "json",
                             "text"))));
 
-    /** Packages that use few libraries, and which: the others are bound to the frameworks anyway. */
+    /**
+     * Maps a package to the only libraries that it may use. Packages that are not listed depend on the frameworks
+     * anyway.
+     */
     private static final Map<String, Set<String>> LIBRARIES = new TreeMap<>(Map.ofEntries(
             Map.entry("wire", Set.of("java..")),
             Map.entry("engine", Set.of("java..", "org.slf4j")),
@@ -104,10 +107,10 @@ public final class ArchitectureRules {
     private static final Set<String> SPRING_USERS =
             Set.of("config", "server", "discovery", "observability", "admin", "web", "leaseapi", "spring", "embedded");
 
-    /** The one package that Ratis is for; a server without a cluster loads nothing of it. */
+    /** The only package that may use Ratis, so that a standalone server loads none of its classes. */
     private static final String RATIS_USER = "raft";
 
-    /** What a conversation is made of. */
+    /** The classes that implement the protocol independently of the transport. */
     private static final Set<String> CONVERSATION = Set.of(
             "Conversation",
             "ClientRequests",
@@ -124,12 +127,12 @@ public final class ArchitectureRules {
 
     private final String base;
 
-    /** @param base the package whose sub-packages are those of the tables */
+    /** @param base the parent of the packages that the tables name */
     public ArchitectureRules(String base) {
         this.base = base;
     }
 
-    /** All rules by name. A package of the tables need not exist yet. */
+    /** Returns all rules by name. The tables may name packages that do not exist. */
     public Map<String, ArchRule> all() {
         Map<String, ArchRule> rules = new LinkedHashMap<>();
         MAY_USE.forEach((name, used) -> rules.put(name + " uses only its siblings of the table", siblings(name, used)));
@@ -146,7 +149,7 @@ public final class ArchitectureRules {
         return rules;
     }
 
-    /** Each package with those that it may use, as the page says it. */
+    /** Returns each package with the packages that it may use, formatted for ADR-1. */
     public static Map<String, String> packages() {
         Map<String, String> packages = new TreeMap<>();
         MAY_USE.forEach((name, used) -> {
@@ -162,8 +165,8 @@ public final class ArchitectureRules {
     }
 
     /**
-     * What is deprecated may be used from everywhere: it stands where programs that were written for an earlier release
-     * look for it.
+     * Every package may use deprecated classes, because they must stay where programs written for an earlier release
+     * expect them.
      */
     private ArchRule siblings(String name, Set<String> used) {
         Set<String> forbidden = new TreeSet<>(MAY_USE.keySet());

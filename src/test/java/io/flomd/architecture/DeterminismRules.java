@@ -35,9 +35,7 @@ import java.util.UUID;
 import java.util.WeakHashMap;
 import java.util.stream.Stream;
 
-/**
- * The lock table is a function of its commands: every replica, and every replay, computes the same from the same log.
- */
+/** Rules that keep the lock table deterministic, so that every replica computes the same state from the same log. */
 final class DeterminismRules {
     private static final String WHY = "every replica must compute the same result from the same log";
 
@@ -59,13 +57,13 @@ final class DeterminismRules {
         "org.jspecify.annotations"
     };
 
-    /** What the log of a cluster makes on every node, beside the lock table. */
+    /** The classes besides the lock table whose state every node derives from the replicated log. */
     private static final Set<String> CLUSTER_TABLE = Set.of("ClusterState", "KnownNode", "EntryCodec");
 
     private final String[] pure;
     private final DescribedPredicate<JavaClass> replicated;
 
-    /** @param base the package of the product; the lock table and the values it is about are below it */
+    /** @param base the parent of the packages that contain the lock table and its value types */
     DeterminismRules(String base) {
         this.pure = new String[] {base + ".table..", base + ".resource..", base + ".text.."};
         this.replicated = JavaClass.Predicates.resideInAnyPackage(pure)
@@ -145,13 +143,16 @@ final class DeterminismRules {
                 || name.equals("systemDefault")
                 || ((owner.isEquivalentTo(Locale.class) || owner.isEquivalentTo(TimeZone.class))
                         && name.equals("getDefault"))
-                // Immutable sets and maps are ordered by a random number of the process.
+                // The iteration order of the JDK's immutable sets and maps differs from one process to the next.
                 || (makesUnordered
                         && (name.equals("of") || name.equals("ofEntries") || name.equals("copyOf"))
                         && !call.getRawParameterTypes().isEmpty());
     }
 
-    /** How deep a stack is depends on the machine; how deep a name is, on the client that sends it. */
+    /**
+     * Forbids recursion, because the stack size depends on the machine and a client chooses how deeply a name is
+     * nested.
+     */
     private ArchRule noRecursion() {
         return methods()
                 .that()
@@ -174,8 +175,8 @@ final class DeterminismRules {
     }
 
     /**
-     * A class that makes a hash map may only look things up in maps. Whether a map that it iterates over is the same
-     * one cannot be told, so such a class must use a linked or sorted map for everything, or nothing but look-ups.
+     * A class that creates a hash map must not iterate over any map, because the rule cannot tell which map is
+     * iterated. A class that needs to iterate must use only linked or sorted maps.
      */
     private ArchRule noIterationOverHashMaps() {
         DescribedPredicate<JavaClass> makesHashMap = DescribedPredicate.describe(

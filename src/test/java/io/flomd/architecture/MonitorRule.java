@@ -14,11 +14,11 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Forbids waiting on a monitor, and waiting for anything else in a synchronized method. Until JDK 24 a virtual thread
- * that does so keeps its carrier, and when as many wait as there are carriers no virtual thread continues.
+ * Forbids waiting on a monitor, and any other blocking call in a synchronized method. Before JDK 24, either pins a
+ * virtual thread to its carrier, and no virtual thread can run once all carriers are pinned.
  */
 final class MonitorRule {
-    /** Methods that wait on a monitor, or wake those who do. */
+    /** Methods that wait on a monitor or notify its waiters. */
     private static final Set<String> OF_MONITORS = Set.of(
             "java.lang.Object.wait",
             "java.lang.Object.notify",
@@ -27,7 +27,7 @@ final class MonitorRule {
             "java.util.concurrent.TimeUnit.timedJoin",
             "java.lang.Thread.join");
 
-    /** Other methods that wait. */
+    /** Other blocking methods. */
     private static final Set<String> WAITING = Set.of(
             "java.util.concurrent.locks.Lock.lock",
             "java.util.concurrent.locks.ReentrantLock.lock",

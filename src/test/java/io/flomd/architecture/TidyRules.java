@@ -12,16 +12,16 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Rules about the text of the source, for what a compiler does not see. */
+/** Rules for the source text that the compiler cannot check. */
 public final class TidyRules {
-    // The words are put together here so that this file does not break its own rules.
+    // The forbidden words are concatenated so that this file does not break its own rules.
     private static final Map<Pattern, String> FORBIDDEN = forbidden();
     private static final Pattern SLEEP =
             Pattern.compile("Thread\\s*\\.\\s*" + "sleep|TimeUnit\\.\\w+\\s*\\.\\s*" + "sleep");
 
     /**
-     * The command may wait for other processes, and a program that plays a user's job sleeps in place of its work.
-     * Everywhere else there is something better to wait for.
+     * The command polls other processes, and sample jobs sleep to simulate work. All other code must wait for a
+     * condition instead.
      */
     private static final List<String> MAY_SLEEP = List.of("src/main/java/io/flomd/cli/", "src/clients/tests/programs/");
 
@@ -29,7 +29,7 @@ public final class TidyRules {
 
     private TidyRules() {}
 
-    /** What is wrong with the Java source below this project directory: one line for each finding, with its file. */
+    /** Returns one line for each violation in the project's Java source, starting with the file name. */
     public static List<String> findings(Path project) {
         List<String> findings = new ArrayList<>();
         for (Path file : javaFiles(project.resolve("src"))) {
@@ -39,7 +39,7 @@ public final class TidyRules {
         return findings;
     }
 
-    /** What is wrong with one file of this name, from the project directory on. */
+    /** Returns the violations in one file, whose name is relative to the project directory. */
     private static List<String> findingsIn(String name, String source) {
         List<String> findings = new ArrayList<>();
         FORBIDDEN.forEach((pattern, reason) -> pattern.matcher(source)
@@ -55,7 +55,7 @@ public final class TidyRules {
         return findings;
     }
 
-    /** Main packages without a package-info that makes null the exception. */
+    /** Reports the main packages that lack a package-info.java with {@code @NullMarked}. */
     private static List<String> packageFindings(Path project) {
         TreeSet<Path> packages = new TreeSet<>();
         javaFiles(project.resolve("src/main/java")).forEach(file -> packages.add(file.getParent()));

@@ -1,4 +1,4 @@
-/** Rules about the shape of the code, and code that breaks each of them. */
+/** Rules for the structure of the code, and sample code that breaks each of them. */
 @NullMarked
 package io.flomd.architecture;
 

@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * What of a release is not there any more, or is in another way, each with its row in upgrading.md:
- * {@code changed.txt}. A line has the release, the file and the line of the file that changed, of which {@code …}
- * leaves the end open. The rows that say what to do stand before their lines, with {@code #}.
+ * The deliberate breaking changes, as listed in {@code changed.txt}.
+ *
+ * <p>Each line names a release, one of its recorded files, and the line of that file that no longer holds. A trailing
+ * {@code …} matches any text. A line that starts with {@code #} quotes the row of upgrading.md that explains the lines
+ * after it.
  */
 final class ChangedOnPurpose {
     static final Path FILE = Release.FOLDERS.resolve("changed.txt");
@@ -24,10 +26,7 @@ final class ChangedOnPurpose {
 
     private ChangedOnPurpose() {}
 
-    /**
-     * Holds that of the file of the release nothing is missing, or new and in the way of its programs, but what a row
-     * of the page explains.
-     */
+    /** Asserts that every missing line and every breaking addition in a recorded file is explained in upgrading.md. */
     static void isAll(Release release, String file, Collection<String> missing) {
         List<String> unexplained = new ArrayList<>(missing);
         String prefix = release + " " + file + " ";
@@ -52,7 +51,7 @@ final class ChangedOnPurpose {
                 : line.equals(changed);
     }
 
-    /** Rows that the page does not have. */
+    /** Returns the rows that changed.txt quotes but upgrading.md lacks. */
     static List<String> rowsWithoutPage() {
         String page = read(PAGE);
         return lines().stream()

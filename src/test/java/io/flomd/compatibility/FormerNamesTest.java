@@ -12,14 +12,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The deprecated forms of messages mean what they meant. */
+/** The deprecated constructors and accessors of wire messages behave as they did in earlier releases. */
 @SuppressWarnings("deprecation")
 class FormerNamesTest {
     private static final byte[] BYTES = {'/', (byte) 0xc3, (byte) 0xa9};
     private static final String NAME = new String(BYTES, StandardCharsets.ISO_8859_1);
 
     @Test
-    void formerConstructorsMakeTheSameMessages() {
+    void deprecatedConstructorsCreateEqualMessages() {
         assertThat(new FlomMessage.Unlock(BYTES, true)).isEqualTo(new FlomMessage.Unlock(NAME, true));
         assertThat(new FlomMessage.LockRequest("p", BYTES, 5, true, 2, false, 9, true))
                 .isEqualTo(new FlomMessage.LockRequest("p", NAME, 5, true, 2, false, 9, true));
@@ -31,7 +31,7 @@ class FormerNamesTest {
     }
 
     @Test
-    void verbAndStepAreThoseOnTheWire() {
+    void deprecatedVerbAndStepMatchTheEncodedMessage() {
         assertThat(List.of(
                         new FlomMessage.LockRequest("p", "a", 5, true, 1, true, 0, false),
                         new FlomMessage.LockAnswer(24, null, 0, null, null),

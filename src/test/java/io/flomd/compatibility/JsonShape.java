@@ -5,11 +5,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import tools.jackson.databind.JsonNode;
 
-/** The fields of JSON, one line for each: of an answer, or of what an OpenAPI document describes. */
+/** Lists the fields of a JSON response or of an OpenAPI document, one per line. */
 final class JsonShape {
     private final Set<String> lines = new TreeSet<>();
 
-    /** The fields of an answer, with their kinds. */
+    /** Returns the fields of a response with their JSON types. */
     static Set<String> of(String name, JsonNode answer) {
         JsonShape shape = new JsonShape();
         shape.add(name + " ", answer);
@@ -26,7 +26,7 @@ final class JsonShape {
         }
     }
 
-    /** The routes of an OpenAPI document, with their parameters and the fields of their answers. */
+    /** Returns the routes of an OpenAPI document with their parameters and response fields. */
     static Set<String> ofRoutes(JsonNode document) {
         JsonShape shape = new JsonShape();
         for (Map.Entry<String, JsonNode> path : document.path("paths").properties()) {

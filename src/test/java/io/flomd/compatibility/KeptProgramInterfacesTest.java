@@ -19,9 +19,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.core.io.FileSystemResource;
 
-/** Programs written against an earlier release run: what they use of flomd is there. */
+/**
+ * Every type, option, meter and setting of an earlier release still exists, so programs written against it keep
+ * working.
+ */
 class KeptProgramInterfacesTest {
-    /** A constant of an enum, a kind of a sealed type, and a method without a body. */
+    /**
+     * Matches additions that can break callers: an enum constant, a subtype of a sealed type, or an abstract method.
+     */
     private static final Pattern CONSTANT = Pattern.compile("(\\S+)\\.\\w+ (\\S+)");
 
     private static final Pattern KIND = Pattern.compile("\\S+ is (\\S+)");
@@ -34,7 +39,7 @@ class KeptProgramInterfacesTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void theLibrariesHaveTheirTypesAndMethodsAndTheirSwitchesTheirCases(Release release) throws Exception {
+    void librariesKeepReleasedApiWithoutBreakingAdditions(Release release) throws Exception {
         compare(release, "libraries.txt", Today.libraries(), KeptProgramInterfacesTest::breaksCallers);
     }
 
@@ -51,19 +56,19 @@ class KeptProgramInterfacesTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void theCommandHasItsOptionsAndKeys(Release release) {
+    void commandKeepsReleasedOptionsAndConfigurationKeys(Release release) {
         compare(release, "command.txt", Today.command(), (line, released) -> false);
     }
 
     @ParameterizedTest
     @MethodSource("releases")
-    void theMetersHaveTheirNamesAndLabels(Release release) {
+    void metersKeepReleasedNamesAndLabels(Release release) {
         compare(release, "meters.txt", Today.meters(), (line, released) -> false);
     }
 
     @ParameterizedTest
     @MethodSource("releases")
-    void theConfigurationHasItsKeysAndDefaults(Release release) throws IOException {
+    void settingsKeepReleasedKeysAndDefaults(Release release) throws IOException {
         String file = "application.yml";
         release.lines(file, Files.readAllLines(Path.of(file)));
         Set<String> missing = Today.settings(new FileSystemResource(release.file(file)));
@@ -72,7 +77,7 @@ class KeptProgramInterfacesTest {
         ChangedOnPurpose.isAll(release, file, missing);
     }
 
-    /** What a release would have to have had, so that the line breaks its callers. */
+    /** An added line breaks callers only if the release already had the type that it belongs to. */
     @ParameterizedTest
     @CsvSource({
         "a.Mode.NEW a.Mode, a.Mode is java.lang.Enum, true",
@@ -83,7 +88,7 @@ class KeptProgramInterfacesTest {
         "a.Observer.onNew is to be implemented, a.Observer, true",
         "a.New.run is to be implemented, a.Observer, false"
     })
-    void newCasesAndDutiesBreakCallers(String line, String released, boolean breaks) {
+    void newEnumConstantsSubtypesAndAbstractMethodsCountAsBreaking(String line, String released, boolean breaks) {
         assertThat(breaksCallers(line, Set.of(released))).isEqualTo(breaks);
     }
 
@@ -94,16 +99,16 @@ class KeptProgramInterfacesTest {
         "get /a/{name} ?name is required, get /a/{name}, false",
         "get /new ?name is required, get /a, false"
     })
-    void newParametersThatMustBeGivenBreakCallers(String line, String released, boolean breaks) {
+    void newRequiredParametersCountAsBreaking(String line, String released, boolean breaks) {
         assertThat(asksForMore(line, Set.of(released))).isEqualTo(breaks);
     }
 
     @Test
-    void thePageForUpgradesHasARowForEachChange() {
+    void upgradeGuideListsEveryBreakingChange() {
         assertThat(ChangedOnPurpose.rowsWithoutPage()).isEmpty();
     }
 
-    /** @param breaks whether a line that the release did not have breaks its programs */
+    /** @param breaks tests whether a line that was added after the release breaks its programs */
     static void compare(Release release, String file, Set<String> today, BiPredicate<String, Set<String>> breaks) {
         Set<String> released = new HashSet<>(release.lines(file, today));
         assertThat(released).hasSizeGreaterThan(10);
@@ -116,8 +121,8 @@ class KeptProgramInterfacesTest {
     }
 
     /**
-     * Whether a parameter that must be given came to a route that was there without it. One of the path always had to
-     * be.
+     * Returns whether the line adds a required parameter to an existing route. Path parameters do not count, because
+     * they are always required.
      */
     static boolean asksForMore(String line, Set<String> released) {
         Matcher required = REQUIRED.matcher(line);

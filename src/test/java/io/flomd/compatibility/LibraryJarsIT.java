@@ -10,9 +10,12 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 
-/** {@link KeptProgramInterfacesTest} reads the classes of the build; this test ties its result to the jars. */
+/**
+ * {@link KeptProgramInterfacesTest} checks the compiled classes. This test checks that the library jars contain those
+ * same classes.
+ */
 class LibraryJarsIT {
-    /** Packages of the lock service, which the jar for tests runs. They are no library. */
+    /** The server packages inside the jar for tests. They are not part of its API. */
     private static final List<String> SERVICE = List.of("access", "engine", "table", "observability", "server");
 
     /** Packages of the client library that are not part of its API. */
@@ -32,7 +35,7 @@ class LibraryJarsIT {
     }
 
     @Test
-    void theJarsHaveAllCheckedTypesAndNoUncheckedPackage() throws Exception {
+    void libraryJarsContainAllApiTypesAndNoUnknownPackage() throws Exception {
         Set<String> types = typesOf("flomd-client", "flomd-spring-boot-starter", "flomd-spring-boot-test");
         assertThat(types)
                 .containsAll(Today.libraries().stream()

@@ -18,21 +18,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What programs can use of the libraries, one line for each thing, as their class files name it: with erased types.
- * These are the public types of the libraries' packages, and those of others that they name.
+ * Lists the public API of the libraries, one type or member per line, with erased types as in class files. It covers
+ * the public types in the libraries' packages and any other types that their signatures mention.
  */
 final class PublicApi {
     /** Packages of the client, the starter and the jar for tests. */
     static final List<String> PACKAGES = List.of("client", "resource", "tls", "wire", "spring", "embedded");
 
     private static final String OURS = "io.flomd.";
-    /** Every type has them. */
+    /** Every type has these methods, so they are not listed. */
     private static final Set<String> EVERYWHERE = Set.of("equals", "hashCode", "toString");
 
     private final Set<String> lines = new TreeSet<>();
     private final Set<Class<?>> seen = new HashSet<>();
 
-    /** @param classes folder of the class files, all of which the loader finds */
+    /** @param classes the folder of the class files, which must be on the class path */
     static Set<String> of(Path classes, ClassLoader loader) {
         PublicApi api = new PublicApi();
         types(classes, loader).forEach(api::add);
@@ -116,7 +116,7 @@ final class PublicApi {
         }
     }
 
-    /** Adds what subclasses use, if programs can write any. */
+    /** Adds the protected members if programs can subclass the type. */
     private void addProtected(Class<?> type) {
         String name = type.getName();
         for (Constructor<?> constructor : type.getDeclaredConstructors()) {

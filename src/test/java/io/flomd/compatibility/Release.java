@@ -11,10 +11,10 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * A release, with what it had for programs: the files in its folder. They are written once, when it is made
- * ({@code -Drelease=COMMIT}), and never changed.
+ * The recorded interfaces of a release. The files in its folder are written once, with {@code -Drelease=COMMIT}, and
+ * never changed.
  *
- * @param commit the first seven digits
+ * @param commit the first seven digits of the released commit
  */
 record Release(String commit) {
     static final Path FOLDERS = Path.of("src/test/resources/api");
@@ -41,12 +41,12 @@ record Release(String commit) {
         return FOLDERS.resolve(commit).resolve(name);
     }
 
-    /** Whether this release is being made, and has no such file yet. */
+    /** Returns whether this release is being recorded and does not have the file yet. */
     boolean lacks(String name) {
         return commit.equals(NEW) && Files.notExists(file(name));
     }
 
-    /** The lines of a file, which a release that is being made gets from today's. */
+    /** Returns the lines of a recorded file. If this release is being recorded, first writes today's lines to it. */
     List<String> lines(String name, Collection<String> today) {
         try {
             if (lacks(name)) {

@@ -15,13 +15,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Programs written against an earlier release run: those that were compiled with its library, by
- * src/test/scripts/released-programs.sh, say the same with this one.
+ * Programs that were compiled against an earlier client library print the same output with today's library.
+ * src/test/scripts/released-programs.sh compiles them and records their output.
  */
 class ReleasedProgramsIT {
     private static final Path LIBRARY = Path.of("target", "flomd-client.jar");
 
-    /** A program, with what it said when it ran with the library of its release. */
+    /** A program, with the output that it printed with the library of its release. */
     record Program(Release release, String name, String said) {
         @Override
         public String toString() {
@@ -47,7 +47,7 @@ class ReleasedProgramsIT {
 
     @ParameterizedTest
     @MethodSource("programs")
-    void runsAsItDid(Program program) throws IOException, InterruptedException {
+    void releasedProgramPrintsItsRecordedOutput(Program program) throws IOException, InterruptedException {
         try (TestServer server = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 100))) {
             Process process = new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin", "java")

@@ -34,8 +34,8 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * The service starts with the application.yml of each release, and programs that ask it over HTTP, and command lines,
- * get what they got.
+ * The service starts with the application.yml of each release, and that release's HTTP requests and command lines still
+ * get the same results.
  */
 @ParameterizedClass
 @MethodSource("releases")
@@ -77,14 +77,14 @@ class ReleasedServiceTest {
     }
 
     @Test
-    void theRoutesAreThereWithTheirFields() throws IOException, InterruptedException {
+    void releasedRoutesStillReturnTheirFields() throws IOException, InterruptedException {
         KeptProgramInterfacesTest.compare(
                 release, "http.txt", Today.routes(http, locks), KeptProgramInterfacesTest::asksForMore);
     }
 
-    /** A line has the exit status, what the command wrote into its file, and the arguments. */
+    /** Each recorded line has the exit status, the text that the command wrote to its file, and the arguments. */
     @Test
-    void commandLinesEndAsTheyDid() throws IOException, InterruptedException {
+    void releasedCommandLinesKeepTheirExitStatusAndOutput() throws IOException, InterruptedException {
         Set<String> today = new LinkedHashSet<>();
         ServerAddress address = new ServerAddress.Tcp("127.0.0.1", locks.getPort());
         try (FlomClient holder = new FlomClient(ClientSettings.of(address))) {

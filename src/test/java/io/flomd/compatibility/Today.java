@@ -28,9 +28,9 @@ import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.io.Resource;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What programs can use of flomd now, one line for each thing. */
+/** Lists the current public interfaces of flomd, one item per line. */
 final class Today {
-    /** An option in the help: short and long name, and its argument. */
+    /** Matches an option in the help text: its short name, long name and argument. */
     private static final Pattern OPTION = Pattern.compile("(?m)^  (-\\S, )?(--[a-z-]+)(=| \\[)?");
 
     private Today() {}
@@ -48,7 +48,7 @@ final class Today {
                 .toURI());
     }
 
-    /** Options of the command, and keys of its file. */
+    /** Returns the options of the command and the keys of its configuration file. */
     static Set<String> command() {
         Set<String> lines = Arrays.stream(FlomConfKey.values())
                 .map(FlomConfKey::label)
@@ -57,7 +57,7 @@ final class Today {
         return lines;
     }
 
-    /** The options that a help lists. */
+    /** Returns the options that a help text lists. */
     static Set<String> options(String help) {
         Set<String> lines = new TreeSet<>();
         Matcher option = OPTION.matcher(help);
@@ -68,7 +68,9 @@ final class Today {
         return lines;
     }
 
-    /** Keys that an application.yml gives the service and its HTTP, with their values; those of a list one by one. */
+    /**
+     * Returns the service and HTTP settings in an application.yml with their values. List elements get one line each.
+     */
     static Set<String> settings(Resource file) throws IOException {
         EnumerablePropertySource<?> source = (EnumerablePropertySource<?>)
                 new YamlPropertySourceLoader().load("yml", file).get(0);
@@ -80,7 +82,7 @@ final class Today {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Series for Prometheus, with their kinds and labels. */
+    /** Returns the Prometheus series with their types and labels. */
     static Set<String> meters() {
         return Arrays.stream(LockMeters.values())
                 .map(meter -> MetricsPageTest.series(meter) + " "
@@ -92,7 +94,10 @@ final class Today {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Routes of a service, with the fields of their answers about a holder and waiters of both kinds. */
+    /**
+     * Returns the routes of a running service, with the fields of their responses while a lock has a holder and
+     * waiters.
+     */
     static Set<String> routes(URI http, InetSocketAddress locks) throws IOException, InterruptedException {
         Set<String> lines = new TreeSet<>();
         try (TestClient first = new TestClient(locks);
@@ -124,7 +129,7 @@ final class Today {
         return lines;
     }
 
-    /** The body of an answer; empty if there is none at this place. */
+    /** Returns the response body, or an empty string unless the status is 200. */
     private static String get(URI uri, String type) throws IOException, InterruptedException {
         HttpResponse<String> response = HttpClient.newHttpClient()
                 .send(HttpRequest.newBuilder(uri).header("Accept", type).build(), HttpResponse.BodyHandlers.ofString());

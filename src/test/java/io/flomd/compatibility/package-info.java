@@ -1,4 +1,4 @@
-/** What programs use of flomd, as each release had it, held against what is there today. */
+/** Compares the recorded interfaces of each release with today's, so that existing programs keep working. */
 @NullMarked
 package io.flomd.compatibility;
 

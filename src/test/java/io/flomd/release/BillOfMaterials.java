@@ -8,19 +8,19 @@ import org.springframework.boot.json.JsonParserFactory;
 /** The components of the service, as its bill of materials lists them. */
 final class BillOfMaterials {
     /**
-     * A library.
+     * A library in the bill of materials.
      *
-     * @param file name of its jar
-     * @param folder in which its licence and notice are, if it brings them
-     * @param licences it may be used under, by their SPDX names
+     * @param file the name of its jar
+     * @param folder the folder that holds its licence and notice, if it has any
+     * @param licences the SPDX names of its licences
      * @param coordinates its group, name and version, separated by colons
-     * @param shadedIn name of the library whose jar contains it; empty if it has its own jar
+     * @param shadedIn the name of the library whose jar contains it, or empty if it has its own jar
      */
     record Component(String file, String folder, List<String> licences, String coordinates, String shadedIn) {}
 
     private BillOfMaterials() {}
 
-    /** The libraries in this text in the JSON form of CycloneDX. */
+    /** Parses the libraries from a CycloneDX JSON document. */
     static List<Component> components(String json) {
         Map<String, Object> bill = JsonParserFactory.getJsonParser().parseMap(json);
         return ((List<?>) Objects.requireNonNull(bill.get("components")))

@@ -14,7 +14,7 @@ import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A program that uses the client library becomes an image of its own, with what it needs of the JDK and no more. */
+/** A program that uses the client library can be linked with jlink into a minimal runtime image. */
 class ClientImageIT {
     private static final String LIBRARY = Path.of("target", "flomd-client.jar").toString();
 
@@ -41,7 +41,7 @@ class ClientImageIT {
     Path folder;
 
     @Test
-    void aProgramWithItsOwnRuntimeLocksWithAndWithoutTls() throws Exception {
+    void jlinkedProgramAcquiresLockWithAndWithoutTls() throws Exception {
         Path source =
                 Files.writeString(folder.resolve("module-info.java"), "module example { requires io.flomd.client; }");
         String program = Path.of("src/test/sample-client/src/main/java/example/Backup.java")

@@ -13,10 +13,10 @@ import java.util.TreeMap;
 import java.util.zip.GZIPInputStream;
 
 /**
- * A Debian package that was built: {@code deb(5)} describes its form.
+ * The contents of a built Debian package, whose format {@code deb(5)} describes.
  *
- * @param control what dpkg reads, by names
- * @param files what is installed, by paths
+ * @param control the control files by name
+ * @param files the installed files by path
  */
 record DebContents(Map<String, Entry> control, Map<String, Entry> files) {
     private static final int AR_MAGIC = 8;
@@ -44,7 +44,7 @@ record DebContents(Map<String, Entry> control, Map<String, Entry> files) {
         return new DebContents(files(members.get("control.tar.gz")), files(members.get("data.tar.gz")));
     }
 
-    /** The files of a compressed archive by their paths, without the point that they begin with. */
+    /** Returns the files in a compressed archive by path, without the leading {@code ./}. */
     private static Map<String, Entry> files(byte[] tar) throws IOException {
         Map<String, Entry> files = new TreeMap<>();
         String longName = null;

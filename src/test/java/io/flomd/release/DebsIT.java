@@ -12,13 +12,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is in the Debian packages that the build made. */
+/** Checks the contents of the built Debian packages. */
 class DebsIT {
     @TempDir
     private Path folder;
 
     @Test
-    void theCommandIsOnThePathWithItsManualAndSettings() throws IOException {
+    void flomPackageInstallsCommandManualAndConfiguration() throws IOException {
         DebContents deb = DebContents.of(Path.of("target", "flom.deb"));
         assertThat(deb.files())
                 .containsKeys(
@@ -35,7 +35,7 @@ class DebsIT {
     }
 
     @Test
-    void theServiceIsWhereItsUnitStartsIt() throws IOException {
+    void flomdPackageInstallsServiceAtThePathInItsSystemdUnit() throws IOException {
         DebContents deb = DebContents.of(Path.of("target", "flomd.deb"));
         assertThat(deb.files().get("usr/share/flomd/bin/flomd").mode()).isEqualTo("755");
         assertThat(deb.files().get("usr/lib/systemd/system/flomd.service").text())
@@ -59,7 +59,7 @@ class DebsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"flom", "flomd"})
-    void itsScriptsAreScripts(String name) throws Exception {
+    void maintainerScriptsAreExecutableAndValidShell(String name) throws Exception {
         Map<String, DebContents.Entry> control =
                 DebContents.of(Path.of("target", name + ".deb")).control();
         assertThat(control.get("control").text())

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An independent tool makes a client from the description of the API, and that client locks. */
+/** A client that an independent tool generates from the OpenAPI document can acquire and release locks. */
 @Tag("system")
 @Tag("release")
 class GeneratedClientIT {
@@ -30,7 +30,7 @@ class GeneratedClientIT {
     private Path work;
 
     @Test
-    void aGeneratedClientTakesRenewsListsAndReleasesLocks() throws Exception {
+    void generatedClientAcquiresRenewsListsAndReleasesLocks() throws Exception {
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
         command.addAll(PackagedService.arguments());

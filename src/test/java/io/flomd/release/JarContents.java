@@ -19,7 +19,7 @@ final class JarContents implements AutoCloseable {
         return jar;
     }
 
-    /** Names of the files inside, in their order. */
+    /** Returns the names of the files in the jar, in the order in which they are stored. */
     List<String> names() {
         return jar.stream()
                 .filter(entry -> !entry.isDirectory())

@@ -29,9 +29,9 @@ import java.util.stream.Collectors;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.Test;
 
-/** What is in the jars that the build made. */
+/** Checks the contents of the built jars. */
 class JarsIT {
-    /** Licences under which a library may be in the jar; one of those that it offers is enough. */
+    /** The licences that are allowed in the jar. A library with several licences needs only one of them. */
     private static final Set<String> ALLOWED =
             Set.of("Apache-2.0", "BSD-2-Clause", "BSD-3-Clause", "CC0-1.0", "EPL-2.0", "MIT", "MIT-0");
 
@@ -41,12 +41,12 @@ class JarsIT {
     private static final String BILL = "META-INF/sbom/application.cdx.json";
 
     @Test
-    void theBillOfMaterialsListsExactlyTheLibrariesInside() throws IOException {
+    void billOfMaterialsListsExactlyTheBundledLibraries() throws IOException {
         try (JarContents jar = new JarContents(SERVICE)) {
             List<String> libraries = jar.names().stream()
                     .filter(name -> name.startsWith("BOOT-INF/lib/"))
                     .map(name -> name.substring("BOOT-INF/lib/".length()))
-                    // A tool of Spring Boot's own, which its plugin adds.
+                    // Spring Boot's plugin adds this tool by itself.
                     .filter(name -> !name.startsWith("spring-boot-jarmode-tools-"))
                     .toList();
             Set<String> files = components(jar).stream()
@@ -61,7 +61,7 @@ class JarsIT {
 
     /** Scanners find advisories only for the libraries that the bill of materials names. */
     @Test
-    void theBillOfMaterialsListsTheLibrariesShadedInRatis() throws Exception {
+    void billOfMaterialsListsTheLibrariesShadedInRatis() throws Exception {
         Path shaded = Path.of(
                 Status.class.getProtectionDomain().getCodeSource().getLocation().toURI());
         try (JarContents ratis = new JarContents(shaded);
@@ -73,7 +73,7 @@ class JarsIT {
                     .results()
                     .filter(library -> !pom.contains("<exclude>" + library.group(1) + "</exclude>"))
                     .forEach(library -> inside.add(library.group(1) + ":" + library.group(2)));
-            // Netty shades a library itself, which only this file reveals.
+            // Netty shades one library itself, which only its pom.properties reveals.
             for (String name : ratis.names()) {
                 if (name.endsWith("/pom.properties") && !name.contains("/org.apache.ratis/")) {
                     Properties library = new Properties();
@@ -92,7 +92,7 @@ class JarsIT {
     }
 
     @Test
-    void everyLibraryHasAnAllowedLicenceWhoseTextIsInside() throws IOException {
+    void everyLibraryHasAnAllowedLicenceWhoseTextIsBundled() throws IOException {
         try (JarContents jar = new JarContents(SERVICE)) {
             String list = jar.text("META-INF/licenses/THIRD-PARTY.txt");
             List<String> names = jar.names();
@@ -112,9 +112,9 @@ class JarsIT {
         }
     }
 
-    /** A version that pom.xml sets for a fix would otherwise stay when Spring Boot has later fixes. */
+    /** A version override in pom.xml must not hold a library back once Spring Boot manages a newer version. */
     @Test
-    void noLibraryIsOlderThanSpringBootWants() throws IOException {
+    void noVersionOverrideIsOlderThanTheOneSpringBootManages() throws IOException {
         String pom = Files.readString(Path.of("pom.xml"));
         Matcher parent = Pattern.compile("spring-boot-starter-parent</artifactId>\\s*<version>(.+?)<")
                 .matcher(pom);
@@ -144,7 +144,7 @@ class JarsIT {
     }
 
     @Test
-    void theLicenceOfFlomdIsInEveryJar() throws IOException {
+    void everyJarContainsTheLicence() throws IOException {
         for (String name : List.of(
                 "flomd.jar",
                 "flom.jar",
@@ -161,7 +161,7 @@ class JarsIT {
     }
 
     @Test
-    void theClientNeedsNothingButItselfAndTheJdk() throws IOException {
+    void clientJarDependsOnlyOnTheJdk() throws IOException {
         try (JarContents jar = new JarContents(Path.of("target", "flomd-client.jar"))) {
             JavaClasses classes = new ClassFileImporter().importJar(jar.jar());
             Set<String> inside = classes.stream().map(JavaClass::getName).collect(Collectors.toSet());
@@ -172,7 +172,7 @@ class JarsIT {
                             .map(JavaClass::getBaseComponentType)
                             .filter(one -> !one.isPrimitive() && !inside.contains(one.getName()))
                             .map(JavaClass::getName)
-                            // Annotations that are not there are ignored by the JVM.
+                            // The JVM ignores annotations whose classes are missing.
                             .filter(name -> !name.equals("com.google.errorprone.annotations.concurrent.GuardedBy"))
                             .filter(name -> !name.startsWith("org.jspecify.annotations.") && !isInJdk(name)))
                     .isEmpty();
@@ -185,9 +185,9 @@ class JarsIT {
         }
     }
 
-    /** Compilers of programs read public classes, and warn of an annotation with a value that they cannot find. */
+    /** javac warns when a program uses a class that has an annotation with a value and cannot find that annotation. */
     @Test
-    void publicClassesOfTheClientHaveNoAnnotationsOfErrorProne() throws IOException {
+    void publicClientClassesHaveNoErrorProneAnnotations() throws IOException {
         try (JarContents jar = new JarContents(Path.of("target", "flomd-client.jar"))) {
             noClasses()
                     .that()
@@ -199,9 +199,9 @@ class JarsIT {
         }
     }
 
-    /** A native image would need a list of what is found so. */
+    /** Reflection would require extra configuration for a native image. */
     @Test
-    void theClientFindsNothingByReflection() throws IOException {
+    void clientUsesNoReflection() throws IOException {
         try (JarContents jar = new JarContents(Path.of("target", "flomd-client.jar"))) {
             noClasses()
                     .should()
@@ -214,7 +214,7 @@ class JarsIT {
     }
 
     @Test
-    void theStarterIsAJarOfItsOwn() throws IOException {
+    void starterClassesAreInTheStarterJarAndNotInTheServiceJar() throws IOException {
         try (JarContents service = new JarContents(SERVICE)) {
             assertThat(service.names())
                     .noneMatch(name -> name.contains("io/flomd/spring/")
@@ -222,7 +222,7 @@ class JarsIT {
                             || name.contains("AutoConfiguration.imports")
                             || name.contains("spring-integration")
                             || name.contains("shedlock")
-                            // How the build makes all jars.
+                            // The POM describes all jars and would mislead scanners.
                             || name.startsWith("META-INF/maven/"));
         }
         try (JarContents starter = new JarContents(Path.of("target", "flomd-spring-boot-starter.jar"))) {
@@ -253,7 +253,7 @@ class JarsIT {
     }
 
     @Test
-    void whatIsNeitherInsideNorInTheJdkWouldBeFound() {
+    void jdkCheckRejectsClassesOfFlomdAndSpring() {
         assertThat(isInJdk("java.lang.String")).isTrue();
         assertThat(isInJdk("jdk.net.ExtendedSocketOptions")).isTrue();
         assertThat(isInJdk("io.flomd.table.LockTable")).isFalse();

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A Java program in a process of its own. */
+/** Runs a Java program in a child process. */
 final class JavaProgram {
     private JavaProgram() {}
 
@@ -19,7 +19,7 @@ final class JavaProgram {
         return runBy(Path.of(System.getProperty("java.home")), arguments);
     }
 
-    /** Returns what it has printed when it has ended with status 0. */
+    /** Runs the program, asserts that it exits with status 0, and returns its output. */
     static String runBy(Path javaHome, String... arguments) throws IOException, InterruptedException {
         Path out = Files.createTempFile("out", "");
         List<String> command =

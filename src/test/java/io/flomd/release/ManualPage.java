@@ -23,8 +23,8 @@ import org.commonmark.node.Text;
 import org.commonmark.parser.Parser;
 
 /**
- * A page of the documentation as a manual page, for {@code man}. Its title is {@code name(section)}, followed by what
- * it is in one sentence and its synopsis.
+ * Converts a Markdown page to a manual page. The Markdown must start with the title {@code name(section)}, a
+ * one-sentence description and the synopsis.
  */
 final class ManualPage extends AbstractVisitor {
     private static final Parser PARSER =
@@ -40,7 +40,7 @@ final class ManualPage extends AbstractVisitor {
 
     private ManualPage() {}
 
-    /** The page in the language of {@code man(7)}. */
+    /** Returns the page in the format of {@code man(7)}. */
     static String of(String markdown) {
         ManualPage page = new ManualPage();
         PARSER.parse(markdown).accept(page);
@@ -101,7 +101,7 @@ final class ManualPage extends AbstractVisitor {
         visitChildren(item);
     }
 
-    /** Each row becomes a term and what belongs to it: a terminal has no room for columns of sentences. */
+    /** Converts each row to a term with an indented description, because a terminal is too narrow for table columns. */
     @Override
     public void visit(CustomBlock block) {
         if (block instanceof TableBlock) {
@@ -142,7 +142,7 @@ final class ManualPage extends AbstractVisitor {
         return cells;
     }
 
-    /** The text within a block. Links are their text: where they lead is not on this host. */
+    /** Returns the text of a block. Only the text of a link is kept, because its target is not installed. */
     private static String words(Node parent) {
         StringBuilder words = new StringBuilder();
         for (Node child = parent.getFirstChild(); child != null; child = child.getNext()) {
@@ -175,7 +175,7 @@ final class ManualPage extends AbstractVisitor {
         return text.replace("\\", "\\e").replace("-", "\\-");
     }
 
-    /** A line that begins with a point or an apostrophe would be a command. */
+    /** roff would treat a line that starts with a period or an apostrophe as a request. */
     private static String begun(String line) {
         return line.startsWith(".") || line.startsWith("'") ? "\\&" + line : line;
     }

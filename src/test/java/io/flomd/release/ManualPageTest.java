@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Test;
 
 class ManualPageTest {
     @Test
-    void theManualOfTheCommandIsItsPage() throws IOException {
+    void manualPageMatchesFlomMd() throws IOException {
         String page = ManualPage.of(Files.readString(Path.of("src", "docs", "flom.md")));
         GoldenFiles.check(Path.of("src", "main", "man", "flom.1"), page);
     }
 
     @Test
-    void nothingOfThePageIsTakenForACommandOfTheLanguage() {
+    void escapesTextThatRoffWouldInterpret() {
         String page = ManualPage.of(
                 "# a(1)\n\nDo it.\n\n```\na\n```\n\n.profile `.b` \\n\n'x'\n\n```\n.c\n```\n\n| option | default | meaning |\n|---|---|---|\n| `-o, --of=N` | 1 | .d |\n");
         assertThat(page)

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A run of Maven, as a process of its own. */
+/** Runs Maven in a child process. */
 final class MavenBuild {
     private static final int LIMIT_MINUTES = 10;
 
@@ -25,10 +25,10 @@ final class MavenBuild {
     }
 
     /**
-     * Starts the Maven that runs this test.
+     * Starts the same Maven installation that runs this test.
      *
-     * @param folder with the pom.xml
-     * @param umask of the process, as {@code 022}
+     * @param folder the folder that contains pom.xml
+     * @param umask the umask of the process, such as {@code 022}
      */
     static MavenBuild start(Path folder, String umask, Map<String, String> environment, String... arguments)
             throws IOException {
@@ -48,7 +48,7 @@ final class MavenBuild {
         return new MavenBuild(builder.start(), log);
     }
 
-    /** Runs the Maven that runs this test, until its end, which has to be a good one. */
+    /** Runs Maven and asserts that the build succeeds. */
     static void run(Path folder, String... arguments) throws IOException, InterruptedException {
         MavenBuild build = start(folder, "022", Map.of(), arguments);
         try {
@@ -58,7 +58,7 @@ final class MavenBuild {
         }
     }
 
-    /** Waits for its end, which has to be a good one. */
+    /** Waits for the build and asserts that it succeeds. */
     void await() throws IOException, InterruptedException {
         boolean ended = process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES);
         if (!ended) {
@@ -69,13 +69,13 @@ final class MavenBuild {
                 .isTrue();
     }
 
-    /** Kills it if it still runs. */
+    /** Kills the build if it is still running. */
     void close() {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();
     }
 
-    /** Copies what the build of flomd reads, and nothing of git. */
+    /** Copies the files that are needed to build flomd, without the .git folder. */
     static Path copySource(Path folder) throws IOException {
         Path project = Path.of("").toAbsolutePath();
         for (String part :
@@ -99,7 +99,7 @@ final class MavenBuild {
         }
     }
 
-    /** A local repository in which everything is a link to the real one but what flomd itself installs. */
+    /** Creates a local Maven repository that links to everything in the real one except flomd's own artifacts. */
     static Path repositoryWithoutFlomd(Path folder) throws IOException {
         Path real = Path.of(System.getProperty("flomd.maven.repository"));
         link(real, folder, "io");

@@ -11,7 +11,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
 
-/** Three instances of the sample application, of which one leads and each report is written by one. */
+/**
+ * Runs three instances of the sample application, and checks that only one leads and that no report is written twice.
+ */
 final class SampleElection {
     private static final Duration LEASE = Duration.ofSeconds(10);
 
@@ -33,7 +35,7 @@ final class SampleElection {
                     SampleInstance leader = second.leads() ? second : third;
                     SampleInstance last = second.leads() ? third : second;
                     leader.stop();
-                    // Long before the lease would have ended.
+                    // A graceful stop hands over leadership long before the lease would expire.
                     await().atMost(LEASE.dividedBy(2)).until(last::leads);
                     await().atMost(LEASE.multipliedBy(6))
                             .until(() -> !last.reports().isEmpty());

@@ -14,7 +14,7 @@ import java.util.List;
 /** An instance of the sample application, as a process that takes part in an election. */
 final class SampleInstance implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    /** Length of a time with its seconds, as 2026-01-01T00:00:00. */
+    /** The length of a timestamp such as 2026-01-01T00:00:00. */
     private static final int SECONDS = 19;
 
     private static final String LEADS = "has been granted leadership";
@@ -22,7 +22,7 @@ final class SampleInstance implements AutoCloseable {
     private final Process process;
     private final Path log;
 
-    /** @param log is written */
+    /** @param log the file that receives the output of the process */
     SampleInstance(Path jar, int serverPort, Duration lease, Path log) throws IOException {
         this.log = log;
         List<String> command = new ArrayList<>(List.of(
@@ -34,7 +34,7 @@ final class SampleInstance implements AutoCloseable {
                 "--flom.client.lease=" + lease,
                 "--flom.client.leader.role=reports"));
         process = new ProcessBuilder(command)
-                // Not here, where it would take the settings of the service for its own.
+                // In the project directory, the application would read the application.yml of the service.
                 .directory(log.getParent().toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
@@ -53,7 +53,9 @@ final class SampleInstance implements AutoCloseable {
         return log().contains(LEADS);
     }
 
-    /** When it has written reports: to the second, as they come every five seconds. */
+    /**
+     * Returns the times at which it wrote reports. Seconds are precise enough, because reports are five seconds apart.
+     */
     List<String> reports() {
         return log().lines()
                 .filter(line -> line.contains("The report is written"))
@@ -61,12 +63,12 @@ final class SampleInstance implements AutoCloseable {
                 .toList();
     }
 
-    /** Asks it to end. */
+    /** Stops the process gracefully. */
     void stop() {
         process.destroy();
     }
 
-    /** Ends it without asking. */
+    /** Kills the process. */
     void kill() {
         process.destroyForcibly();
     }

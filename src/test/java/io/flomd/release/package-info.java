@@ -1,4 +1,4 @@
-/** Tests of what is shipped: the jars, their contents, and that builds are reproducible. */
+/** Tests of the release artifacts: their contents, their version, their publication and their reproducibility. */
 @NullMarked
 package io.flomd.release;
 

@@ -1,4 +1,4 @@
 package io.flomd.architecture.tangled;
 
-/** Stands for the class at the root, which only the outside may use. */
+/** Stands in for the application class in the root package, which no other package may use. */
 public final class Application {}

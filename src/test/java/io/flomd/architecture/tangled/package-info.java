@@ -1,4 +1,4 @@
-/** Code that breaks the rules of architecture, laid out like the packages of the product. */
+/** Sample code that breaks the architecture rules, in packages named like the real ones. */
 @NullMarked
 package io.flomd.architecture.tangled;
 

@@ -20,7 +20,7 @@ import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Takes a lock of each kind, and says so. */
+/** Uses each kind of lock that the starter offers, and prints the results. */
 @SpringBootApplication
 public class AllLocks {
     private static final CountDownLatch LEADS = new CountDownLatch(1);
@@ -31,7 +31,7 @@ public class AllLocks {
         System.out.println("transaction "
                 + context.getBean(TransactionTemplate.class).execute(status -> {
                     Job locked = context.getBean(Job.class);
-                    // Only the method in this transaction leaves its lock to it.
+                    // Only a method that joins this transaction keeps its lock until the transaction completes.
                     return locked.inNewTransaction() != locked.inNewTransaction()
                             && locked.inSameTransaction() == locked.inSameTransaction();
                 }));
@@ -43,7 +43,7 @@ public class AllLocks {
         lock.unlock();
         LEADS.await();
         System.out.println("leader true");
-        // Its type is another one in each version.
+        // The indicator has a different type in each version of Spring Boot.
         Object indicator = context.getBean("flomHealthIndicator");
         Method health = indicator.getClass().getMethod("health");
         health.setAccessible(true);

@@ -19,7 +19,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 import org.testcontainers.containers.GenericContainer;
 
-/** Finds the lock service in containers. No engine has to run them. */
+/** Gets the server's address from simulated containers, so no container engine is needed. */
 @EnableAutoConfiguration
 public class Containers {
     @Bean
@@ -51,7 +51,7 @@ public class Containers {
         System.out.println("Docker Compose " + details.server());
     }
 
-    /** Puts a container that seems to run in the place of the real one. */
+    /** Replaces the real container with a stub that appears to be running. */
     private static final class Engine implements BeanPostProcessor {
         @Override
         public Object postProcessBeforeInitialization(Object bean, String name) {
@@ -80,7 +80,7 @@ public class Containers {
         }
     }
 
-    /** What Docker Compose tells of a service. */
+    /** A stub for a running Docker Compose service. */
     private record Service(
             String name,
             ImageReference image,

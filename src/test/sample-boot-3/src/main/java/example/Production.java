@@ -3,7 +3,7 @@ package example;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.boot.SpringApplication;
 
-/** Starts the application with the library for tests on its class path, as after a mistake in its build. */
+/** Starts the application with the jar for tests on its class path, as a wrong dependency scope would. */
 public class Production {
     public static void main(String[] args) {
         System.setProperty("spring.docker.compose.enabled", "false");

@@ -7,7 +7,7 @@ import io.flomd.client.LockRequest;
 import io.flomd.client.ServerAddress;
 import java.time.Duration;
 
-/** Locks on the server that the arguments name, and tells what it got. */
+/** Acquires a lock from the server at the given host and port, and prints the result. */
 public final class Backup {
     private Backup() {}
 

@@ -15,7 +15,7 @@ import example.flomd.model.OpenLeaseRequest;
 import example.flomd.model.Problem;
 import java.util.List;
 
-/** Locks with the generated client, at the server that the argument names. */
+/** Uses the generated client to acquire locks from the server at the given URL. */
 public final class Report {
     private static final String NAME = "/report";
 

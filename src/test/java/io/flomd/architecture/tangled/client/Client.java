@@ -5,7 +5,7 @@ import io.flomd.architecture.tangled.table.LockTable;
 import io.netty.channel.Channel;
 import org.jspecify.annotations.Nullable;
 
-/** A client that reaches into the service. */
+/** Violation: the client uses classes of the service. */
 public final class Client {
     public @Nullable Engine engine;
     public @Nullable LockTable table;

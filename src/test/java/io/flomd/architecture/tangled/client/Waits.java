@@ -2,7 +2,7 @@ package io.flomd.architecture.tangled.client;
 
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Waits while it has a monitor. */
+/** Violation: blocks while holding a monitor. */
 final class Waits {
     private final ReentrantLock lock = new ReentrantLock();
     private boolean told;
@@ -27,7 +27,7 @@ final class Waits {
         inOrder();
     }
 
-    /** Nothing is wrong with this one. */
+    /** This method follows the rule and must not be reported. */
     void inOrder() {
         lock.lock();
         lock.unlock();

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.springframework.context.SmartLifecycle;
 
-/** An engine that knows messages, Spring and Ratis. */
+/** Violation: the engine uses wire messages, Spring and Ratis. */
 public final class Engine {
     public @Nullable LockTable allowed;
     public @Nullable Logger allowedToo;

@@ -1,4 +1,4 @@
 package io.flomd.architecture.tangled.resource;
 
-/** A value that every package may see. */
+/** A value type that every package may use. */
 public final class ResourceName {}

@@ -5,7 +5,7 @@ import io.netty.channel.Channel;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** A conversation that knows its transport. */
+/** Violation: the conversation depends on its transport. */
 public final class Conversation {
     public @Nullable Engine allowed;
     public @Nullable Channel channel;

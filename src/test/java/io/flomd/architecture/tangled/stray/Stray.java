@@ -1,4 +1,4 @@
 package io.flomd.architecture.tangled.stray;
 
-/** Lives in a package that is in no table. */
+/** Violation: the architecture rules do not list this package. */
 public final class Stray {}

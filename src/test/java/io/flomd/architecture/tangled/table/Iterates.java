@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/** Iterates over a map whose order is undefined. */
+/** Violation: iterates over a map whose order is undefined. */
 final class Iterates {
     private final Map<String, Integer> map = new HashMap<>();
 

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** A lock table that knows messages, files and other threads. */
+/** Violation: the lock table uses wire messages, files and threads. */
 public final class LockTable {
     public @Nullable Message message;
     public @Nullable Path file;

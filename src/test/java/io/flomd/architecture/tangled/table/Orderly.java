@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Does everything like its tangled neighbours, but as the rules allow it. */
+/** Does the same work as the other samples in this package, but follows the rules. */
 final class Orderly {
     private final Map<String, Integer> map = new HashMap<>();
     private final Set<String> set = new LinkedHashSet<>();

@@ -3,7 +3,7 @@ package io.flomd.architecture.tangled.table;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Recurses as deeply as the caller wants. */
+/** Violation: recurses to a depth that the caller controls. */
 final class Recurses {
     private final List<Recurses> below = new ArrayList<>();
 

@@ -11,7 +11,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 
-/** Asks for everything that differs from one machine, run or moment to another. */
+/** Violation: reads values that depend on the machine, the process or the time. */
 final class Restless {
     private Restless() {}
 

@@ -6,7 +6,7 @@ import io.flomd.architecture.tangled.table.LockTable;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
-/** A message that knows the lock table, a framework and the application. */
+/** Violation: a wire message uses the lock table, a framework and the application class. */
 public final class Message {
     public @Nullable ResourceName allowed;
     public @Nullable LockTable table;
