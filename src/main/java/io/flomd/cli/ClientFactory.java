@@ -1,5 +1,6 @@
 package io.flomd.cli;
 
+import io.flomd.client.ClientObserver;
 import io.flomd.client.ClientSettings;
 import io.flomd.client.DiscoverySettings;
 import io.flomd.client.FlomClient;
@@ -13,18 +14,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Configures the client library from the command's settings.
  *
- * @param pid the process that users see as flom
- * @param mark identifies this run as the task of its lock requests
+ * @param pid the id of the process that users see as flom
+ * @param mark a unique value that names this run for deadlock detection
  */
 record ClientFactory(CommandSettings settings, CommandContext context, long pid, String mark) {
     private static final Duration TRY_TIMEOUT = Duration.ofSeconds(30);
 
-    /** @param program the name that other clients see; null if the client takes no lock */
-    FlomClient open(@Nullable String program, CommandTrace trace) {
-        return new FlomClient(clientSettings(program), trace);
+    /**
+     * Creates a client.
+     *
+     * @param program the program name that other clients see, or null if the client acquires no lock
+     */
+    FlomClient open(@Nullable String program, ClientObserver observer) {
+        return new FlomClient(clientSettings(program), observer);
     }
 
-    /** Returns the prefix of this user's processes on this host in the server's listings. */
+    /** Returns the {@code user@host} prefix with which this user's processes appear in the server's listings. */
     String user() {
         String process = String.valueOf(clientSettings("flom").process());
         return process.substring(0, process.indexOf(' ') + 1);
@@ -41,7 +46,8 @@ record ClientFactory(CommandSettings settings, CommandContext context, long pid,
                 .keepalive(new Keepalive(
                         settings.keepaliveTimeSeconds, settings.keepaliveIntervalSeconds, settings.keepaliveProbes))
                 .reconnectTimeout(Duration.ofMillis(settings.reconnectTimeoutMillis))
-                // Long enough for a cluster to elect a leader, so that no job is skipped.
+                // The timeout is long enough for a cluster to elect a leader, so that no job is skipped during an
+                // election.
                 .tryTimeout(TRY_TIMEOUT)
                 .heartbeat(Duration.ofMillis(settings.heartbeatMillis))
                 .lease(settings.leaseMillis == 0 ? null : Duration.ofMillis(settings.leaseMillis))

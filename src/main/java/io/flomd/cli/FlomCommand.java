@@ -5,7 +5,6 @@ import io.flomd.client.FlomClient;
 import io.flomd.client.FlomException;
 import io.flomd.client.HeldLock;
 import io.flomd.client.MachineId;
-import io.flomd.resource.ResourceType;
 import io.flomd.text.EscapedText;
 import io.flomd.text.TimeWithUnit;
 import java.nio.file.InvalidPathException;
@@ -19,14 +18,21 @@ public final class FlomCommand {
     private final CommandContext context;
     private final @Nullable Launcher launcher;
     private final Output output;
-    /** Identifies this run: in the environment of its processes, and as the task of its lock requests. */
+    /**
+     * A unique value for this run. It marks the environment of the command's processes, and names the task for deadlock
+     * detection.
+     */
     private final String mark;
 
     FlomCommand(CommandContext context) {
         this(context, null);
     }
 
-    /** @param launcher null if this process itself runs the command */
+    /**
+     * Creates the command.
+     *
+     * @param launcher the script that runs the locked command, or null if this JVM runs it
+     */
     FlomCommand(CommandContext context, @Nullable Launcher launcher) {
         this.context = context;
         this.launcher = launcher;
@@ -34,7 +40,10 @@ public final class FlomCommand {
         this.mark = ProcessTree.newMark(process());
     }
 
-    /** Returns the id of the process that users see as flom: the script, or else this JVM. */
+    /**
+     * Returns the id of the process that users see as flom: the launcher script if there is one, and otherwise this
+     * JVM.
+     */
     private long process() {
         return launcher == null ? ProcessHandle.current().pid() : launcher.script();
     }
@@ -46,7 +55,7 @@ public final class FlomCommand {
         if (launcher != null) {
             launcher.end(status);
         }
-        // Faster than an orderly exit, and nothing is left to do.
+        // halt() is faster than exit(), and no shutdown hook has anything left to do.
         Runtime.getRuntime().halt(status);
     }
 
@@ -60,7 +69,7 @@ public final class FlomCommand {
                                     + "' has bytes or characters that this locale does not know; LC_ALL=C.UTF-8 knows every character");
             return ExitStatus.GENERIC_ERROR;
         } catch (RuntimeException | Error e) {
-            // The JVM would exit with 1 after this exception, like many commands.
+            // An uncaught exception would exit with status 1, which could be mistaken for the command's own status.
             e.printStackTrace();
             return ExitStatus.GENERIC_ERROR;
         }
@@ -82,7 +91,7 @@ public final class FlomCommand {
         String[] given = context.ownsProcess() ? RawArguments.of(args) : args;
         CommandLine line = CommandLine.parse(given);
         int wordsBefore = given.length - line.words().size();
-        // The script passes the words of the command on as they are.
+        // The launcher script passes the command's arguments on unchanged, so only flom's own must be valid UTF-8.
         RawArguments.requireText(given, launcher == null ? given.length : wordsBefore);
         if (line.has(Options.HELP) || line.has(Options.HELP_ALL)) {
             output.out(line.has(Options.HELP_ALL) ? Help.all() : Help.common());
@@ -131,7 +140,7 @@ public final class FlomCommand {
 
     private int show(CommandSettings settings, ServiceHttp http) throws CommandFailure, InterruptedException {
         CommandLine line = settings.line;
-        // Another option may stand between --show and the name.
+        // The name is parsed as a plain word if another option separates it from --show.
         String typed =
                 line.words().isEmpty() ? line.text(Options.SHOW) : line.words().get(0);
         String name = typed == null ? null : CommandSettings.shownName(typed);
@@ -190,7 +199,7 @@ public final class FlomCommand {
                     return ExitStatus.OK;
                 }
             }
-            // The key was not delivered, so no command could release the lock.
+            // The user did not receive the key, so nobody else could release the lock.
             releaseKey(settings, trace, key);
             throw CommandFailure.error("flom: the key cannot be written to stdout; the lock is released");
         }
@@ -218,18 +227,18 @@ public final class FlomCommand {
                     .because("name a lock and a command, as in: flom -r /backup -- ./backup. See flom --help");
         }
         printNameHints(settings);
+        UnlockedFallback fallback =
+                settings.withoutServer == WithoutServer.RUN ? new UnlockedFallback(settings, output, trace) : null;
         try (CancelOnShutdown cancellation =
                         settings.leaseMillis == 0 ? null : CancelOnShutdown.begin(context, launcher);
-                FlomClient client = clients(settings).open(programOf(words), trace)) {
-            HeldLock lock = acquireIfPossible(new LockRequester(client, settings, context, trace), settings, trace);
+                FlomClient client = clients(settings).open(programOf(words), fallback == null ? trace : fallback)) {
+            LockRequester requester = new LockRequester(client, settings, context, trace);
+            HeldLock lock = fallback == null ? requester.acquire() : fallback.acquireIfPossible(requester);
             if (cancellation != null) {
                 cancellation.end();
             }
-            if (lock != null && lock.warning() != null) {
-                output.err("flom: " + lock.warning());
-            }
-            if (settings.verbose && lock != null && lock.element() != null) {
-                output.out("Locked element is '" + EscapedText.of(String.join(" ", lock.elements())) + "'");
+            if (lock != null) {
+                printGrant(lock, settings);
             }
             int status =
                     new LockedCommandRunner(lock, settings, context, launcher, trace, mark).run(words, wordsBefore);
@@ -238,43 +247,20 @@ public final class FlomCommand {
         }
     }
 
-    /** Returns null if no server is reachable, and the command may run without a lock. */
-    private @Nullable HeldLock acquireIfPossible(LockRequester requester, CommandSettings settings, CommandTrace trace)
-            throws CommandFailure, InterruptedException {
-        try {
-            return requester.acquire();
-        } catch (CommandFailure failure) {
-            if (settings.withoutServer == WithoutServer.FAIL || !failure.isNoServer()) {
-                throw failure;
-            }
-            String obstacle = obstacleToRunningUnlocked(settings, trace);
-            if (obstacle != null) {
-                output.err("flom: --without-server=run does not apply, because " + obstacle);
-                throw failure;
-            }
-            output.err(failure.cause() + "; running the command without a lock");
-            return null;
+    private void printGrant(HeldLock lock, CommandSettings settings) {
+        if (lock.warning() != null) {
+            output.err("flom: " + lock.warning());
         }
-    }
-
-    private static @Nullable String obstacleToRunningUnlocked(CommandSettings settings, CommandTrace trace) {
-        if (trace.hasServerResponded()) {
-            return "a server has responded, and another client may hold the lock";
+        if (settings.verbose && lock.element() != null) {
+            output.out("Locked element is '" + EscapedText.of(String.join(" ", lock.elements())) + "'");
         }
-        for (NamedLocks.Lock lock : settings.locks) {
-            boolean hasElements = !lock.name().type().hasModes() && lock.name().type() != ResourceType.NUMERIC;
-            if (hasElements && lock.element() == null) {
-                return "only a server can assign an element of '" + lock.name() + "'";
-            }
-        }
-        return null;
     }
 
     private ClientFactory clients(CommandSettings settings) {
         return new ClientFactory(settings, context, process(), mark);
     }
 
-    /** Returns the program name for other clients, without arguments, which may be secret. */
+    /** Returns the program name that other clients see. Arguments are omitted, because they may be secret. */
     private static String programOf(List<String> words) {
         String path = words.get(0);
         return path.substring(path.lastIndexOf('/') + 1);

@@ -10,19 +10,22 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 
-/** Listens to the application's transaction managers, to prevent commits that {@link ThreadLocks} forbids. */
+/**
+ * Adds a listener to the application's transaction managers, which prevents a commit after a lock was lost.
+ * {@link ThreadLocks} has the exact rules.
+ */
 final class LockedTransactions implements BeanPostProcessor {
-    /** Number of the managers whose transactions belong to threads. */
+    /** The number of transaction managers that bind transactions to threads, which excludes reactive ones. */
     private final AtomicInteger managers = new AtomicInteger();
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (bean instanceof ConfigurableTransactionManager manager) {
-            boolean isOfThreads = bean instanceof PlatformTransactionManager;
-            if (isOfThreads) {
+            boolean isThreadBound = bean instanceof PlatformTransactionManager;
+            if (isThreadBound) {
                 managers.incrementAndGet();
             }
-            Listener listener = new Listener(isOfThreads);
+            Listener listener = new Listener(isThreadBound);
             try {
                 manager.addListener(listener);
             } catch (UnsupportedOperationException immutable) {
@@ -35,21 +38,27 @@ final class LockedTransactions implements BeanPostProcessor {
     }
 
     private final class Listener implements TransactionExecutionListener {
-        private final boolean isOfThreads;
+        private final boolean isThreadBound;
 
-        Listener(boolean isOfThreads) {
-            this.isOfThreads = isOfThreads;
+        Listener(boolean isThreadBound) {
+            this.isThreadBound = isThreadBound;
         }
 
-        /** With one manager, a thread can write only in its current transaction, which needs no watch in advance. */
+        /**
+         * Tracks each transaction from its start if there are several managers. With only one, a thread can write only
+         * in its current transaction, which can be looked up later.
+         */
         @Override
         public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
-            if (failure == null && isOfThreads && managers.get() > 1 && transaction.isNewTransaction()) {
+            if (failure == null && isThreadBound && managers.get() > 1 && transaction.isNewTransaction()) {
                 TransactionWatch.onBegin();
             }
         }
 
-        /** Runs after all synchronizations, which may still have called locked methods. A savepoint commits nothing. */
+        /**
+         * Checks the locks after all synchronizations have run, because those may call locked methods too. Releasing a
+         * savepoint commits nothing, so it is not checked.
+         */
         @Override
         public void beforeCommit(TransactionExecution transaction) {
             if (transaction.isNewTransaction()) {

@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A granted lock and the observation of its hold time. */
+/** A held lock, together with the observation that measures how long it is held. */
 final class ObservedLock {
     private final Thread holder = Thread.currentThread();
     /** Completed when the lock is released or lost. */
@@ -33,7 +33,11 @@ final class ObservedLock {
         return lock;
     }
 
-    /** @throws LockLostException if the lock is lost, or no server confirms it after this host slept */
+    /**
+     * Checks that the lock is still held.
+     *
+     * @throws LockLostException if it is lost, or no server confirms it after this host has slept
+     */
     void requireHeld() {
         if (!lock.isHeld()) {
             throw new LockLostException(
@@ -41,7 +45,9 @@ final class ObservedLock {
         }
     }
 
-    /** Interrupts the holder when the lock is lost, until {@link #endInterrupts}. */
+    /**
+     * Arranges for the holding thread to be interrupted if the lock is lost, until {@link #stopInterrupting} is called.
+     */
     void interruptHolderOnLoss() {
         boolean isFirst;
         synchronized (this) {
@@ -62,10 +68,10 @@ final class ObservedLock {
     }
 
     /**
-     * Stops interrupting the holder, which must be the current thread. The release reports a loss itself, and a late
-     * interrupt would hit unrelated work.
+     * Stops interrupting the holder, and clears any interrupt that a loss has caused. It must be called by the holding
+     * thread. The release reports the loss anyway, and a late interrupt would hit unrelated work.
      */
-    synchronized void endInterrupts() {
+    synchronized void stopInterrupting() {
         interruptsHolder = false;
         if (hasInterruptedHolder) {
             hasInterruptedHolder = false;
@@ -78,14 +84,14 @@ final class ObservedLock {
         try {
             release();
         } catch (LockLostException e) {
-            // ObservedClient has logged the loss.
+            // ObservedClient has already logged the loss.
             return;
         }
     }
 
-    /** Releases the lock; does nothing if that was done before. */
+    /** Releases the lock. Further calls do nothing. */
     void release() {
-        endInterrupts();
+        stopInterrupting();
         if (isReleased.getAndSet(true)) {
             return;
         }

@@ -25,7 +25,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each mode of the chart passes Helm's strict lint and makes objects that Kubernetes knows and that fit each other. */
+/**
+ * Checks that each mode passes Helm's strict lint, and renders Kubernetes objects that are valid and consistent with
+ * each other.
+ */
 class ChartRenderingTest {
     static List<String> modes() {
         return Chart.modes();
@@ -33,7 +36,7 @@ class ChartRenderingTest {
 
     @ParameterizedTest
     @MethodSource("modes")
-    void passesTheStrictLint(String mode, @TempDir Path copy) throws IOException {
+    void passesStrictLint(String mode, @TempDir Path copy) throws IOException {
         Chart.copyTo(copy);
         Map<String, Object> values = Yamls.load(Chart.read(Chart.DIRECTORY.resolve("values.yaml")));
         merge(values, Yamls.load(Chart.values(mode)));
@@ -43,15 +46,15 @@ class ChartRenderingTest {
         assertThat(result.isFailed()).as(result.getMessages().toString()).isFalse();
     }
 
-    /** Helm 3 applies the delete policy of a successful test before it reads the log. */
+    /** With the hook-succeeded policy, Helm 3 would delete the pod before {@code helm test --logs} reads its log. */
     @Test
-    void theTestPodStaysForItsLog() {
+    void keepsTestPodSoThatItsLogCanBeRead() {
         assertThat(Chart.render(Chart.DEFAULT).one(Pod.class).getMetadata().getAnnotations())
                 .containsEntry("helm.sh/hook-delete-policy", "before-hook-creation");
     }
 
     @Test
-    void theStrictLintFindsWhatIsWrong(@TempDir Path copy) throws IOException {
+    void strictLintDetectsABrokenTemplate(@TempDir Path copy) throws IOException {
         Chart.copyTo(copy);
         Files.writeString(copy.resolve("templates/broken.yaml"), "kind: {{ .Values.none.such }}\n");
         assertThat(Chart.lint(copy).isFailed()).isTrue();
@@ -59,7 +62,7 @@ class ChartRenderingTest {
 
     @ParameterizedTest
     @MethodSource("modes")
-    void everyObjectHasKeysOfTheApiOnly(String mode) {
+    void everyObjectIsValidForTheKubernetesApi(String mode) {
         List<HasMetadata> objects = Chart.render(mode).all();
         assertThat(objects).hasSizeGreaterThanOrEqualTo(5).allSatisfy(object -> {
             assertThat(object.getMetadata().getNamespace()).isEqualTo(Chart.NAMESPACE);
@@ -78,7 +81,7 @@ class ChartRenderingTest {
         "readOnlyRootFilesystem, readOnlyRootFileSystem",
         "updateStrategy, strategy"
     })
-    void aMisspeltKeyIsRefused(String key, String misspelt) {
+    void strictParserRejectsMisspelledField(String key, String misspelt) {
         Map<String, Object> set = Chart.render(Chart.DEFAULT).plain().get("StatefulSet/flomd");
         String text = Yamls.dump(set);
         assertThat(text).contains(key + ":");
@@ -90,7 +93,7 @@ class ChartRenderingTest {
 
     @ParameterizedTest
     @MethodSource("modes")
-    void theServicesLeadToPortsOfThePod(String mode) {
+    void servicesTargetPortsOfTheServerPod(String mode) {
         RenderedChart chart = Chart.render(mode);
         Map<String, String> podLabels = chart.pods().getMetadata().getLabels();
         Map<String, String> selector = chart.selector();
@@ -107,7 +110,7 @@ class ChartRenderingTest {
 
     @ParameterizedTest
     @MethodSource("modes")
-    void onlyTheLockPortIsOpenToTheOutside(String mode) {
+    void exposesOnlyTheLockPortExternally(String mode) {
         assertThat(Chart.render(mode).every(Service.class))
                 .filteredOn(service -> !service.getSpec().getType().equals("ClusterIP"))
                 .allSatisfy(service -> assertThat(service.getSpec().getPorts())
@@ -117,7 +120,7 @@ class ChartRenderingTest {
 
     @ParameterizedTest
     @MethodSource("modes")
-    void probesAskThePortThatHasHealth(String mode) {
+    void probesUseTheManagementPortIfThereIsOne(String mode) {
         Container container = Chart.render(mode).container();
         boolean separate =
                 container.getPorts().stream().anyMatch(port -> port.getName().equals("management"));
@@ -128,7 +131,7 @@ class ChartRenderingTest {
         assertThat(container.getLivenessProbe().getHttpGet().getPath()).isEqualTo("/actuator/health/liveness");
     }
 
-    /** Spring has TLS on a port for management as on that of HTTP, unless it is told otherwise. */
+    /** The management port inherits the TLS settings of the main HTTP port unless it has its own. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             {server: {ssl: {bundle: web}}}                                                       | 0    | HTTPS
@@ -138,7 +141,7 @@ class ChartRenderingTest {
             {server: {ssl: {bundle: web}}, management: {server: {ssl: {enabled: false}}}}        | 8081 | HTTP
             {management: {server: {ssl: {bundle: web}}}}                                         | 8081 | HTTPS
             """)
-    void probesAndScrapesFollowTheTlsOfHttp(String config, int managementPort, String scheme) {
+    void probesAndScrapesUseHttpsWhenTlsIsConfigured(String config, int managementPort, String scheme) {
         RenderedChart chart =
                 Chart.renderValues("config: %s\nservice: {managementPort: %d}\nserviceMonitor: {enabled: true}"
                         .formatted(config, managementPort));
@@ -152,7 +155,7 @@ class ChartRenderingTest {
     }
 
     @Test
-    void containersAndObjectsOfTheUserComeWithThePod() {
+    void rendersExtraContainersAndObjects() {
         RenderedChart chart = Chart.renderValues("""
                 initContainers: [{name: before, image: a}]
                 extraContainers: [{name: beside, image: b}]
@@ -170,18 +173,18 @@ class ChartRenderingTest {
     }
 
     @Test
-    void aChangedConfigReplacesThePod() {
+    void configChangeChangesThePodChecksum() {
         assertThat(checksum(Chart.renderValues("config: {flom: {locking: {max-overtakes: 3}}}")))
                 .isNotEqualTo(checksum(Chart.render(Chart.DEFAULT)))
                 .isEqualTo(checksum(Chart.renderValues("config: {flom: {locking: {max-overtakes: 3}}}")));
     }
 
     /**
-     * {@code --reuse-values} keeps the values of the release before, whose chart did not have these; and people leave
-     * groups empty.
+     * A group can be missing because a user left it empty, or because {@code --reuse-values} kept the values of an
+     * older chart.
      */
     @Test
-    void groupsOfValuesMayBeMissing() {
+    void usesDefaultsForMissingValueGroups() {
         String groups =
                 "{cluster: , image: , tokens: , discovery: , service: , ingress: , serviceAccount: , startupProbe: , podDisruptionBudget: , "
                         + "networkPolicy: , serviceMonitor: , prometheusRule: , dashboard: , tests: }";
@@ -198,7 +201,7 @@ class ChartRenderingTest {
             {repository: a.example/team/flomd, tag: "7"}                   | mirror.example  | mirror.example/team/flomd:7
             {repository: "localhost:5000/flomd", tag: "7"}                 | mirror.example  | mirror.example/flomd:7
             """)
-    void anUmbrellaChartGivesAllImagesOneRegistry(String image, String registry, String expected) {
+    void globalRegistryAppliesToAllImages(String image, String registry, String expected) {
         RenderedChart chart = Chart.renderValues(
                 "image: %s\nglobal: {imageRegistry: %s}\n".formatted(image, registry == null ? "" : registry));
         assertThat(chart.container().getImage()).isEqualTo(expected);
@@ -207,7 +210,7 @@ class ChartRenderingTest {
     }
 
     @Test
-    void anUmbrellaChartGivesAllPodsSecretsForImages() {
+    void mergesGlobalImagePullSecrets() {
         assertThat(Chart.renderValues(
                                 "{imagePullSecrets: [{name: a}], global: {imagePullSecrets: [a, b, {name: c}], others: 1}}")
                         .pods()
@@ -217,9 +220,9 @@ class ChartRenderingTest {
                 .containsExactly("a", "b", "c");
     }
 
-    /** YAML refuses a key that is there twice, and so does this test. */
+    /** The templates must merge the maps, because a duplicate key would be invalid YAML. */
     @Test
-    void labelsAndAnnotationsOfTheUserMayRepeatThoseOfTheChart() {
+    void userLabelsAndAnnotationsMayOverrideTheChartsOwn() {
         RenderedChart chart = Chart.renderValues("""
                 commonLabels: {team: storage, app.kubernetes.io/version: "2"}
                 podLabels: {team: locks}
@@ -240,7 +243,7 @@ class ChartRenderingTest {
     }
 
     @Test
-    void zeroReplicasSwitchItOff() {
+    void rendersZeroReplicasWhenReplicaCountIsZero() {
         assertThat(Chart.renderValues("replicaCount: 0")
                         .one(StatefulSet.class)
                         .getSpec()

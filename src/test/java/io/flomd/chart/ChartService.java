@@ -21,20 +21,20 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
- * The service started in this process as the chart configures it: with the ConfigMap as its application.yml and the
- * environment of the container, but with free ports instead of the known ones.
+ * Starts the server in this JVM as the chart would: with the ConfigMap as its application.yml, and with the container's
+ * environment variables. Only the ports differ, because the test uses free ones.
  */
 final class ChartService {
-    /** What {@code status.hostIP} is. */
+    /** The simulated value of the pod's {@code status.hostIP}. */
     static final String NODE = "192.0.2.10";
 
     private ChartService() {}
 
     /**
-     * Starts it.
+     * Starts the server.
      *
-     * @param directory for its application.yml
-     * @param arguments override what is configured
+     * @param directory the directory to which application.yml is written
+     * @param arguments command-line arguments that override the chart's settings
      */
     static ConfigurableApplicationContext start(RenderedChart chart, Path directory, String... arguments)
             throws IOException {
@@ -59,7 +59,7 @@ final class ChartService {
         return context;
     }
 
-    /** The variables of the container. */
+    /** Returns the container's environment variables. */
     private static Map<String, Object> variables(RenderedChart chart) {
         Container container = chart.one(StatefulSet.class)
                 .getSpec()

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** What {@code helm test} runs, run against a service that the chart configured. */
+/** Runs the script of the {@code helm test} pod against a server that uses the chart's configuration. */
 @Tag("system")
 @Tag("together")
 class HelmTestPodIT {
@@ -40,7 +40,7 @@ class HelmTestPodIT {
             .getContainers()
             .get(0);
 
-    /** How it ended. */
+    /** The exit status and output of the script. */
     private record Run(int status, String output) {}
 
     @BeforeEach
@@ -55,7 +55,7 @@ class HelmTestPodIT {
     }
 
     @Test
-    void passesWithAServiceThatWorks() throws Exception {
+    void passesAgainstAHealthyServer() throws Exception {
         try (ConfigurableApplicationContext context = ChartService.start(Chart.render(Chart.DEFAULT), directory)) {
             Run run = run(context);
             assertThat(run.status).as(run.output).isZero();
@@ -64,7 +64,7 @@ class HelmTestPodIT {
     }
 
     @Test
-    void failsWhenTheLockIsTaken() throws Exception {
+    void failsWhenTheLockIsHeld() throws Exception {
         try (ConfigurableApplicationContext context = ChartService.start(Chart.render(Chart.DEFAULT), directory);
                 TestClient holder = new TestClient(address(context))) {
             assertThat(holder.lock("helmtest1")).contains("rc=\"0\"");
@@ -75,7 +75,7 @@ class HelmTestPodIT {
     }
 
     @Test
-    void failsWhenTheServiceIsNotReady() throws Exception {
+    void failsWhenTheServerIsNotReady() throws Exception {
         try (ConfigurableApplicationContext context = ChartService.start(Chart.render(Chart.DEFAULT), directory);
                 ConfigurableApplicationContext other = ChartService.start(Chart.render(Chart.DEFAULT), directory)) {
             other.getBean(FlomServer.class).stop();
@@ -86,7 +86,7 @@ class HelmTestPodIT {
     }
 
     @Test
-    void failsWhenNobodyListens() throws Exception {
+    void failsWhenTheLockPortIsClosed() throws Exception {
         try (ConfigurableApplicationContext context = ChartService.start(Chart.render(Chart.DEFAULT), directory)) {
             Map<String, String> ports = variables(context);
             context.getBean(FlomServer.class).stop();
@@ -128,11 +128,11 @@ class HelmTestPodIT {
         }
     }
 
-    /** The variables of the container, with the address and the ports of this service. */
+    /** Returns the test container's environment variables, adjusted to this server's address and ports. */
     private Map<String, String> variables(ConfigurableApplicationContext context) {
         Map<String, String> variables = new HashMap<>();
         for (EnvVar variable : container.getEnv()) {
-            // The token comes from a secret, and a service on the same host asks for none.
+            // Skip the token, which comes from a Secret. A server on the same host does not require it.
             if (variable.getValue() != null) {
                 variables.put(variable.getName(), variable.getValue());
             }

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The part of the Kubernetes API that {@code helm} and {@code kubectl} need to keep objects, on a port of loopback.
- * There are no controllers behind it: a StatefulSet has no pods, and deleting an object deletes that object only. It
- * refuses changes that Kubernetes refuses for a StatefulSet.
+ * A fake Kubernetes API server on a loopback port, with just enough features for {@code helm} and {@code kubectl} to
+ * store objects. It has no controllers, so a StatefulSet creates no pods and deletions do not cascade. Like Kubernetes,
+ * it rejects changes to the immutable fields of a StatefulSet.
  */
 final class KubernetesApi implements AutoCloseable {
     private static final Map<String, Map<String, String>> KINDS = Map.of(
@@ -44,7 +44,7 @@ final class KubernetesApi implements AutoCloseable {
             Map.of("deployments", "Deployment", "statefulsets", "StatefulSet"),
             "policy/v1",
             Map.of("poddisruptionbudgets", "PodDisruptionBudget"));
-    /** Keys of its {@code spec} that can change. */
+    /** The fields of a StatefulSet's {@code spec} that may be changed. */
     private static final List<String> MUTABLE = List.of(
             "replicas", "template", "updateStrategy", "persistentVolumeClaimRetentionPolicy", "minReadySeconds");
 
@@ -65,7 +65,7 @@ final class KubernetesApi implements AutoCloseable {
         server.start();
     }
 
-    /** Writes a file for {@code KUBECONFIG} that names this API. */
+    /** Writes a kubeconfig file that points to this server, and returns its path. */
     String kubeconfig(Path folder, String namespace) throws IOException {
         String text = """
                 {apiVersion: v1, kind: Config, current-context: test, users: [{name: test, user: {token: test}}],
@@ -81,12 +81,12 @@ final class KubernetesApi implements AutoCloseable {
         objects.put(object.get("kind") + "/" + Yamls.map(object.get("metadata")).get("name"), object);
     }
 
-    /** The objects that there are, by {@code Kind/name}. */
+    /** Returns the stored objects, keyed by {@code Kind/name}. */
     synchronized Map<String, Map<String, Object>> objects() {
         return new TreeMap<>(objects);
     }
 
-    /** What was made, changed and deleted since the last call, in order, as {@code VERB Kind/name}. */
+    /** Returns the creations, changes and deletions since the last call, in order, each as {@code VERB Kind/name}. */
     synchronized List<String> takeChanges() {
         List<String> taken = List.copyOf(changes);
         changes.clear();
@@ -97,7 +97,7 @@ final class KubernetesApi implements AutoCloseable {
         try (exchange) {
             byte[] body = exchange.getRequestBody().readAllBytes();
             if (exchange.getRequestURI().getPath().equals("/openapi/v2")) {
-                // Helm validates hooks even if it is told not to. An empty description lets everything pass.
+                // Helm validates hooks even if validation is disabled. An empty schema accepts every object.
                 exchange.sendResponseHeaders(200, -1);
                 return;
             }
@@ -269,8 +269,8 @@ final class KubernetesApi implements AutoCloseable {
     }
 
     /**
-     * Helm sends the Secrets in which it keeps releases as Protocol Buffers: an envelope with the object as its second
-     * field.
+     * Decodes one of Helm's release Secrets. Helm sends them as Protocol Buffers, in an envelope whose second field is
+     * the object.
      */
     private static Map<String, Object> readSecret(byte[] body) throws IOException {
         byte[] object = fields(body, PROTOBUF.length).get(2).get(0);
@@ -296,7 +296,7 @@ final class KubernetesApi implements AutoCloseable {
         return new String(field.get(0), StandardCharsets.UTF_8);
     }
 
-    /** The fields that have a length, by their numbers. */
+    /** Returns the length-delimited fields of a Protocol Buffers message, by field number. */
     private static Map<Integer, List<byte[]>> fields(byte[] message, int from) throws IOException {
         Map<Integer, List<byte[]>> fields = new TreeMap<>();
         CodedInputStream in = CodedInputStream.newInstance(message, from, message.length - from);

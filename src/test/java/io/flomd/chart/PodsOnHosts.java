@@ -32,9 +32,8 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /**
- * The pods of the service, each on a host made of a network namespace. What the chart says is done as Kubernetes and
- * the image do it: the container's variables, the ConfigMap and the volumes of the pod in its folders, and the names of
- * the headless Service.
+ * Simulates the chart's pods without Kubernetes, by running each server in its own network namespace. Each process gets
+ * the container's environment variables, a directory for each volume, and the DNS names of the headless Service.
  */
 final class PodsOnHosts implements AutoCloseable {
     private static final String NETWORK = "10.77.0.";
@@ -43,19 +42,19 @@ final class PodsOnHosts implements AutoCloseable {
     private final NetworkNamespaces networks = new NetworkNamespaces();
     private final Switch lan = networks.network("lan");
     private final RenderedChart chart;
-    /** Texts of Secrets that the chart does not make, by their names. */
+    /** The contents of user-provided Secrets, by name. */
     private final Map<String, Map<String, String>> givenSecrets;
 
     private final StatefulSet set;
     private final Path root;
-    /** By the name of the pod. */
+    /** The simulated hosts, by pod name. */
     private final Map<String, Host> hosts = new TreeMap<>();
 
     private final Map<String, RunningProcess> processes = new TreeMap<>();
 
     /**
-     * Starts all of them, and waits until they take clients. The headless Service has their names a while later than
-     * they run.
+     * Starts all pods and waits until they accept clients. As in Kubernetes, their DNS names appear only after they
+     * have started.
      */
     PodsOnHosts(RenderedChart chart, Path root, Map<String, Map<String, String>> givenSecrets) throws IOException {
         this.chart = chart;
@@ -113,7 +112,9 @@ final class PodsOnHosts implements AutoCloseable {
     }
 
     /**
-     * Makes the volumes of a pod in this folder. @return the text with their paths instead of those in the container
+     * Creates a pod's volumes as directories in this folder.
+     *
+     * @return the text, with each mount path replaced by the corresponding directory
      */
     private String mounted(PodSpec pod, Path folder, String text) throws IOException {
         for (Volume volume : pod.getVolumes()) {
@@ -129,15 +130,16 @@ final class PodsOnHosts implements AutoCloseable {
         for (VolumeMount mount : pod.getContainers().get(0).getVolumeMounts()) {
             paths.put(mount.getMountPath(), Files.createDirectories(folder.resolve(mount.getName())));
         }
-        // All at once: the folders may themselves be below one of the paths.
+        // Replace all paths in one pass, because a replacement may itself contain one of the mount paths.
         return Pattern.compile("(" + String.join("|", paths.keySet()) + ")/")
                 .matcher(text)
                 .replaceAll(path -> paths.get(path.group(1)) + "/");
     }
 
     /**
-     * Runs the pod of {@code helm test} on a further host, to its end. @return what it prints, and its status in the
-     * last line
+     * Runs the {@code helm test} pod on a new host, and waits for it to finish.
+     *
+     * @return its output, with the exit status in the last line
      */
     String helmTest(String address) throws IOException {
         PodSpec pod = chart.one(Pod.class).getSpec();
@@ -159,18 +161,18 @@ final class PodsOnHosts implements AutoCloseable {
         return host("test", address).run(command.toArray(String[]::new));
     }
 
-    /** Ends a pod as Kubernetes does, and waits for that. */
+    /** Stops a pod and waits for its process to exit. */
     void stop(String pod) {
         processes.get(pod).close();
     }
 
-    /** Waits until each pod that runs takes clients, also over HTTP. */
+    /** Waits until every running pod accepts both lock clients and HTTP clients. */
     void awaitClients() {
         awaitLog("this node takes clients");
         awaitLog("is up after");
     }
 
-    /** Waits until the log of one of the pods has this. */
+    /** Waits until the log of one of these pods contains the text. */
     void await(String part, String... pods) {
         Awaitility.await(part)
                 .atMost(START_LIMIT)
@@ -178,12 +180,12 @@ final class PodsOnHosts implements AutoCloseable {
                         .anyMatch(pod -> processes.get(pod).text().contains(part)));
     }
 
-    /** The process of a pod. */
+    /** Returns the ID of the pod's process. */
     long pid(String pod) {
         return processes.get(pod).pid();
     }
 
-    /** The content of the volume of a pod. */
+    /** Returns the directory that holds the pod's data volume. */
     Path volume(String pod) {
         return root.resolve(pod).resolve("data");
     }
@@ -192,7 +194,7 @@ final class PodsOnHosts implements AutoCloseable {
         processes.values().forEach(process -> process.await(part, START_LIMIT, line -> line.contains(part)));
     }
 
-    /** The texts of a Secret. */
+    /** Returns the decoded contents of a Secret. */
     Map<String, String> secret(String name) {
         if (givenSecrets.containsKey(name)) {
             return givenSecrets.get(name);
@@ -231,7 +233,7 @@ final class PodsOnHosts implements AutoCloseable {
         return root.resolve("hosts");
     }
 
-    /** A host in the network of the pods. */
+    /** Creates a host that is connected to the pods' network. */
     Host host(String name, String address) {
         Host host = networks.host(name);
         host.plug(lan, "eth0", address + "/24");
@@ -239,12 +241,12 @@ final class PodsOnHosts implements AutoCloseable {
         return host;
     }
 
-    /** The names of the pods. */
+    /** Returns the names of all pods. */
     List<String> names() {
         return List.copyOf(hosts.keySet());
     }
 
-    /** The host of a pod that runs. */
+    /** Returns the host of a running pod. */
     Host anyHost() {
         return hosts.get(names().stream()
                 .filter(pod -> processes.get(pod).isAlive())
@@ -252,7 +254,7 @@ final class PodsOnHosts implements AutoCloseable {
                 .orElseThrow());
     }
 
-    /** The addresses of the pods that run. */
+    /** Returns the addresses of the running pods. */
     List<String> addresses() {
         return IntStream.range(0, names().size())
                 .filter(i -> processes.get(names().get(i)).isAlive())
@@ -260,12 +262,12 @@ final class PodsOnHosts implements AutoCloseable {
                 .toList();
     }
 
-    /** What is {@code /tmp} in the pods of this host. */
+    /** Returns the directory that serves as {@code /tmp} for the pod on this host. */
     Path temporaryFolder(Host host) {
         return root.resolve(host.name()).resolve("tmp");
     }
 
-    /** Removes a host without notice. */
+    /** Simulates a host failure by disconnecting the host before stopping its process, so that no peer is notified. */
     void killHost(String address) {
         String pod = names().get(Integer.parseInt(address.substring(NETWORK.length())) - 1);
         hosts.get(pod).unplug("eth0");

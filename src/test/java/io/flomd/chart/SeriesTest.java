@@ -26,46 +26,46 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Alerts and dashboard ask for series, labels and label values that a service really shows. */
+/** Checks that the alerts and the dashboard query only metrics, labels and label values that a real server exposes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SeriesTest {
     private final Scrape scrape = new Scrape();
 
     /**
-     * An expression.
+     * A PromQL query from an alert or a dashboard panel.
      *
-     * @param where name of the place, for the message
-     * @param legend of a panel; empty for alerts
+     * @param where the name of the alert or panel, for failure messages
+     * @param legend the panel's legend format, or an empty string for an alert
      */
-    record Asked(String where, String expression, String legend) {
+    record Query(String where, String expression, String legend) {
         @Override
         public String toString() {
             return where + ": " + expression;
         }
     }
 
-    static Stream<Asked> expressions() {
+    static Stream<Query> expressions() {
         return Stream.concat(
                 Alerts.ONE_POD.rules().stream()
-                        .map(rule -> new Asked(rule.getAlert(), rule.getExpr().getStrVal(), "")),
+                        .map(rule -> new Query(rule.getAlert(), rule.getExpr().getStrVal(), "")),
                 panels());
     }
 
-    /** What the dashboard asks for. */
-    static Stream<Asked> panels() {
-        List<Asked> asked = new ArrayList<>();
+    /** Returns the queries of all dashboard panels. */
+    static Stream<Query> panels() {
+        List<Query> queries = new ArrayList<>();
         Map<String, Object> dashboard = Yamls.load(Chart.read(Chart.DIRECTORY.resolve("files/dashboard.json")));
         for (Object each : Yamls.list(dashboard.get("panels"))) {
             Map<String, Object> panel = Yamls.map(each);
             for (Object one : Yamls.list(panel.get("targets"))) {
                 Map<String, Object> target = Yamls.map(one);
-                asked.add(new Asked(
+                queries.add(new Query(
                         "panel " + panel.get("title"),
                         String.valueOf(target.get("expr")),
                         String.valueOf(target.get("legendFormat"))));
             }
         }
-        return asked.stream();
+        return queries.stream();
     }
 
     @BeforeAll
@@ -80,7 +80,7 @@ class SeriesTest {
                 assertThat(holder.lock("backup")).contains("rc=\"0\"");
                 waiter.send(TestClient.lockMessage("backup", 5, true));
                 System.gc();
-                // Requests are counted after they were answered.
+                // Metrics are updated after the response is sent, so wait for them.
                 await().atMost(Duration.ofMinutes(1))
                         .until(
                                 () -> get(context, "prometheus").body(),
@@ -93,18 +93,18 @@ class SeriesTest {
             String notReady = await().atMost(Duration.ofMinutes(1))
                     .until(() -> get(context, "prometheus").body(), text -> text.contains("status=\"503\""));
             scrape.add(notReady);
-            // A service without TLS has none; ServerTlsTest sees it of one that has.
+            // This metric exists only with TLS. ServerTlsTest checks that such a server exposes it.
             scrape.add("flom_tls_certificate_expiry_seconds 1");
         }
     }
 
     @ParameterizedTest
     @MethodSource("expressions")
-    void asksForSeriesThatAreThere(Asked asked) {
-        assertThat(PromSelector.unread(asked.expression)).isEmpty();
-        List<PromSelector> selectors = PromSelector.selectors(asked.expression);
+    void queryUsesOnlyExistingSeriesAndLabels(Query query) {
+        assertThat(PromSelector.unread(query.expression)).isEmpty();
+        List<PromSelector> selectors = PromSelector.selectors(query.expression);
         assertThat(selectors).isNotEmpty();
-        Set<String> labels = PromSelector.labels(asked.expression, asked.legend);
+        Set<String> labels = PromSelector.labels(query.expression, query.legend);
         for (PromSelector selector : selectors) {
             if (selector.series().equals("up")) {
                 continue;
@@ -119,15 +119,15 @@ class SeriesTest {
     }
 
     @Test
-    void theAlertsAndPanelsAreSomeOfEach() {
-        assertThat(expressions().filter(asked -> asked.where.startsWith("panel")))
+    void findsBothAlertAndDashboardQueries() {
+        assertThat(expressions().filter(query -> query.where.startsWith("panel")))
                 .hasSizeGreaterThan(20);
-        assertThat(expressions().filter(asked -> asked.where.startsWith("Flomd")))
+        assertThat(expressions().filter(query -> query.where.startsWith("Flomd")))
                 .hasSizeGreaterThan(10);
     }
 
     @Test
-    void aWrongSeriesLabelOrValueWouldBeSeen() {
+    void checkDetectsWrongMetricLabelOrValue() {
         String good = "sum by (type) (flom_waiters{job=\"flomd\",mode=\"EX\"})";
         assertThat(scrape.find(PromSelector.selectors(good).get(0))).isNotEmpty();
         for (String bad : List.of("flom_waiting{}", "flom_waiters{mode=\"XX\"}", "flom_waiters{kind=\"simple\"}")) {
@@ -137,7 +137,7 @@ class SeriesTest {
         assertThat(PromSelector.labels(good, "{{kind}}")).containsExactly("kind", "type");
     }
 
-    /** A pattern a|b has a series for a and one for b. */
+    /** For a pattern such as a|b, checks that both a series for a and a series for b exist. */
     private void eachAlternativeIsThere(PromSelector selector, PromSelector.Matching matcher) {
         if (matcher.regex()) {
             for (String alternative : matcher.value().split("\\|")) {

@@ -20,69 +20,70 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Drives the state machine of a leased request with answers, without a server. */
+/** Feeds answers to the state machine of a lease's lock request, without a server. */
 class LeaseLockMachineTest {
     private static final LockRequest PLAIN = LockRequest.of("a");
     private static final LockRequest COMPOUND = PLAIN.and(LockRequest.of("b"));
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     /**
-     * State, answer, the result of a reply to the state's own message, and that of a notification. A result is the next
-     * state and the effects. The last states are missing, because nothing changes them.
+     * The columns are the state, the answer, the result if the answer is a reply, and the result if it is a
+     * notification. A result is the next state followed by the effects. Terminal states are omitted, because they never
+     * change.
      */
     private static final String TRANSITIONS = """
-            SENT      | HELD          | HELD                        | HELD
-            SENT      | WAITING       | QUEUED QUEUED               | QUEUED QUEUED
-            SENT      | BAD_VALUE     | REFUSED                     | REFUSED
-            SENT      | OTHER_REQUEST | REFUSED                     | REFUSED
-            SENT      | RETIRED       | DISCONNECTED                | DISCONNECTED
-            SENT      | PART_LOST     | RELEASING SEND              | RELEASING SEND
-            SENT      | PART_REFUSED  | REFUSED                     | REFUSED
-            SENT      | ENDED         | REFUSED                     | REFUSED
-            QUEUED    | HELD          | HELD                        | HELD
-            QUEUED    | WAITING       | QUEUED QUEUED               | QUEUED QUEUED
-            QUEUED    | BAD_VALUE     | REFUSED                     | REFUSED
-            QUEUED    | OTHER_REQUEST | REFUSED                     | REFUSED
-            QUEUED    | RETIRED       | DISCONNECTED                | DISCONNECTED
-            QUEUED    | PART_LOST     | RELEASING SEND              | RELEASING SEND
-            QUEUED    | PART_REFUSED  | REFUSED                     | REFUSED
-            QUEUED    | ENDED         | REFUSED                     | REFUSED
-            HELD      | HELD          | HELD                        | HELD
-            HELD      | WAITING       | RELEASING SEND LOST         | RELEASING SEND LOST
-            HELD      | BAD_VALUE     | HELD TIME_REFUSED           | HELD TIME_REFUSED
-            HELD      | OTHER_REQUEST | ENDED LOST                  | ENDED LOST
-            HELD      | RETIRED       | ENDED LOST                  | ENDED LOST
-            HELD      | PART_LOST     | LOST LOST                   | LOST LOST
-            HELD      | PART_REFUSED  | LOST LOST                   | LOST LOST
-            HELD      | ENDED         | ENDED LOST                  | ENDED LOST
-            LOST      | HELD          | LOST                        | LOST
-            LOST      | WAITING       | RELEASING SEND              | RELEASING SEND
-            LOST      | BAD_VALUE     | LOST TIME_REFUSED           | LOST TIME_REFUSED
-            LOST      | OTHER_REQUEST | ENDED                       | ENDED
-            LOST      | RETIRED       | ENDED                       | ENDED
-            LOST      | PART_LOST     | LOST                        | LOST
-            LOST      | PART_REFUSED  | LOST                        | LOST
-            LOST      | ENDED         | ENDED                       | ENDED
-            KEEPING   | HELD          | RELEASING SEND TIME_AGREED  | KEEPING
-            KEEPING   | WAITING       | KEEPING                     | KEEPING
-            KEEPING   | BAD_VALUE     | RELEASING SEND TIME_REFUSED | KEEPING
-            KEEPING   | OTHER_REQUEST | RELEASING SEND              | KEEPING
-            KEEPING   | RETIRED       | ENDED                       | KEEPING
-            KEEPING   | PART_LOST     | RELEASING SEND              | KEEPING
-            KEEPING   | PART_REFUSED  | RELEASING SEND              | KEEPING
-            KEEPING   | ENDED         | ENDED                       | KEEPING
-            RELEASING | HELD          | RELEASING                   | RELEASING
-            RELEASING | WAITING       | RELEASING                   | RELEASING
-            RELEASING | BAD_VALUE     | ENDED TIME_REFUSED          | RELEASING
-            RELEASING | OTHER_REQUEST | ENDED                       | RELEASING
-            RELEASING | RETIRED       | ENDED                       | RELEASING
-            RELEASING | PART_LOST     | ENDED                       | RELEASING
-            RELEASING | PART_REFUSED  | ENDED                       | RELEASING
-            RELEASING | ENDED         | ENDED                       | RELEASING
+            SENT      | HELD          | HELD                          | HELD
+            SENT      | WAITING       | QUEUED QUEUED                 | QUEUED QUEUED
+            SENT      | BAD_VALUE     | REFUSED                       | REFUSED
+            SENT      | OTHER_REQUEST | REFUSED                       | REFUSED
+            SENT      | RETIRED       | DISCONNECTED                  | DISCONNECTED
+            SENT      | PART_LOST     | RELEASING SEND                | RELEASING SEND
+            SENT      | PART_REFUSED  | REFUSED                       | REFUSED
+            SENT      | ENDED         | REFUSED                       | REFUSED
+            QUEUED    | HELD          | HELD                          | HELD
+            QUEUED    | WAITING       | QUEUED QUEUED                 | QUEUED QUEUED
+            QUEUED    | BAD_VALUE     | REFUSED                       | REFUSED
+            QUEUED    | OTHER_REQUEST | REFUSED                       | REFUSED
+            QUEUED    | RETIRED       | DISCONNECTED                  | DISCONNECTED
+            QUEUED    | PART_LOST     | RELEASING SEND                | RELEASING SEND
+            QUEUED    | PART_REFUSED  | REFUSED                       | REFUSED
+            QUEUED    | ENDED         | REFUSED                       | REFUSED
+            HELD      | HELD          | HELD                          | HELD
+            HELD      | WAITING       | RELEASING SEND LOST           | RELEASING SEND LOST
+            HELD      | BAD_VALUE     | HELD TIME_REFUSED             | HELD TIME_REFUSED
+            HELD      | OTHER_REQUEST | ENDED LOST                    | ENDED LOST
+            HELD      | RETIRED       | ENDED LOST                    | ENDED LOST
+            HELD      | PART_LOST     | LOST LOST                     | LOST LOST
+            HELD      | PART_REFUSED  | LOST LOST                     | LOST LOST
+            HELD      | ENDED         | ENDED LOST                    | ENDED LOST
+            LOST      | HELD          | LOST                          | LOST
+            LOST      | WAITING       | RELEASING SEND                | RELEASING SEND
+            LOST      | BAD_VALUE     | LOST TIME_REFUSED             | LOST TIME_REFUSED
+            LOST      | OTHER_REQUEST | ENDED                         | ENDED
+            LOST      | RETIRED       | ENDED                         | ENDED
+            LOST      | PART_LOST     | LOST                          | LOST
+            LOST      | PART_REFUSED  | LOST                          | LOST
+            LOST      | ENDED         | ENDED                         | ENDED
+            KEEPING   | HELD          | RELEASING SEND TIME_CONFIRMED | KEEPING
+            KEEPING   | WAITING       | KEEPING                       | KEEPING
+            KEEPING   | BAD_VALUE     | RELEASING SEND TIME_REFUSED   | KEEPING
+            KEEPING   | OTHER_REQUEST | RELEASING SEND                | KEEPING
+            KEEPING   | RETIRED       | ENDED                         | KEEPING
+            KEEPING   | PART_LOST     | RELEASING SEND                | KEEPING
+            KEEPING   | PART_REFUSED  | RELEASING SEND                | KEEPING
+            KEEPING   | ENDED         | ENDED                         | KEEPING
+            RELEASING | HELD          | RELEASING                     | RELEASING
+            RELEASING | WAITING       | RELEASING                     | RELEASING
+            RELEASING | BAD_VALUE     | ENDED TIME_REFUSED            | RELEASING
+            RELEASING | OTHER_REQUEST | ENDED                         | RELEASING
+            RELEASING | RETIRED       | ENDED                         | RELEASING
+            RELEASING | PART_LOST     | ENDED                         | RELEASING
+            RELEASING | PART_REFUSED  | ENDED                         | RELEASING
+            RELEASING | ENDED         | ENDED                         | RELEASING
             """;
 
     private LeaseLockMachine machine = new LeaseLockMachine(COMPOUND);
-    /** Negative, as {@link System#nanoTime()} may be. */
+    /** The simulated clock. It starts negative, because {@link System#nanoTime()} can be negative too. */
     private long now = -Duration.ofDays(1).toNanos();
 
     private Message send() {
@@ -119,7 +120,7 @@ class LeaseLockMachineTest {
         return reply(answer);
     }
 
-    /** Brings a new machine into the state, without unanswered messages. */
+    /** Creates a new machine and drives it to the given state, with no unanswered messages. */
     private void reach(State state, LockRequest request) {
         machine = new LeaseLockMachine(request);
         switch (state) {
@@ -146,16 +147,16 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void eachPairOfStateAndAnswerHasItsResult() {
+    void followsTransitionTableForEveryStateAndAnswer() {
         List<String> rows = new ArrayList<>();
         for (State state : State.values()) {
             for (LeaseAnswer answer : LeaseAnswer.values()) {
                 reach(state, COMPOUND);
-                assertThat(machine.nextMessage(++now) == null).isEqualTo(state.isLast());
+                assertThat(machine.nextMessage(++now) == null).isEqualTo(state.isTerminal());
                 String ofReply = result(reply(answer));
                 reach(state, COMPOUND);
                 String ofNotification = result(notification(answer));
-                if (state.isLast()) {
+                if (state.isTerminal()) {
                     assertThat(List.of(ofReply, ofNotification)).containsOnly(state.name());
                 } else {
                     rows.add(state + " | " + answer + " | " + ofReply + " | " + ofNotification);
@@ -169,24 +170,24 @@ class LeaseLockMachineTest {
 
     @ParameterizedTest
     @EnumSource(State.class)
-    void theEndOfTheLeaseEndsEachStateAndOnlyAHolderLoses(State state) {
+    void leaseLossTerminatesEveryStateAndNotifiesOnlyHolder(State state) {
         reach(state, COMPOUND);
-        assertThat(machine.onLeaseOver()).isEqualTo(state == State.HELD);
+        assertThat(machine.onLeaseLost()).isEqualTo(state == State.HELD);
         assertThat(machine.state())
-                .isEqualTo(state.isLast() ? state : state.isOpen() ? State.DISCONNECTED : State.ENDED);
+                .isEqualTo(state.isTerminal() ? state : state.isOpen() ? State.DISCONNECTED : State.ENDED);
     }
 
     @ParameterizedTest
     @EnumSource(State.class)
-    void aReleaseIsSentOnceForAllThatAServerMayHave(State state) {
+    void sendsReleaseOnceForPendingOrGrantedRequest(State state) {
         reach(state, COMPOUND);
         assertThat(machine.release()).isEqualTo(state.isOpen() || state.isGranted());
         assertThat(machine.release()).isFalse();
-        assertThat(machine.state().isReleasing()).isNotEqualTo(state.isLast());
+        assertThat(machine.state().isReleasing()).isNotEqualTo(state.isTerminal());
     }
 
     @Test
-    void onlyACompoundRequestOutlivesItsLoss() {
+    void onlyCompoundRequestNeedsReleaseAfterLoss() {
         reach(State.HELD, PLAIN);
         assertThat(result(notification(LeaseAnswer.PART_LOST))).isEqualTo("ENDED LOST");
         reach(State.LOST, COMPOUND);
@@ -208,7 +209,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void aGrantWithAHoldTimeCountsFromItsReplyAndEndsInTime() {
+    void measuresHoldTimeFromMessageThatServerConfirmed() {
         reach(State.QUEUED, PLAIN.holdFor(MINUTE));
         assertThat(result(notification(LeaseAnswer.HELD))).isEqualTo("QUEUED SEND");
         long end = send().nanos() + MINUTE.toNanos();
@@ -220,7 +221,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void aLossJustAfterTheGrantIsDecidedByTheReply() {
+    void waitsForReplyWhenLossFollowsGrantImmediately() {
         reach(State.QUEUED, COMPOUND.holdFor(MINUTE));
         notification(LeaseAnswer.HELD);
         send();
@@ -229,24 +230,24 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void aReplyFromBeforeTheGrantDoesNotEndIt() {
+    void ignoresStaleWaitingReplyAfterGrant() {
         send();
         notification(LeaseAnswer.HELD);
         assertThat(result(reply(LeaseAnswer.WAITING))).isEqualTo("HELD");
     }
 
     @Test
-    void onlyTheReplyToALaterMessageConfirmsATime() {
+    void confirmsExtensionOnlyByReplyToMessageThatCarriedIt() {
         reach(State.HELD, PLAIN.holdFor(MINUTE));
         send();
         machine.extend(MINUTE, ++now);
         assertThat(send().holdMillis()).isPositive();
         assertThat(reply(LeaseAnswer.HELD)).isEmpty();
-        assertThat(reply(LeaseAnswer.HELD)).containsExactly(Effect.TIME_AGREED);
+        assertThat(reply(LeaseAnswer.HELD)).containsExactly(Effect.TIME_CONFIRMED);
     }
 
     @Test
-    void aRefusedTimeIsNotSentAgain() {
+    void doesNotResendRefusedHoldTimes() {
         reach(State.HELD, PLAIN.holdFor(MINUTE));
         machine.extend(MINUTE, ++now);
         machine.keepFor(MINUTE, ++now);
@@ -263,7 +264,7 @@ class LeaseLockMachineTest {
         assertThat(reply(LeaseAnswer.HELD)).isEmpty();
         machine.onDisconnected();
         assertThat(send().request().mode()).isEqualTo(LockMode.PR);
-        assertThat(result(reply(LeaseAnswer.HELD))).isEqualTo("HELD MODE_AGREED");
+        assertThat(result(reply(LeaseAnswer.HELD))).isEqualTo("HELD MODE_CONFIRMED");
     }
 
     @ParameterizedTest
@@ -276,7 +277,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void aKeepTimeThatIsOverDoesNotDelayTheRelease() {
+    void releasesImmediatelyWhenMinimumHoldTimeHasPassed() {
         reach(State.KEEPING, PLAIN);
         assertThat(send().keepMillis()).isPositive();
         now += MINUTE.toNanos();
