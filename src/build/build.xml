@@ -224,7 +224,7 @@
     <sequential>
       <unzip src="${project.build.directory}/@{name}-sources.jar" dest="${stage}/@{name}-sources"/>
       <javadoc destdir="${stage}/@{name}-javadoc" windowtitle="@{name} ${project.version}" locale="en" encoding="UTF-8" docencoding="UTF-8"
-               useexternalfile="true" failonerror="true" additionalparam="-quiet -notimestamp -Xdoclint:all,-missing">
+               useexternalfile="true" failonerror="true" additionalparam="-J-XX:TieredStopAtLevel=1 -quiet -notimestamp -Xdoclint:all,-missing">
         <fileset dir="${stage}/@{name}-sources" includes="@{includes}"/>
         <classpath>
           <fileset dir="${project.build.directory}/starter-libraries"/>

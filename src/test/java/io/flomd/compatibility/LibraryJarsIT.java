@@ -43,8 +43,13 @@ class LibraryJarsIT {
                         .toList())
                 // Only the jar has this class, because it needs Spring Boot 3. Applications can exclude it by name.
                 .contains("io.flomd.spring.FlomHealthBoot3AutoConfiguration")
-                .extracting(type -> type.split("\\.", -1)[2])
-                .allMatch(
-                        name -> PublicApi.PACKAGES.contains(name) || SERVICE.contains(name) || INTERNAL.contains(name));
+                ;
+        Set<String> otherPackages = new TreeSet<>();
+        types.forEach(type -> otherPackages.add(type.split("\\.", -1)[2]));
+        otherPackages.removeAll(PublicApi.PACKAGES);
+        otherPackages.removeAll(SERVICE);
+        otherPackages.removeAll(INTERNAL);
+        // The types in this deprecated package are checked because the API mentions them.
+        assertThat(otherPackages).containsExactly("lock");
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The console on large and small desks, and on phones. */
 @Tag("system")
-@Tag("together")
+@Tag("release")
 class ScreenSizesIT extends ConsoleFixture {
     /** Buttons that are too small for a finger. */
     private static final String SMALL =

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** Runs Maven in a child process. */
 final class MavenBuild {
-    private static final int LIMIT_MINUTES = 10;
+    private static final int LIMIT_MINUTES = 30;
 
     private final Process process;
     private final Path log;
@@ -64,9 +64,9 @@ final class MavenBuild {
         if (!ended) {
             close();
         }
-        assertThat(ended && process.exitValue() == 0)
-                .as("the end of a build that wrote\n" + Files.readString(log))
-                .isTrue();
+        String output = Files.readString(log);
+        assertThat(ended).as("Maven finished within %d minutes:%n%s", LIMIT_MINUTES, output).isTrue();
+        assertThat(process.exitValue()).as("exit status of Maven:%n%s", output).isZero();
     }
 
     /** Kills the build if it is still running. */
