@@ -42,8 +42,7 @@ class LibraryJarsIT {
                         .filter(line -> !line.matches(".*[ (].*"))
                         .toList())
                 // Only the jar has this class, because it needs Spring Boot 3. Applications can exclude it by name.
-                .contains("io.flomd.spring.FlomHealthBoot3AutoConfiguration")
-                ;
+                .contains("io.flomd.spring.FlomHealthBoot3AutoConfiguration");
         Set<String> otherPackages = new TreeSet<>();
         types.forEach(type -> otherPackages.add(type.split("\\.", -1)[2]));
         otherPackages.removeAll(PublicApi.PACKAGES);

@@ -18,26 +18,31 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the console says when it knows less than it should: nothing that is wrong, and what it knew last. */
+/**
+ * Tests the console when its data is incomplete or the server is unreachable. It must show nothing false, and keep
+ * showing the last known state.
+ */
 @Tag("system")
 @Tag("together")
 class OutageIT extends ConsoleFixture {
-    /** More than the silence after which a server is taken for frozen, in milliseconds. */
+    /**
+     * A time in milliseconds that is longer than the silence after which the console considers the server unresponsive.
+     */
     private static final int SILENCE = 5_000;
 
     @Test
-    void aServerThatDoesNotAnswerIsNotReadyAndItsLastRowsStay() throws IOException {
+    void keepsLastRowsAndShowsOutageWhenServerDoesNotAnswer() throws IOException {
         service().client("anna@web1 backup.sh[4711]", "/outage");
-        try (Line line = new Line(service().port())) {
+        try (FaultyProxy proxy = new FaultyProxy(service().port())) {
             Page page = browser().open();
             page.clock().install();
-            page.navigate("http://127.0.0.1:" + line.port() + "/");
+            page.navigate("http://127.0.0.1:" + proxy.port() + "/");
             assertThat(row(page, "/outage")).isVisible();
             assertThat(page.getByText("live", new Page.GetByTextOptions().setExact(true)))
                     .isVisible();
             assertThat(button(page, "Ready")).isVisible();
 
-            line.freeze();
+            proxy.freeze();
             page.clock().fastForward(SILENCE);
             assertThat(button(page, "No response")).isVisible();
             assertThat(page.locator(".outdated"))
@@ -45,18 +50,18 @@ class OutageIT extends ConsoleFixture {
             assertThat(page.locator(".old")).containsText("/outage");
             assertThat(seriousFindings(page)).isEmpty();
 
-            line.mend();
+            proxy.restore();
             assertThat(button(page, "Ready")).isVisible();
             assertThat(page.locator(".old")).hasCount(0);
 
-            line.cut();
+            proxy.cut();
             assertThat(button(page, "No response")).isVisible();
             assertThat(page.locator(".old")).containsText("/outage");
         }
     }
 
     @Test
-    void aFailedQuestionLeavesTheReaderWhereHeIs() {
+    void keepsScrollPositionWhenRequestFails() {
         service().holdMany(1000);
         Page page = openAsOperator("#/resources");
         assertThat(row(page, "item000000")).isVisible();
@@ -69,7 +74,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void locksThatAreGoneLeaveTheListAtOnce() {
+    void removesReleasedLocksFromList() {
         LockSession holder = service().holdMany(6000);
         Page page = openAsOperator("#/resources?contains=item");
         Locator last = row(page, "item005999");
@@ -84,7 +89,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void nobodyWaitsIsSaidOnlyWhenAllWasLookedAt() {
+    void reportsNoWaitersOnlyAfterScanIsComplete() {
         AtomicBoolean complete = new AtomicBoolean();
         Page page = browser().open();
         page.route("**/api/v1/resources?*", route -> {
@@ -106,7 +111,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void aSessionWithManyLocksHasPerhapsMore() {
+    void marksLockListOfLargeSessionAsIncomplete() {
         LockSession session = service().holdMany(600);
         service().client("anna@web1 first.sh[1]", "zone");
         ServiceWithClients.acquire(session, "zone");
@@ -118,7 +123,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void aResourceWithManyHoldersHasPerhapsWaiters() {
+    void explainsThatWaitersAreHiddenWhenResourceHasManyHolders() {
         for (int i = 0; i < 600; i++) {
             service().client("job@web" + i + " job.sh[" + i + "]", "many[600]");
         }
@@ -130,7 +135,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void aBrowserThatForbidsStorageKeepsATokenForItsVisit() {
+    void signsInEvenIfBrowserBlocksSessionStorage() {
         Page page = browser().open();
         page.addInitScript("Object.defineProperty(window, 'sessionStorage', {get() { throw new Error('denied'); }})");
         page.navigate(service().page("#token=" + ServiceWithClients.OPERATOR_TOKEN));
@@ -138,7 +143,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void aTokenThatWasReplacedIsNotRepeated() {
+    void stopsSendingTokenAfterItIsRejected() {
         AtomicInteger sent = new AtomicInteger();
         Page page = browser().open();
         page.onRequest(request -> {
@@ -157,7 +162,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void whatChangedStaysThereWhileOneLooksElsewhere() {
+    void keepsRecentEventsWhenUserSwitchesPages() {
         Page page = browser().open();
         page.navigate(service().page(""));
         service().client("anna@web1 fed.sh[1]", "fed");
@@ -172,7 +177,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void eventsThatAreLostLeaveALine() {
+    void showsNoticeForMissedEvents() {
         Page page = browser().open();
         page.route(
                 "**/api/v1/events",
@@ -184,7 +189,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void plotsShowNothingOfTheTimeThatNobodyListened() {
+    void chartsLeaveGapsWhereDataIsMissing() {
         Page page = browser().open();
         alter(page, "history/stats", answer -> """
                 {"stepMillis": 10000, "startsAt": "%s", "series": {"waiters": [5, 5, null, null, 7, 7]}}
@@ -205,7 +210,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void anOddAddressAndAnOddClockDoNoHarm() {
+    void toleratesUnknownRouteAndWrongBrowserClock() {
         service().client("anna@web1 clock.sh[1]", "clock");
         Page page = browser().open();
         page.clock()

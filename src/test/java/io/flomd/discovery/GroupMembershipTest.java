@@ -14,11 +14,11 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Interfaces appear and disappear, on both transports. */
+/** Tests how the membership follows interfaces that appear and disappear, with both epoll and NIO. */
 class GroupMembershipTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void joinsWhatAppearsAndLeavesWhatIsGone(boolean epoll) throws Exception {
+    void joinsNewInterfacesAndLeavesRemovedOnes(boolean epoll) throws Exception {
         NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
         DiscoverySocket socket = open(epoll);
         GroupMembership membership = new GroupMembership(socket.channel(), new InetSocketAddress("239.255.0.1", 0));
@@ -35,7 +35,7 @@ class GroupMembershipTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void staysInTheGroupOnAnInterfaceThatIsOnlyDown(boolean epoll) throws Exception {
+    void staysInGroupWhileInterfaceIsDown(boolean epoll) throws Exception {
         NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
         DiscoverySocket socket = open(epoll);
         GroupMembership membership = new GroupMembership(socket.channel(), new InetSocketAddress("239.255.0.1", 0));
@@ -50,7 +50,7 @@ class GroupMembershipTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void reportsWhyAnInterfaceWasRefused(boolean epoll) throws Exception {
+    void reportsWhyJoiningOnInterfaceFailed(boolean epoll) throws Exception {
         NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
         DiscoverySocket socket = open(epoll);
         InetSocketAddress group = new InetSocketAddress("239.255.0.1", 0);
@@ -81,7 +81,7 @@ class GroupMembershipTest {
         return DiscoverySocket.open(epoll, false, 0, 1025, new ChannelInboundHandlerAdapter());
     }
 
-    /** Follows these interfaces as if there were no others. */
+    /** Updates the membership as if the host had only these interfaces. */
     private static void follow(DiscoverySocket socket, GroupMembership membership, List<NetworkInterface> wanted)
             throws Exception {
         Set<Integer> existing = wanted.stream().map(NetworkInterface::getIndex).collect(Collectors.toSet());

@@ -65,7 +65,9 @@ final class MavenBuild {
             close();
         }
         String output = Files.readString(log);
-        assertThat(ended).as("Maven finished within %d minutes:%n%s", LIMIT_MINUTES, output).isTrue();
+        assertThat(ended)
+                .as("Maven finished within %d minutes:%n%s", LIMIT_MINUTES, output)
+                .isTrue();
         assertThat(process.exitValue()).as("exit status of Maven:%n%s", output).isZero();
     }
 

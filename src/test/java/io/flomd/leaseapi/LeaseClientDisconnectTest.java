@@ -20,9 +20,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Clients of leases that disconnect before they have their response. */
+/** Tests lease clients that disconnect before they have received their response. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
-class LeaseClientsThatGoTest {
+class LeaseClientDisconnectTest {
     private static final int REQUESTS = Integer.getInteger("requests", 1_000);
     private static final int LEASES = 16;
 
@@ -36,7 +36,7 @@ class LeaseClientsThatGoTest {
     }
 
     @Test
-    void aRequestThatIsSentAgainIsTheSameLock() {
+    void repeatingRequestAfterDisconnectReturnsSameLock() {
         Set<String> tokens = ConcurrentHashMap.newKeySet();
         IntStream.range(0, REQUESTS).parallel().forEach(i -> {
             askAndGo(i);
@@ -69,7 +69,10 @@ class LeaseClientsThatGoTest {
         return server.askLease(secrets.get(i % LEASES), "PUT", "/locks/" + (i + 1), form(i));
     }
 
-    /** Disconnects at once, or every second time when the response is on its way. */
+    /**
+     * Sends a request and disconnects: immediately for half of the requests, and when the response starts to arrive for
+     * the others.
+     */
     private void askAndGo(int i) {
         try (Socket socket = server.beginToAskLease(secrets.get(i % LEASES), "PUT", "/locks/" + (i + 1), form(i))) {
             if (i / LEASES % 2 == 0) {
@@ -85,7 +88,7 @@ class LeaseClientsThatGoTest {
     }
 
     @Test
-    void clientsThatAwaitALockLeaveNothingBehind() throws IOException {
+    void disconnectDuringLongPollLeaksNoHandlesOrLeases() throws IOException {
         String holder = secrets.get(0);
         server.askLease(holder, "PUT", "/locks/1", "ttl=1h&resource=/awaited");
         for (int round = 0; round < 2; round++) {
@@ -107,7 +110,7 @@ class LeaseClientsThatGoTest {
     }
 
     @Test
-    void clientsThatReadEventsLeaveNothingBehind() throws IOException {
+    void disconnectFromEventStreamLeaksNoHandlesOrLeases() throws IOException {
         String secret = secrets.get(0);
         server.askLease(secret, "POST", "", "ttl=500ms");
         try (Socket socket = server.beginToAskLease(secret, "GET", "/events", "")) {
