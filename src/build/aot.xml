@@ -21,6 +21,8 @@
           newenvironment="true" dir="${aot}">
       <env key="LC_ALL" value="C.UTF-8"/>
       <jvmarg line="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"/>
+      <!-- Spring Boot registers some beans in the order of a hash set of classes. Constant identity hash codes make that order reproducible. -->
+      <jvmarg line="-XX:+UnlockExperimentalVMOptions -XX:hashCode=2"/>
       <arg line="io.flomd.FlomApplication sources resources classes ${project.groupId} ${project.artifactId}"/>
     </java>
     <mkdir dir="${aot}/classes"/>

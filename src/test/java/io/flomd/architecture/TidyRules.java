@@ -20,9 +20,8 @@ public final class TidyRules {
             Pattern.compile("Thread\\s*\\.\\s*" + "sleep|TimeUnit\\.\\w+\\s*\\.\\s*" + "sleep");
 
     /**
-     * <<<<<<< HEAD The command polls other processes, and sample jobs sleep to simulate work. All other code must wait
-     * for a condition instead. ======= The command and the training run wait for servers, and a program that plays a
-     * user's job sleeps in place of its work. Everywhere else there is something better to wait for. >>>>>>> next
+     * The command and the training run poll for servers, and sample jobs sleep to simulate work. All other code must
+     * wait for a condition instead.
      */
     private static final List<String> MAY_SLEEP = List.of(
             "src/main/java/io/flomd/cli/", "src/main/java/io/flomd/TrainingRun.java", "src/clients/tests/programs/");
