@@ -93,7 +93,7 @@ class RemovedNodeTest {
         nodes.stop(removed);
         nodes.emptyDisk(removed);
         nodes.start(removed);
-        leader.add(removed, nodes.address(removed));
+        nodes.add(removed);
         nodes.commit("after");
         nodes.awaitEntries(removed, "before", "after");
         assertThat(nodes.log(removed).problem()).isNull();
@@ -103,10 +103,10 @@ class RemovedNodeTest {
     void nodeRemovedWhileDownLearnsOfRemovalAtRestart() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
-            String leader = nodes.leader();
             String removed = nodes.follower();
             nodes.stop(removed);
-            nodes.log(leader).remove(removed, WHY);
+
+            nodes.remove(removed, WHY);
             assertThat(nodes.drainRequests).isEmpty();
             nodes.start(removed);
             awaitRemoved(nodes, removed);
