@@ -10,9 +10,12 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 
-/** {@link KeptProgramInterfacesTest} reads the classes of the build; this test ties its result to the jars. */
+/**
+ * {@link KeptProgramInterfacesTest} checks the compiled classes. This test checks that the library jars contain those
+ * same classes.
+ */
 class LibraryJarsIT {
-    /** Packages of the lock service, which the jar for tests runs. They are no library. */
+    /** The server packages inside the jar for tests. They are not part of its API. */
     private static final List<String> SERVICE = List.of("access", "engine", "table", "observability", "server");
 
     /** Packages of the client library that are not part of its API. */
@@ -32,16 +35,20 @@ class LibraryJarsIT {
     }
 
     @Test
-    void theJarsHaveAllCheckedTypesAndNoUncheckedPackage() throws Exception {
+    void libraryJarsContainAllApiTypesAndNoUnknownPackage() throws Exception {
         Set<String> types = typesOf("flomd-client", "flomd-spring-boot-starter", "flomd-spring-boot-test");
         assertThat(types)
                 .containsAll(Today.libraries().stream()
                         .filter(line -> !line.matches(".*[ (].*"))
                         .toList())
                 // Only the jar has this class, because it needs Spring Boot 3. Applications can exclude it by name.
-                .contains("io.flomd.spring.FlomHealthBoot3AutoConfiguration")
-                .extracting(type -> type.split("\\.", -1)[2])
-                .allMatch(
-                        name -> PublicApi.PACKAGES.contains(name) || SERVICE.contains(name) || INTERNAL.contains(name));
+                .contains("io.flomd.spring.FlomHealthBoot3AutoConfiguration");
+        Set<String> otherPackages = new TreeSet<>();
+        types.forEach(type -> otherPackages.add(type.split("\\.", -1)[2]));
+        otherPackages.removeAll(PublicApi.PACKAGES);
+        otherPackages.removeAll(SERVICE);
+        otherPackages.removeAll(INTERNAL);
+        // The types in this deprecated package are checked because the API mentions them.
+        assertThat(otherPackages).containsExactly("lock");
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the console on large and small desktop screens, and on phones. */
 @Tag("system")
-@Tag("together")
+@Tag("release")
 class ScreenSizesIT extends ConsoleFixture {
     /** Script that returns the buttons that are too small to tap. */
     private static final String SMALL =
