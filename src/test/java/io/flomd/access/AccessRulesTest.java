@@ -60,7 +60,7 @@ class AccessRulesTest {
     }
 
     @Test
-    void withoutRulesEverythingIsAllowed() {
+    void allowsEverythingWhenNoRulesAreConfigured() {
         AccessRules rules = AccessRules.of(List.of());
         for (AccessAction action : AccessAction.values()) {
             assertThat(rules.decide(request(someone("192.0.2.7"), action, "a", LockMode.EX)))
@@ -78,7 +78,7 @@ class AccessRulesTest {
     }
 
     @Test
-    void randomRulesMatchReferenceImplementation() {
+    void agreesWithReferenceImplementationOnRandomRules() {
         Seeds.checkEach(20_000, random -> {
             List<String> texts = new ArrayList<>();
             for (int i = random.nextInt(4); i >= 0; i--) {
@@ -93,7 +93,7 @@ class AccessRulesTest {
 
     /** Checks every single-condition rule against every request in a small, fixed set. */
     @Test
-    void eachSingleConditionMatchesReferenceImplementation() {
+    void agreesWithReferenceImplementationOnEachCondition() {
         List<String> conditions = new ArrayList<>(List.of(""));
         NETWORKS.forEach(value -> conditions.add(" from=" + value));
         PRINCIPALS.forEach(value -> conditions.add(" principal=" + value));
@@ -137,7 +137,7 @@ class AccessRulesTest {
                     deny resource=units        ; units[5]       ; true
                     deny resource=units[*]     ; units[6]       ; false
                     """)
-    void denyRuleAlsoCoversParentPathsAndSetsThatContainTheResource(String rule, String name, boolean allowed) {
+    void deniesParentPathsAndSetsThatContainDeniedResource(String rule, String name, boolean allowed) {
         assertThat(AccessRules.of(List.of(rule))
                         .decide(lock(someone("192.0.2.7"), name))
                         .allowed())
@@ -152,7 +152,7 @@ class AccessRulesTest {
                     allow resource=red|green   ; red.blue       ; false
                     allow resource=red.*       ; red.blue       ; true
                     """)
-    void allowRuleCoversOnlyResourcesThatItMatchesCompletely(String rule, String name, boolean allowed) {
+    void allowsResourceOnlyWhenRuleMatchesItCompletely(String rule, String name, boolean allowed) {
         assertThat(AccessRules.of(List.of(rule, "deny"))
                         .decide(lock(someone("192.0.2.7"), name))
                         .allowed())
@@ -183,7 +183,7 @@ class AccessRulesTest {
     }
 
     @Test
-    void clientWithoutAddressMatchesNoNetworkOrUnixCondition() {
+    void skipsAddressBasedRuleWhenClientAddressIsUnknown() {
         AccessSubject unknown = new AccessSubject(null, false, List.of());
         AccessRules rules = AccessRules.of(List.of("allow from=unix|0.0.0.0/0|::/0", "deny"));
         assertThat(rules.decide(lock(unknown, "a")).allowed()).isFalse();
@@ -223,7 +223,7 @@ class AccessRulesTest {
                     deny what=shutdown modes=EX   ; done to no resource         ; what=lock, wait, create, priority, replace
                     deny what=discover|lock resource=a ; done to no resource    ; what=lock, wait, create, priority, replace
                     """)
-    void errorForInvalidRuleShowsIndexTextAndAllowedValues(String text, String what, String allowed) {
+    void reportsPositionAndAllowedValuesWhenRuleIsInvalid(String text, String what, String allowed) {
         assertThatThrownBy(() -> AccessRules.of(List.of("allow", text)))
                 .isInstanceOf(AccessRuleException.class)
                 .hasMessageStartingWith("rules[1] = " + text + ": ")

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class GlobTest {
     @Test
-    void shortPatternsMatchLikeEquivalentRegularExpressions() {
+    void agreesWithRegularExpressionsOnShortPatterns() {
         List<String> texts = words("ab", 4);
         for (String pattern : words("ab*?", 4)) {
             if (pattern.isEmpty()) {
@@ -31,7 +31,7 @@ class GlobTest {
     }
 
     @Test
-    void detectsWhetherAnyExtensionOfPrefixCanMatch() {
+    void detectsWhetherAnyTextWithGivenPrefixCanMatch() {
         // If a pattern of four characters can match an extension of the text, it can match one that is at most four
         // bytes longer.
         List<String> ends = words("ab", 4);

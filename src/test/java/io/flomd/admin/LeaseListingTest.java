@@ -57,7 +57,7 @@ class LeaseListingTest {
     }
 
     @Test
-    void partitionedNodeShowsAgeOfItsListing() {
+    void showsAgeOfListingWhenNodeIsPartitioned() {
         LockPages.Page report = new LockPages.Page(table.view(ViewQuery.all(100)), NOW, 15 * SECOND, Map.of(), null);
         assertThat(ListingFormat.TEXT.listing(List.of(report, report).iterator()))
                 .toIterable()

@@ -69,7 +69,7 @@ class ListingTest {
     }
 
     @Test
-    void emptyTableGivesEmptyJsonListsAndOnlyTheTextHeader() {
+    void listsNoEntriesInJsonOrTextWhenTableIsEmpty() {
         assertThat(listed(ListingFormat.JSON))
                 .matches("\\{\"at\":\"[^\"]+\",\"resources\":\\[],\"awaitingCreation\":\\[]}");
         assertThat(listed(ListingFormat.TEXT)).startsWith("RESOURCE").hasLineCount(1);
@@ -112,7 +112,7 @@ class ListingTest {
     }
 
     @Test
-    void longNameShiftsOnlyItsOwnRow() {
+    void keepsOtherRowsAlignedWhenOneNameIsVeryLong() {
         LockSession session = locks.session();
         String longName = "x".repeat(4000);
         ManyLocks.lock(session, longName);

@@ -307,7 +307,7 @@ class LockRoutesTest {
     }
 
     @Test
-    void listingHasCurrentTimeEvenIfTableIsIdle() {
+    void showsCurrentTimeInListingEvenIfTableIsIdle() {
         Instant before = Instant.now().truncatedTo(ChronoUnit.MICROS);
         http.get()
                 .uri("/locks")

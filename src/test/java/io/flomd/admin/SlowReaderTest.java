@@ -102,7 +102,7 @@ class SlowReaderTest {
     }
 
     @Test
-    void listingsAboveTheLimitAreRefused() throws IOException {
+    void refusesListingsAboveTheLimit() throws IOException {
         begin("/locks");
         Socket second = begin("/locks?prefix=r");
         assertThat(answer("/locks"))

@@ -29,7 +29,7 @@ class ConsoleIT extends ConsoleFixture {
     private static final int ROUNDS = 5;
 
     @Test
-    void aHolderAndThreeWaitersAppearWithinASecond() {
+    void showsNewHolderAndWaitersWithinOneSecond() {
         Page page = browser().open();
         long slowestMillis = Long.MAX_VALUE;
         for (int round = 0; round < ROUNDS && slowestMillis >= 1000; round++) {
@@ -58,7 +58,7 @@ class ConsoleIT extends ConsoleFixture {
     }
 
     @Test
-    void releasingLockDisconnectsHolderAndGrantsAnnouncedWaiter() {
+    void grantsLockToPredictedWaiterWhenOperatorReleasesIt() {
         RunningProcess holder = service().hold("ended");
         RunningProcess next = service().ask("ended");
         Page page = browser().open();

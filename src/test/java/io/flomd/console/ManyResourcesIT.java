@@ -20,7 +20,7 @@ class ManyResourcesIT extends ConsoleFixture {
 
     /** Uses its own service, because releasing so many locks would evict the events that the next test expects. */
     @Test
-    void listsFiltersAndScrollsManyResourcesSmoothly() {
+    void staysResponsiveWhenFilteringAndScrollingManyResources() {
         try (ServiceWithClients many = new ServiceWithClients()) {
             many.holdMany(COUNT);
             Page page = browser().open();

@@ -31,7 +31,7 @@ class OutageIT extends ConsoleFixture {
     private static final int SILENCE = 5_000;
 
     @Test
-    void keepsLastRowsAndShowsOutageWhenServerDoesNotAnswer() throws IOException {
+    void showsOutageAndKeepsRowsWhenServerDoesNotAnswer() throws IOException {
         service().client("anna@web1 backup.sh[4711]", "/outage");
         try (FaultyProxy proxy = new FaultyProxy(service().port())) {
             Page page = browser().open();
@@ -189,7 +189,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void chartsLeaveGapsWhereDataIsMissing() {
+    void leavesGapsInChartsWhereDataIsMissing() {
         Page page = browser().open();
         alter(page, "history/stats", answer -> """
                 {"stepMillis": 10000, "startsAt": "%s", "series": {"waiters": [5, 5, null, null, 7, 7]}}

@@ -40,7 +40,7 @@ class DiscoveryLifecycleTest {
     }
 
     @Test
-    void startsAgainAfterAStop() throws Exception {
+    void restartsAfterBeingStopped() throws Exception {
         try (TestResponder server = TestResponder.started(TestResponder.settings())) {
             server.responder.stop();
             server.responder.start();

@@ -16,7 +16,7 @@ class DiscoveryMetersTest {
 
     @ParameterizedTest
     @EnumSource(Outcome.class)
-    void countsEachOutcomeAndTheReplyLimit(Outcome outcome) {
+    void countsDiscoveryRequestsByOutcome(Outcome outcome) {
         discovery.datagram(outcome);
         for (Outcome other : Outcome.values()) {
             assertThat(registry.get("flom.discovery.requests")
@@ -31,7 +31,7 @@ class DiscoveryMetersTest {
 
     @ParameterizedTest
     @EnumSource(value = Outcome.class, names = "ANSWERED")
-    void countsReadPausesAsDatagramLimit(Outcome outcome) {
+    void incrementsDatagramLimitCounterWhenReadingPauses(Outcome outcome) {
         discovery.readLimitReached();
         discovery.datagram(outcome);
         assertThat(limit("max-datagrams-per-second")).isEqualTo(1);

@@ -68,7 +68,7 @@ class GroupMembershipTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aPortInUseIsReportedInOneLine(boolean epoll) throws Exception {
+    void reportsOneLineErrorWhenPortIsInUse(boolean epoll) throws Exception {
         try (DatagramSocket other = new DatagramSocket(0, InetAddress.getByName("0.0.0.0"))) {
             assertThatExceptionOfType(DiscoveryException.class)
                     .isThrownBy(() -> DiscoverySocket.open(

@@ -35,7 +35,7 @@ class QueryHandlerTest {
     private @Nullable Throwable fault;
 
     @Test
-    void deniedQueryGetsNoReplyAndDoesNotCountTowardsLimit() throws Exception {
+    void ignoresDeniedQueryWithoutCountingItTowardsLimit() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withReplies(1, 1), OWN);
         query(channel, REFUSED);
@@ -138,7 +138,7 @@ class QueryHandlerTest {
 
     /** Datagrams that one system call reads beyond the limit lengthen the next pause. */
     @Test
-    void datagramsReadAboveLimitLengthenThePause() throws Exception {
+    void pausesLongerAfterReadingMoreDatagramsThanAllowed() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withDatagrams(160), OWN);
         call(channel, 18);

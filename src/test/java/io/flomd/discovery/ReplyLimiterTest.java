@@ -44,7 +44,7 @@ class ReplyLimiterTest {
     }
 
     @Test
-    void queryRefusedByOneLimitDoesNotConsumeTheOther() throws Exception {
+    void consumesNoQuotaWhenEitherLimitRefusesQuery() throws Exception {
         ReplyLimiter limiter = new ReplyLimiter(2, 1, START);
         assertThat(limiter.allows(source(1), START)).isTrue();
         assertThat(limiter.allows(source(1), START)).as("limit of the source").isFalse();
@@ -54,7 +54,7 @@ class ReplyLimiterTest {
     }
 
     @Test
-    void refusedSourcesAreNotRemembered() throws Exception {
+    void doesNotRememberRefusedSources() throws Exception {
         ReplyLimiter limiter = new ReplyLimiter(10, 2, START);
         for (int i = 0; i < 10_000; i++) {
             limiter.allows(source(i), START);

@@ -36,7 +36,7 @@ class TokenBucketTest {
     }
 
     @Test
-    void eventsAboveLimitLengthenTheWait() {
+    void waitsLongerAfterLimitIsExceeded() {
         spend(8, START);
         assertThat(limit.nanosUntil(1, START)).isEqualTo(40 * MILLI);
     }

@@ -44,7 +44,7 @@ class JournalTest {
     }
 
     @Test
-    void numbersEventsAndRecordsTheirClient() {
+    void recordsEventsWithSequenceNumberAndClient() {
         lock("a");
         journal.read();
         List<JournalEvent> events = journal.eventsFrom(0, 10);
@@ -85,7 +85,7 @@ class JournalTest {
     }
 
     @Test
-    void historyReportsSinceWhenItIsComplete() {
+    void reportsTimeFromWhichHistoryIsComplete() {
         lock("old");
         journal.read();
         assertThat(journal.history(ResourceName.of("old")).completeSinceMicros())

@@ -70,7 +70,7 @@ class TimelineTest {
     }
 
     @Test
-    void spanRecordsClientReasonTimesAndOutcome() {
+    void recordsClientDetailsAndOutcomeInEachSpan() {
         SessionId first = ask("web1", "/nightly", true, "backup");
         ask("web2", "/nightly", false, "skipped");
         SessionId second = ask("web3", "/nightly", true, "report");
@@ -98,7 +98,7 @@ class TimelineTest {
     }
 
     @Test
-    void busyPathsAndShortLocksDoNotEvictSpanOfNightlyJob() {
+    void keepsNightlyJobSpanWhenManyShortLocksFillTimeline() {
         run("/cron/nightly", 60 * SECOND);
         for (int i = 0; i < MAX_SPANS; i++) {
             run("/cron/minutely", 2 * SECOND);
@@ -113,7 +113,7 @@ class TimelineTest {
     }
 
     @Test
-    void timelineReportsSinceWhenItIsComplete() {
+    void reportsTimeFromWhichTimelineIsComplete() {
         for (int i = 0; i < Timelines.MAX_PER_NAME; i++) {
             run("/busy", SECOND);
         }
@@ -151,7 +151,7 @@ class TimelineTest {
     }
 
     @Test
-    void countsEvictionsWhenAllNamesExceedTheTotalLimit() {
+    void countsEvictionsWhenTotalSpanLimitIsExceeded() {
         for (int i = 0; i < MAX_SPANS / 2; i++) {
             run("/name" + i, SECOND);
         }
@@ -169,7 +169,7 @@ class TimelineTest {
     }
 
     @Test
-    void spansUseRequestedNamesAndEndedRequestsAreForgotten() {
+    void leavesNoOpenRequestsAfterRandomCompoundRequestsFinish() {
         Seeds.check(100, CompoundTraces::of, trace -> {
             LockTable traced = trace.newTable();
             List<Span> spans = new ArrayList<>();

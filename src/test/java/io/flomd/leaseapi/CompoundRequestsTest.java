@@ -48,7 +48,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void oneRequestNumberHoldsAllLocksRegardlessOfNameOrder() {
+    void grantsAllLocksUnderOneRequestNumberInAnyNameOrder() {
         Answer held = put(first, Long.MAX_VALUE, "resource=/b&resource=x.y.z&resource=/a&reason=both");
 
         JsonNode locks = held.body().get("locks");
@@ -65,7 +65,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void aWaitingRequestIsAnsweredWhenItsLastLockIsFree() {
+    void answersWaitingRequestWhenLastLockBecomesFree() {
         put(second, 1, "resource=/b");
         CompletableFuture<Answer> waiting =
                 CompletableFuture.supplyAsync(() -> put(first, 1, "resource=/a&resource=/b&wait=1h&poll=5m"));
@@ -77,7 +77,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void releasesPartialLocksOnTimeoutEvenIfClientNeverPollsAgain() {
+    void releasesAcquiredLocksOnTimeoutEvenIfClientStopsPolling() {
         put(second, 1, "resource=/b");
 
         put(first, 1, "resource=/a&resource=/b&wait=100ms&poll=0&keep=1h");
@@ -102,7 +102,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void anOperatorCanRevokeAPartOfARequestThatStillWaits() {
+    void cancelsWaitingRequestWhenOperatorRevokesOneOfItsLocks() {
         put(second, 1, "resource=/b");
         String both = "resource=/a&resource=/b&wait=1h&poll=0";
         put(first, 1, both);
@@ -117,7 +117,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void aTakeOverRevokesNothingUnlessItGetsAllLocks() {
+    void revokesNothingWhenTakeoverCannotGetAllLocks() {
         put(first, 1, "resource=/a");
 
         Answer refused = server.askAsOperator(
@@ -128,7 +128,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void childLockNamesParentByTokenOrSecretAndEndsWithIt() {
+    void reportsChildLockAsLostWhenParentLockIsReleased() {
         String token = text(put(first, 1, "resource=/prod&mode=PW"), "/token");
 
         assertThat(put(second, 1, "resource=/prod/db&mode=PW&under=" + token).status())
@@ -155,7 +155,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void repeatingRequestWithWeakerModeDowngradesLock() {
+    void downgradesLockWhenRequestIsRepeatedWithWeakerMode() {
         String token = text(put(first, 1, "resource=/pkg"), "/token");
         String writer = "resource=/pkg&wait=1h&poll=0";
         put(second, 1, writer);
@@ -173,7 +173,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void busyWaitingAndReplacedAnswersNameTheOtherClient() {
+    void identifiesOtherClientWhenRequestIsBlockedOrReplaced() {
         put(first, 1, "resource=/b&name=worker-1&reason=task-4711");
         String both = "resource=/a&resource=/b";
         String waiting = both + "&wait=1h&poll=0&group=g";
@@ -188,7 +188,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void aLeaseThatWaitsForItsOwnLockIsWarned() {
+    void warnsWhenLeaseWaitsForItsOwnLock() {
         put(first, 1, "resource=/cache");
 
         assertThat(text(put(first, 2, "resource=/cache&wait=1h&poll=0"), "/warning"))
@@ -196,7 +196,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void shorterTtlShortensLeaseUnlessRequestIsRepeated() {
+    void appliesShorterTtlUnlessRequestIsRepeated() {
         put(first, 1, "resource=/a");
 
         assertThat(text(server.askLease(first, "POST", "", "ttl=1h"), "/ttlMillis"))

@@ -97,7 +97,7 @@ class InvalidLeaseRequestsTest {
     }
 
     @Test
-    void testCoversEveryParameterOfAcquireRoute() throws NoSuchMethodException {
+    void coversEveryAcquireParameterWithTestCases() throws NoSuchMethodException {
         assertThat(server.table().stream()
                         .filter(route -> route.id.equals("acquireLeaseLock"))
                         .flatMap(route -> route.parameters(ApiRoute.Location.BODY).stream())
@@ -123,7 +123,7 @@ class InvalidLeaseRequestsTest {
         "GET, ?ttl=5m, '', ttl",
         "GET, /events?ttl=5m, '', ttl",
     })
-    void unknownParametersAreRefused(String method, String path, String form, String parameter) {
+    void rejectsUnknownParameters(String method, String path, String form, String parameter) {
         assertNames(parameter, server.askLease(secret, method, path, form));
     }
 
@@ -136,7 +136,7 @@ class InvalidLeaseRequestsTest {
     }
 
     @Test
-    void truncatedBodyAcquiresNoLock() throws IOException {
+    void grantsNoLockWhenRequestBodyIsTruncated() throws IOException {
         String form = "ttl=1h&resource=/cut";
         try (Socket socket = server.beginToAskLease(secret, "PUT", LOCK, form, form.length() + 1)) {
             socket.shutdownOutput();

@@ -36,7 +36,7 @@ class LeaseClientDisconnectTest {
     }
 
     @Test
-    void repeatingRequestAfterDisconnectReturnsSameLock() {
+    void returnsSameLockWhenRequestIsRepeatedAfterDisconnect() {
         Set<String> tokens = ConcurrentHashMap.newKeySet();
         IntStream.range(0, REQUESTS).parallel().forEach(i -> {
             askAndGo(i);
@@ -88,7 +88,7 @@ class LeaseClientDisconnectTest {
     }
 
     @Test
-    void disconnectDuringLongPollLeaksNoHandlesOrLeases() throws IOException {
+    void leaksNoHandlesOrLeasesWhenClientDisconnectsDuringLongPoll() throws IOException {
         String holder = secrets.get(0);
         server.askLease(holder, "PUT", "/locks/1", "ttl=1h&resource=/awaited");
         for (int round = 0; round < 2; round++) {
@@ -110,7 +110,7 @@ class LeaseClientDisconnectTest {
     }
 
     @Test
-    void disconnectFromEventStreamLeaksNoHandlesOrLeases() throws IOException {
+    void leaksNoHandlesOrLeasesWhenClientDisconnectsFromEventStream() throws IOException {
         String secret = secrets.get(0);
         server.askLease(secret, "POST", "", "ttl=500ms");
         try (Socket socket = server.beginToAskLease(secret, "GET", "/events", "")) {

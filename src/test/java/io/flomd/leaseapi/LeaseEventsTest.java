@@ -49,7 +49,7 @@ class LeaseEventsTest {
     }
 
     @Test
-    void streamsGrantsAndLostLocks() throws IOException {
+    void sendsEventsWhenLocksAreGrantedOrLost() throws IOException {
         String ben = UUID.randomUUID().toString();
         server.askLease(ben, "PUT", "/locks/1", "ttl=1h&resource=/a");
         open("1h");
@@ -63,14 +63,14 @@ class LeaseEventsTest {
     }
 
     @Test
-    void refusesStreamIfItCannotSubscribeToTheLease() {
+    void refusesStreamWhenLeaseSubscriptionFails() {
         server.askLease(secret, "POST", "", "ttl=1h");
         server.leases.handlesLeft.set(1);
         assertThat(server.askLease(secret, "GET", "/events", "").status()).isEqualTo(503);
     }
 
     @Test
-    void partitionEndsStreamButNotLease() throws IOException {
+    void closesStreamButKeepsLeaseWhenNodeIsPartitioned() throws IOException {
         open("1h");
         server.leases.open.forEach(handle -> ((Clients.Client) handle).lose());
         String endOfBody = "0";

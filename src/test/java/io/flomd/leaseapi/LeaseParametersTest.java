@@ -119,7 +119,7 @@ class LeaseParametersTest {
             x | resource=a               | number
             9223372036854775808 | resource=a | number
             """)
-    void errorNamesInvalidParameter(String number, String body, String parameter)
+    void reportsWhichParameterIsInvalid(String number, String body, String parameter)
             throws IOException, InterruptedException {
         RouteServer.Answer answer = put(number, body, SECRET);
         assertThat(answer.status()).isEqualTo(400);
@@ -160,7 +160,7 @@ class LeaseParametersTest {
     }
 
     @Test
-    void rejectsSecretThatIsTooLongOrRepeated() throws IOException, InterruptedException {
+    void rejectsSecretHeaderThatIsTooLongOrSentTwice() throws IOException, InterruptedException {
         assertThat(put("1", "resource=a", "x".repeat(22)).status()).isEqualTo(200);
         assertThat(put("1", "resource=a", "x".repeat(64)).status()).isEqualTo(200);
         assertThat(put("1", "resource=a", "x".repeat(65)).status()).isEqualTo(400);
@@ -171,7 +171,7 @@ class LeaseParametersTest {
     }
 
     @Test
-    void aLeaseCanBeOpenedWithoutASecret() throws IOException, InterruptedException {
+    void acceptsOpeningLeaseWithoutSecret() throws IOException, InterruptedException {
         assertThat(server.ask("POST", "/lease", new byte[0]).body().asBoolean()).isFalse();
         assertThat(server.ask("POST", "/lease", new byte[0], "Flom-Lease", SECRET)
                         .body()

@@ -45,7 +45,7 @@ class LeaseResourcesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"shop.tasks.sync", "nightly.sh", "plain", "a[3]", "/b[3]", "/data/", " ", "_s_n[1]", "100% \n"})
-    void kindLockNamesSameResourceAsJavaClient(String text) {
+    void mapsNameToSameResourceAsJavaClientWhenKindIsLock(String text) {
         String secret = UUID.randomUUID().toString();
         assertThat(warning(put(secret, text, "kind=lock"))).isEmpty();
         assertThat(server.askLease(secret, "GET", "", "").body().findValuesAsString("resource"))
@@ -69,20 +69,20 @@ class LeaseResourcesTest {
     }
 
     @Test
-    void nameWithTwoDottedPartsRequiresExplicitKind() {
+    void requiresKindParameterWhenNameHasExactlyOneDot() {
         assertThat(put("left.right", "").body().get("detail").asString()).contains("kind=set");
         assertThat(put("left.right", "kind=set").body().get("element").asString())
                 .isEqualTo("left");
     }
 
     @Test
-    void combinesImplicitSetWarningAndOtherPoolWarning() {
+    void returnsBothWarningsWhenImplicitSetOverlapsAnotherPool() {
         put("cam1.cam2.cam3", "kind=set");
         assertThat(warning(put("cam1.cam2.cam3.cam4", ""))).contains("is a set of 4", "is another pool");
     }
 
     @Test
-    void aPathThatResemblesASemaphoreHasAWarning() {
+    void warnsWhenPathLooksLikeSemaphoreName() {
         assertThat(warning(put("/teams/blue[2]", ""))).contains("is one lock", "kind=semaphore");
     }
 

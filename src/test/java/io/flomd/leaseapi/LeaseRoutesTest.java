@@ -45,7 +45,7 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void repeatingLockRequestReturnsSameLock() {
+    void returnsSameLockWhenRequestIsRepeated() {
         Answer first = server.askLease(anna, "PUT", "/locks/1", "ttl=1m&resource=/a&name=nightly");
         assertThat(first.status()).isEqualTo(200);
         assertThat(first.body().get("state").asString()).isEqualTo("held");
@@ -92,7 +92,7 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void deletingWaitingRequestEndsItsLongPolls() {
+    void endsLongPollsWhenWaitingRequestIsDeleted() {
         server.askLease(ben, "PUT", "/locks/1", "ttl=1m&resource=/withdrawn");
         List<CompletableFuture<Answer>> waiting = Stream.generate(() -> CompletableFuture.supplyAsync(
                         () -> server.askLease(anna, "PUT", "/locks/1", "ttl=1m&resource=/withdrawn&wait=1h&poll=5m")))
@@ -146,7 +146,7 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void aLeaseWithoutLocksIsListedAndCanBeEnded() {
+    void listsAndEndsLeaseThatHoldsNoLocks() {
         String id = server.askLease(anna, "POST", "", "ttl=1h&name=forgotten-script")
                 .body()
                 .get("session")
@@ -188,7 +188,7 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void busyResponseSaysWhenLeaseItselfHoldsTheLock() {
+    void explainsBusyResponseWhenSameLeaseHoldsTheLock() {
         server.askLease(anna, "PUT", "/locks/7", "ttl=1m&resource=/own/a");
         for (int i = 0; i < 2; i++) {
             Answer busy = server.askLease(anna, "PUT", "/locks/8", "resource=/own");
@@ -200,7 +200,7 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void enforcesHoldAndKeepTimes() {
+    void releasesLockWhenHoldOrKeepDurationExpires() {
         String secret = UUID.randomUUID().toString();
         Answer held = server.askLease(secret, "PUT", "/locks/1", "ttl=1m&resource=/times&hold=300ms&keep=200ms");
         assertThat(held.body().get("endsInMillis").asLong()).isBetween(1L, 300L);
@@ -234,7 +234,7 @@ class LeaseRoutesTest {
                 "colour | resource=/a&colour=red | resource, mode",
                 "ttl | resource=/a&ttl=1ms | 100ms to 1d",
             })
-    void problemResponseNamesInvalidParameter(String parameter, String form, String detail) {
+    void reportsInvalidParameterInProblemResponse(String parameter, String form, String detail) {
         String ttl = form.contains("ttl") ? "" : "&ttl=1m";
         Answer answer = server.askLease(UUID.randomUUID().toString(), "PUT", "/locks/1", form + ttl);
         assertProblem(answer, 400, "bad-parameter");

@@ -45,7 +45,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void grantsWaiterWithHigherPriorityFirst() {
+    void grantsLockToHigherPriorityWaiterFirst() {
         put(anna, "resource=/first&reason=nightly+copy");
         put(ben, "resource=/first&wait=1h&poll=0");
         put(carl, "resource=/first&wait=1h&poll=0&priority=9&group=deploy&reason=hotfix");
@@ -110,7 +110,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void accessRulesCanDenyPriorityAndGroup() {
+    void refusesPriorityAndGroupOptionsWhenAccessRulesDenyThem() {
         for (String wrong : new String[] {"priority=1", "group=main"}) {
             Answer denied = put(anna, "resource=/calm&" + wrong);
             assertThat(denied.status()).isEqualTo(403);
@@ -120,7 +120,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void refusesOptionsWithReasonDuringClusterUpgrade() {
+    void refusesLockOptionsWhileClusterUpgradeIsInProgress() {
         server.leases.isOld = true;
         try {
             for (String form : new String[] {"resource=/old&reason=x", "resource=/old&resource=/older"}) {
@@ -139,7 +139,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void operatorTakeOverBypassesAllWaiters() {
+    void grantsOperatorTakeoverAheadOfAllWaiters() {
         put(anna, "resource=/over/a");
         put(carl, "resource=/over&wait=1h&poll=0");
         assertThat(takeOver("resource=/over").body().get("parameter").asString())
@@ -156,7 +156,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void waitingRequestCannotBeTurnedIntoTakeOver() {
+    void refusesToConvertWaitingRequestIntoTakeover() {
         put(anna, "resource=/turn");
         put(ben, "resource=/turn&wait=1h&poll=0");
         Answer refused = takeOver("resource=/turn&wait=1h&poll=0&reason=urgent");

@@ -73,7 +73,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void oneRequestNumberHoldsAllLocks() {
+    void grantsAllLocksUnderOneRequestNumber() {
         Answer held = put(anna, 7, "resource=/b&resource=x.y.z&resource=/a&reason=both");
         assertThat(held.status()).as(held.body().toString()).isEqualTo(200);
         JsonNode locks = held.body().get("locks");
@@ -118,7 +118,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void awaitsLocksInSequenceWithinOneTimeout() {
+    void waitsForLocksInSequenceWithinOneTimeout() {
         put(ben, 1, "resource=/b");
         assertThat(put(anna, 1, "resource=/b&resource=/a&wait=1h&hold=5s&poll=6s")
                         .status())
@@ -137,7 +137,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void clientsThatNameLocksInDifferentOrdersDoNotDeadlock() {
+    void avoidsDeadlockWhenClientsRequestLocksInDifferentOrders() {
         List<CompletableFuture<Answer>> all = IntStream.range(0, 10)
                 .mapToObj(i -> CompletableFuture.supplyAsync(() -> {
                     String client = UUID.randomUUID().toString();
@@ -151,7 +151,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void releaseCancelsRequestThatIsStillWaiting() {
+    void cancelsWaitingRequestWhenClientReleasesIt() {
         put(ben, 1, "resource=/b");
         CompletableFuture<Answer> waiting =
                 CompletableFuture.supplyAsync(() -> put(anna, 1, "resource=/a&resource=/b&resource=/c&wait=1h"));
@@ -162,7 +162,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void revokingOneLockRevokesAllLocksOfRequest() {
+    void revokesWholeRequestWhenOneLockIsRevoked() {
         String token = put(anna, 1, "resource=/a&resource=/b")
                 .body()
                 .get("locks")
@@ -180,7 +180,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void takeOverOfOneLockRevokesAllLocksOfRequest() {
+    void revokesWholeRequestWhenOneLockIsTakenOver() {
         put(anna, 1, "resource=/a&resource=/b");
         assertThat(server.askAsOperator(ben, "PUT", "/locks/1/take-over", "ttl=1m&resource=/a&reason=urgent")
                         .status())
@@ -189,7 +189,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void requestFailsIfOneLockIsRevokedWhileAnotherIsAwaited() {
+    void failsWaitingRequestWhenAcquiredLockIsRevoked() {
         put(ben, 1, "resource=/b");
         CompletableFuture<Answer> waiting =
                 CompletableFuture.supplyAsync(() -> put(anna, 1, "resource=/a&resource=/b&wait=1h"));
@@ -228,7 +228,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void retryAfterDeadlockDoesNotExtendWaitTimeout() throws InterruptedException, IOException {
+    void doesNotExtendWaitTimeoutWhenRetryingAfterDeadlock() throws InterruptedException, IOException {
         String three = "resource=/a&resource=/b&resource=/c&wait=1h";
         put(ben, 1, "resource=/b");
         try (FlomClient client = server.client()) {
@@ -274,7 +274,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void aRequestThatHasBegunContinuesAfterTheUpgrade() {
+    void completesWaitingRequestAfterTableLevelUpgrade() {
         try (ApiServer upgraded = new ApiServer(LockTable.LEVEL_3)) {
             String both = "ttl=1m&resource=/a&resource=/b&wait=1h&poll=0";
             upgraded.askLease(ben, "PUT", "/locks/1", "ttl=1m&resource=/b");
@@ -307,7 +307,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void leaseServesHundredsOfAlternatingSingleAndMultiLockRequests() {
+    void servesManyAlternatingSingleAndMultiLockRequestsOnOneLease() {
         for (int number = 1; number < 400; number++) {
             String names = number % 2 == 0 ? "resource=/a&resource=/b" : "resource=/a";
             assertThat(put(anna, number, names).status()).as("number " + number).isEqualTo(200);
@@ -342,7 +342,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void limitsNumberOfNamesAndRequestNumber() {
+    void enforcesMaximumLockCountAndMaximumRequestNumber() {
         String most = IntStream.range(0, Compound.MAX_PARTS)
                 .mapToObj(i -> "resource=/most" + i)
                 .collect(Collectors.joining("&"));

@@ -207,7 +207,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void limitsOneClientAddressToQuarterOfTheRate() {
+    void limitsEachClientAddressToQuarterOfLogRate() {
         try (BoundedLogging logging = limit(1000, 8)) {
             log.warn("{} is bad", "192.0.2.7:1");
             log.warn("{} is bad", "192.0.2.7:2");

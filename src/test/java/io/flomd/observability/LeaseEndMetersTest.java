@@ -38,7 +38,7 @@ class LeaseEndMetersTest {
     private final LeaseEndMeters ends = new LeaseEndMeters(meters);
 
     @Test
-    void countsAndLogsLeaseThatExpiresWithLocksAsVanished(CapturedOutput log) {
+    void reportsLeaseAsVanishedWhenItExpiresWhileHoldingLocks(CapturedOutput log) {
         open(ANNA, "nightly");
         acquire(ANNA, 1, "/backup", 0);
         acquire(ANNA, 2, "/report", 0);

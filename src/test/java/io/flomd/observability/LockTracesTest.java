@@ -89,7 +89,7 @@ class LockTracesTest {
     }
 
     @Test
-    void waitSpanJoinsClientTraceAndHasHoldSpanAsChild() throws InterruptedException {
+    void addsWaitSpanWithNestedHoldSpanToClientTrace() throws InterruptedException {
         HeldLock lock = client.acquire(LockRequest.of("invoices").withMode(LockMode.PW));
         long token = lock.token().orElseThrow();
         lock.release();

@@ -139,7 +139,7 @@ class CompoundConversationTest {
 
     @Test
     @Rule("LK-379")
-    void detachMessageShortensLeaseAndReportsLostLocks() {
+    void shortensLeaseOnlyWhenMessageHasDetachedAttribute() {
         String none = "name=\"" + base64("are-you-there") + "\"";
         String lease = "lease=\"" + SECRET + "\" ";
         client.send(message(lease + "ttl=\"3600000\"", none)).receive();

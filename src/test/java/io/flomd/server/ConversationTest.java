@@ -130,7 +130,7 @@ class ConversationTest {
     }
 
     @Test
-    void closesFullyAfterFinalRefusalIfClientHasHalfClosed() {
+    void closesHalfClosedConnectionAfterFinalRefusal() {
         client.say(lock("missing", 0) + lock("b"));
         client.conversation.onInputEnd();
         deliverAll();
@@ -177,7 +177,7 @@ class ConversationTest {
     }
 
     @Test
-    void sendsFencingTokensStartingWithFirstRequestThatAsksForOne() {
+    void sendsFencingTokensOnceClientHasAskedForOne() {
         client.say(lock("a"));
         deliverAll();
         client.say(lock("b") + lock("c").replace("lifespan", "token=\"1\" lifespan") + lock("d"));
@@ -211,7 +211,7 @@ class ConversationTest {
     }
 
     @Test
-    void abortsClientWithTooManyUnreadAnswersAfterItsSessionEnds() {
+    void endsSessionBeforeAbortingClientWithTooManyUnreadAnswers() {
         client.say(lock("a"));
         client.conversation.onUnreadAnswers(ServerListener.Violation.UNREAD_ANSWERS);
         client.conversation.onUnreadAnswers(ServerListener.Violation.UNREAD_ANSWERS);
@@ -222,7 +222,7 @@ class ConversationTest {
     }
 
     @Test
-    void firstMessageTimeoutClosesConnectionAndIsReportedOnce() {
+    void closesConnectionWhenFirstMessageTimesOut() {
         client.conversation.onTimeout();
         client.conversation.onTimeout();
         deliverAll();

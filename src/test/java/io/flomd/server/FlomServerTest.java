@@ -156,7 +156,7 @@ class FlomServerTest {
     }
 
     @Test
-    void disconnectsWorstNonReadingClientWhenTotalBufferLimitIsExceeded() {
+    void disconnectsNonReadingClientWhenTotalBufferLimitIsExceeded() {
         ServerSettings base = TestServer.settings("127.0.0.1");
         ServerSettings settings = withMaxPendingAnswerBytes(base, 1 << 30, 100_000);
         try (TestServer server = new TestServer(settings, EngineClock.WALL);

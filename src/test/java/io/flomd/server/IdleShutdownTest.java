@@ -38,7 +38,7 @@ class IdleShutdownTest {
     }
 
     @Test
-    void failedIdleCheckIsFatalError() throws InterruptedException {
+    void reportsFatalErrorWhenIdleCheckFails() throws InterruptedException {
         requireBroken(
                 () -> {
                     throw new IllegalStateException("planted");
@@ -47,7 +47,7 @@ class IdleShutdownTest {
     }
 
     @Test
-    void failedShutdownIsFatalError() throws InterruptedException {
+    void reportsFatalErrorWhenShutdownFails() throws InterruptedException {
         requireBroken(() -> true, () -> {
             throw new IllegalStateException("planted");
         });

@@ -67,7 +67,7 @@ class ServerAccessTest {
         "deny principal=*,         1, 1, 0",
         "deny types=simple,        1, 1, -14",
     })
-    void requestNeedsPermissionForEachActionThatItImplies(String rule, int wait, int create, int code) {
+    void requiresPermissionForEveryActionImpliedByRequest(String rule, int wait, int create, int code) {
         server = server(rule);
         try (TestClient client = server.connect()) {
             String request =
@@ -77,7 +77,7 @@ class ServerAccessTest {
     }
 
     @Test
-    void warningDoesNotRevealPoolThatClientMayNotLock() {
+    void omitsWarningAboutOtherPoolWhenClientHasNoAccessToIt() {
         server = server("deny from=127.0.0.1 resource=secret*");
         try (TestClient client = server.connect()) {
             LockSession other = server.engine.open(new SessionInfo("test", "other", null, 0), effect -> {});
@@ -112,7 +112,7 @@ class ServerAccessTest {
     }
 
     @Test
-    void ignoresShutdownMessageThatRuleDenies() {
+    void ignoresShutdownMessageWhenAccessRuleDeniesIt() {
         server = server("deny what=shutdown");
         String shutdown = TestClient.HEADER + "<msg level=\"3\" verb=\"5\" step=\"8\"><session peerid=\"x\"/>"
                 + "<shutdown immediate=\"1\"/></msg>";

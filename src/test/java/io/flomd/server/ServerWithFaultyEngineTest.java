@@ -90,7 +90,7 @@ class ServerWithFaultyEngineTest {
     }
 
     @Test
-    void revokingSessionClosesConnectionAndReleasesItsLocks() {
+    void closesConnectionAndReleasesLocksWhenSessionIsRevoked() {
         try (TestServer server = new TestServer(engine -> engine);
                 TestClient holder = server.connect();
                 TestClient waiter = server.connect()) {
@@ -105,7 +105,7 @@ class ServerWithFaultyEngineTest {
     }
 
     @Test
-    void exceptionInConversationClosesOnlyItsConnectionAndIsCounted() {
+    void closesOnlyAffectedConnectionWhenConversationThrowsException() {
         try (TestServer server = new TestServer(engine -> failing(engine, () -> {
                     throw new IllegalStateException("planted");
                 }));

@@ -80,7 +80,7 @@ class ShutdownOnlyConnectionTest {
     }
 
     @Test
-    void aSilentClientDoesNotDelayTheShutdownAndIsDisconnected() {
+    void disconnectsSilentClientWithoutDelayingShutdown() {
         server.close();
         server = new TestServer(
                 TestServer.settings(

@@ -158,7 +158,7 @@ class SocketFileTest {
     }
 
     @Test
-    void stoppingServerDoesNotDeleteSocketOfAnotherServer() throws IOException {
+    void doesNotDeleteAnotherServersSocketWhenStopping() throws IOException {
         Path socket = folder.resolve("s");
         TestServer first = start(socket);
         Files.delete(socket);

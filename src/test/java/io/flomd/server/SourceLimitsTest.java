@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class SourceLimitsTest {
     @Test
-    void rejectsConnectionAboveLimitOfItsSourceOnly() throws Exception {
+    void appliesConnectionLimitToEachSourceSeparately() throws Exception {
         SourceLimits limits = new SourceLimits(new ServerSettings.PerSource(2, 0, 0), System::nanoTime);
         SourceLimits.Permit first = limits.enter(address("192.0.2.7"));
         assertThat(first.rejection).isNull();
@@ -32,7 +32,7 @@ class SourceLimitsTest {
     }
 
     @Test
-    void connectionStopsCountingAsHandshakeAfterFirstMessage() throws Exception {
+    void freesHandshakeSlotWhenFirstMessageArrives() throws Exception {
         SourceLimits limits = new SourceLimits(new ServerSettings.PerSource(0, 1, 0), System::nanoTime);
         SourceLimits.Permit first = limits.enter(address("192.0.2.7"));
         SourceLimits.Permit second = limits.enter(address("192.0.2.7"));
@@ -45,7 +45,7 @@ class SourceLimitsTest {
     }
 
     @Test
-    void groupsIpv6AddressesBy64BitPrefixAndTreatsMappedOnesAsIpv4() throws Exception {
+    void groupsIpv6AddressesBy64BitPrefixUnlessIpv4Mapped() throws Exception {
         SourceLimits limits = new SourceLimits(new ServerSettings.PerSource(1, 0, 0), System::nanoTime);
         limits.enter(address("2001:db8:0:1::1"));
         assertThat(limits.enter(address("2001:db8:0:1:ffff::2")).rejection).isNotNull();
@@ -67,7 +67,7 @@ class SourceLimitsTest {
     }
 
     @Test
-    void unixSocketsAndUnlimitedSourcesAreNotCounted() throws Exception {
+    void doesNotTrackUnixSocketsOrUnlimitedSources() throws Exception {
         SourceLimits bounded = new SourceLimits(new ServerSettings.PerSource(1, 1, 0), System::nanoTime);
         SourceLimits unbounded = new SourceLimits(ServerSettings.PerSource.UNBOUNDED, System::nanoTime);
         for (int i = 0; i < 3; i++) {
@@ -80,7 +80,7 @@ class SourceLimitsTest {
     }
 
     @Test
-    void theServerRejectsConnectionsAboveTheLimitUntilOneIsClosed() {
+    void rejectsConnectionsAboveLimitUntilAnotherConnectionCloses() {
         ServerSettings settings =
                 TestServer.with(TestServer.settings("127.0.0.1"), "perSource", new ServerSettings.PerSource(2, 1, 0));
         try (TestServer server = new TestServer(settings, AccessRules.of(List.of()));

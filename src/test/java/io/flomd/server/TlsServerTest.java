@@ -95,7 +95,7 @@ class TlsServerTest {
     }
 
     @Test
-    void answersUseCommonNameOfCertificateFromTheirHandshake() throws Exception {
+    void sendsCommonNameOfServerCertificateAsPeerId() throws Exception {
         server.close();
         server = new TestServer(
                 TestServer.withTls(TestServer.settings("127.0.0.1"), new ServerSettings.Tls(context::get, false, true)),
@@ -116,7 +116,7 @@ class TlsServerTest {
     }
 
     @Test
-    void sessionRecordsPrincipalOfClientCertificate() throws Exception {
+    void storesClientCertificatePrincipalInSession() throws Exception {
         try (TlsClient client = connect(good)) {
             client.send(lockMessage("r", 5, true)).receive();
             assertThat(server.engine
@@ -230,7 +230,7 @@ class TlsServerTest {
     }
 
     @Test
-    void aClientCannotRenegotiate() throws Exception {
+    void rejectsRenegotiationByClient() throws Exception {
         try (TlsClient client = connect(good, "TLSv1.2")) {
             client.send(lockMessage("r", 5, true)).receive();
             client.socket.startHandshake();

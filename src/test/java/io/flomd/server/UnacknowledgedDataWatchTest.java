@@ -41,7 +41,7 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
 
     @ParameterizedTest
     @CsvSource({"0", "1", "4999", "5000", "7999", "8000", "9000"})
-    void measuresSilenceFromLastPacketOfPeerNotFromLastSend(long sentAfterMillis) {
+    void measuresSilenceSinceLastReceivedPacket(long sentAfterMillis) {
         pass(sentAfterMillis);
         send();
         pass(Math.max(0, 7999 - sentAfterMillis));
@@ -92,7 +92,7 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
 
     @ParameterizedTest
     @CsvSource({"0, true", "5999, true", "6000, false", "8000, false"})
-    void peerCountsAsAliveIfSilentForLessThanThreeQuartersOfDetectionTime(long silentMillis, boolean there) {
+    void considersPeerAliveForThreeQuartersOfDetectionTime(long silentMillis, boolean there) {
         pass(silentMillis);
         assertThat(watch.isPeerAlive()).isEqualTo(there);
     }

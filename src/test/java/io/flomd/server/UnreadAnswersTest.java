@@ -57,7 +57,7 @@ class UnreadAnswersTest {
     }
 
     @Test
-    void reportsClientWithFullReceiveBufferAsNotReadingRatherThanVanished() {
+    void reportsClientAsNotReadingWhenItsReceiveBufferIsFull() {
         try (TestServer server = server();
                 TestClient client = holder(server)) {
             client.send(TestClient.lockMessage("r", 0, false).repeat(200));

@@ -69,7 +69,7 @@ class ApiBodyTest {
                 "\uFEFF{\"name\":\"a b/cé\",\"count\":2,\"flag\":true}",
                 " {\"flag\":\"true\",\"count\":\"2\",\"name\":\"a b\\/c\\u00e9\"}\n"
             })
-    void formAndJsonBodiesGiveSameParameters(String body) throws IOException, InterruptedException {
+    void parsesSameParametersFromFormAndJsonBodies(String body) throws IOException, InterruptedException {
         for (String type :
                 List.of("application/x-www-form-urlencoded", "application/json; charset=utf-8", "Application/JSON")) {
             RouteServer.Answer answer = put(utf8(body), KEY, "k", "Content-Type", type);
@@ -111,7 +111,7 @@ class ApiBodyTest {
             {"name":"a"                | body  | name=value&name=value, or an object of JSON
             {"name":"a"} x             | body  | name=value&name=value, or an object of JSON
             """)
-    void invalidParameterErrorListsAllowedValues(String body, String parameter, String allowed)
+    void listsAllowedValuesWhenParameterIsInvalid(String body, String parameter, String allowed)
             throws IOException, InterruptedException {
         assertWrong(body, parameter, allowed);
     }
@@ -161,7 +161,7 @@ class ApiBodyTest {
     }
 
     @Test
-    void validatesHeadersLikeOtherParameters() throws IOException, InterruptedException {
+    void rejectsMissingOverlongOrRepeatedHeader() throws IOException, InterruptedException {
         assertProblem(put(utf8("name=a")), KEY, "1 to 10 characters");
         assertProblem(put(utf8("name=a"), KEY, "x".repeat(11)), KEY, "1 to 10 characters");
         assertProblem(put(utf8("name=a"), KEY, "k", KEY, "l"), KEY, "one value");

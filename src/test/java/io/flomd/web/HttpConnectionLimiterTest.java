@@ -53,7 +53,7 @@ class HttpConnectionLimiterTest {
     }
 
     @Test
-    void longPollOnClosedConnectionDoesNotRaiseConnectionLimit() {
+    void keepsConnectionLimitWhenLongPollStartsOnClosedConnection() {
         EmbeddedChannel gone = connect();
         Channel seen = seenBefore(gone.pipeline().get("flomd-http-connections"));
         gone.close();
@@ -69,7 +69,7 @@ class HttpConnectionLimiterTest {
      * stalled client.
      */
     @Test
-    void countsTcpTimeoutAsUnreadResponse() throws Exception {
+    void reportsUnreadResponseWhenTcpConnectionTimesOut() throws Exception {
         assumeTrue(Epoll.isAvailable(), "only epoll can set the system's timeout");
         AtomicInteger unread = new AtomicInteger();
         HttpConnectionLimiter limiter =

@@ -152,7 +152,7 @@ class LongPollConnectionsTest {
     }
 
     @Test
-    void finishesRunningRequestsAndRefusesOneAboveLimit() throws IOException {
+    void refusesRequestAboveLimitWithoutAffectingRunningRequests() throws IOException {
         try (RouteServer server = start(Duration.ofMinutes(10))) {
             List<Socket> asking = List.of(ask(server, "/api/v1/work"), ask(server, "/api/v1/work"));
             Socket oneMore = connect(server);
@@ -169,7 +169,7 @@ class LongPollConnectionsTest {
     }
 
     @Test
-    void connectionCountsAgainAfterItsLongPollEnds() throws IOException {
+    void countsConnectionTowardsLimitAgainAfterLongPollEnds() throws IOException {
         try (RouteServer server = start(Duration.ofMinutes(10))) {
             ask(server).close();
             List<Socket> waits = List.of(ask(server), ask(server));

@@ -61,7 +61,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void resourcesAreFilteredSortedAndPaged() {
+    void filtersSortsAndPaginatesResources() {
         LockSession one = api.session("192.0.2.1:1");
         LockSession other = api.session("192.0.2.2:2");
         ApiServer.lock(one, "a", LockMode.EX);
@@ -89,7 +89,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void showsHolderThatBlocksAwaitedPath() {
+    void showsBlockingHolderWhenClientWaitsForPath() {
         for (int i = 1; i <= 6; i++) {
             ApiServer.lock(api.session("192.0.2." + i + ":1"), "/shop/" + i, LockMode.EX);
         }
@@ -101,7 +101,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void eachAwaitedPathOfATreeIsShownWithItsBlocker() {
+    void showsBlockingHolderForEachContendedPathInTree() {
         for (int i = 1; i <= 10; i++) {
             ApiServer.lock(api.session("192.0.2." + i + ":1"), "/shop/" + i, LockMode.EX);
         }
@@ -132,7 +132,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void pagingReturnsEachResourceOnceInEverySortOrder() {
+    void returnsEachResourceOnceAcrossPagesInEverySortOrder() {
         for (int i = 0; i < 25; i++) {
             for (int j = 0; j <= i % 4; j++) {
                 ApiServer.lock(api.session("192.0.2.1:1"), "r" + (100 + i), LockMode.EX);
@@ -164,7 +164,7 @@ class ApiResponsesTest {
             command=backup.sh%20   | a
             command=backup.sh[     | ''
             """)
-    void clientsAreFoundByUserHostAndCommand(String query, String names) {
+    void findsClientsByUserHostAndCommand(String query, String names) {
         Map.of(
                         "a", "anna@web1 backup.sh[4711]",
                         "b", "anna@web10 sh[4712]",
@@ -207,7 +207,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void searchFindsTreeByAnyHeldOrAwaitedPath() {
+    void findsTreeWhenSearchMatchesAnyOfItsPaths() {
         ApiServer.lock(api.session("192.0.2.1:1"), "/prod/orders", LockMode.EX);
         ApiServer.lock(api.session("192.0.2.1:1"), "/prod/customers/1007", LockMode.EX);
         ApiServer.lock(api.session("192.0.2.1:1"), "/prod/customers/1007/name", LockMode.EX);
@@ -233,7 +233,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void infoNamesConfiguredEnvironment() {
+    void returnsConfiguredEnvironmentNameFromInfoRoute() {
         JsonNode info = get("/info");
         assertThat(info.get("environment").toString()).isEqualTo("{\"name\":\"Tests\"}");
         assertThat(info.get("alone").asBoolean()).isTrue();
@@ -298,7 +298,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void sessionsListTheirLocksAndWaitingRequests() {
+    void listsLocksAndWaitingRequestsOfEachSession() {
         LockSession one = api.session("192.0.2.1:1");
         LockSession other = api.session("192.0.2.2:2");
         ApiServer.lock(one, "a", LockMode.EX);
@@ -326,7 +326,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void waitGraphShowsDeadlockCycle() {
+    void showsDeadlockCycleInWaitGraph() {
         LockSession one = api.session("192.0.2.1:1");
         LockSession other = api.session("192.0.2.2:2");
         ApiServer.lock(one, "a", LockMode.EX);
@@ -343,7 +343,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void waitGraphOfTreeShowsOnlyBlockingHolders() {
+    void showsOnlyBlockingHoldersOfTreeInWaitGraph() {
         LockSession above = api.session("192.0.2.1:1");
         ApiServer.lock(above, "/prod/customers", LockMode.PR);
         ApiServer.lock(api.session("192.0.2.2:2"), "/prod/customers", LockMode.CR);
@@ -368,7 +368,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void aRevokedLockGoesToThePredictedWaiter() throws Exception {
+    void grantsLockToPredictedWaiterAfterRevocation() throws Exception {
         try (FlomClient holder = api.client();
                 FlomClient waiter = api.client()) {
             HeldLock lock = holder.acquire(LockRequest.of("stuck"));
@@ -414,7 +414,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void endingSessionReleasesAllItsLocks() {
+    void releasesAllLocksWhenOperatorEndsSession() {
         LockSession session = api.session("192.0.2.1:1");
         ApiServer.lock(session, "a", LockMode.EX);
         ApiServer.lock(session, "b", LockMode.EX);
@@ -452,7 +452,7 @@ class ApiResponsesTest {
             /locks/99999999999999999999           | token         | a whole number
             /info?verbose=1                       | verbose       | no parameter
             """)
-    void invalidParameterErrorListsAllowedValues(String path, String parameter, String allowed) {
+    void listsAllowedValuesWhenParameterIsInvalid(String path, String parameter, String allowed) {
         JsonNode problem = ask("GET", path, 400);
         assertThat(problem.get("parameter").asString()).isEqualTo(parameter);
         assertThat(problem.get("allowed").asString()).isEqualTo(allowed);

@@ -56,7 +56,7 @@ class ClusterHandlersTest {
     }
 
     @Test
-    void changeContinuesAfterOperatorDisconnects() throws Exception {
+    void completesMembershipChangeAfterOperatorDisconnects() throws Exception {
         CountDownLatch others = new CountDownLatch(1);
         log.others = others;
         try (Socket socket =
@@ -69,7 +69,7 @@ class ClusterHandlersTest {
     }
 
     @Test
-    void readersSeeTheLeaderAndTheStateOfEachNode() {
+    void showsLeaderAndNodeStatesToReaderRole() {
         log.members = List.of(
                 new LogStatus.Member("n1", "host1:28016", true, null, 0L),
                 new LogStatus.Member("n2@02", "host2:28016", true, false, 7L),

@@ -47,7 +47,7 @@ class EventStreamsTest {
     }
 
     @Test
-    void clientsThatReconnectGetMissedEvents() {
+    void sendsMissedEventsWhenClientReconnects() {
         lock("a");
         lock("b");
         String all = open(null, first - 1).blockFirst(LONG);
@@ -74,7 +74,7 @@ class EventStreamsTest {
     }
 
     @Test
-    void newClientReceivesMostRecentEventsFirst() {
+    void sendsBacklogOfRecentEventsToNewClient() {
         while (api.journal.nextEventId() <= first + EventStreams.BACKLOG) {
             lock("a");
         }

@@ -116,7 +116,7 @@ class OverviewCacheTest implements Scheduler {
     }
 
     @Test
-    void theWholeTableIsScannedAgainIfChangesAreUnknown() {
+    void rescansWholeTableWhenChangesAreUnknown() {
         areChangesKnown = false;
         overview.get();
         overview.get();

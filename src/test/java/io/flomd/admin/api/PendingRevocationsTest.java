@@ -28,7 +28,7 @@ class PendingRevocationsTest {
     }
 
     @Test
-    void theSecondRevocationDoesNotGetTheResultOfTheFirst() {
+    void returnsEachResultToItsCallerWhenLockIsRevokedTwice() {
         CompletableFuture<List<LockEffect>> alice = revocations.expect(SESSION, 3, "stuck (alice)");
         CompletableFuture<List<LockEffect>> bob = revocations.expect(SESSION, 3, "stuck (bob)");
         revokeLock("stuck (bob)", DONE);
@@ -39,7 +39,7 @@ class PendingRevocationsTest {
     }
 
     @Test
-    void revocationAtAnotherNodeDoesNotCompleteLocalOne() {
+    void keepsRevocationPendingWhenAnotherNodeRevokesSameSession() {
         CompletableFuture<List<LockEffect>> ours = revocations.expect(SESSION, "stuck (alice)");
         revokeSession("stuck (bob)", DONE);
         assertThat(ours).isNotDone();
@@ -59,7 +59,7 @@ class PendingRevocationsTest {
     }
 
     @Test
-    void abandonedRevocationDoesNotConsumeResultOfLaterOne() {
+    void doesNotDeliverLaterResultToAbandonedRevocation() {
         revocations.forget(revocations.expect(SESSION, "stuck (alice)"));
         CompletableFuture<List<LockEffect>> next = revocations.expect(SESSION, "stuck (alice)");
         revokeSession("stuck (alice)", DONE);

@@ -65,7 +65,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void omitsPreviewAndReportsItWhenTooManyLocksAreInvolved() {
+    void omitsPreviewWhenTooManyLocksAreInvolved() {
         for (int i = 1; i < ReleasePreview.MAX_COPIED; i++) {
             ApiServer.lock(api.session("192.0.2.1:" + i), "shared", LockMode.PR);
         }
@@ -94,7 +94,7 @@ class ReleaseOutcomeTest {
             r.g.b        | r.g.b; r.g.b&quantity=2; r.g.b&element=g; r.g.b&element=r | granted d, holders b, waiters c
             /a           | /a&resource=/b; /b; /a                    | granted c
             """)
-    void previewNamesEveryAffectedClient(String resource, String requests, String expected) {
+    void listsEveryAffectedClientInPreview(String resource, String requests, String expected) {
         char name = 'a';
         for (String request : requests.split("; ", -1)) {
             ask(String.valueOf(name++), "resource=" + request);
@@ -103,7 +103,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void awaitedPathShowsBlockerCountAndLongestWait() {
+    void showsBlockerCountAndLongestWaitForContendedPath() {
         ask("a", "resource=/t/a&mode=PR");
         ask("b", "resource=/t/a/1&mode=PR");
         ask("c", "resource=/t/b");
@@ -116,14 +116,14 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void previewOfKeptLockGrantsNextWaiter() {
+    void predictsGrantToNextWaiterIfKeptLockIsRevoked() {
         api.askLease(ask("a", "resource=x&keep=1h"), "DELETE", "", "");
         ask("b", "resource=x");
         assertThat(outcome(tokenOf("x"))).isEqualTo("granted b");
     }
 
     @Test
-    void previewCancelsWholeRequestForSeveralLocks() {
+    void predictsCancellationOfMultiLockRequestIfOneLockIsRevoked() {
         ask("a", "resource=/c");
         ask("b", "resource=/a&resource=/b&resource=/c");
         JsonNode holder = get("/resource?name=/a").at("/holders/0");
@@ -137,7 +137,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void belowTableLevel4AllLocksOfARequestAreRevoked() {
+    void predictsLossOfSiblingLocksIfOneLockIsRevokedAtTableLevel3() {
         api.close();
         api = new ApiServer(LockTable.LEVEL_3);
         ask("a", "resource=/a&resource=/b");
@@ -146,7 +146,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void previewShowsHowParentAndChildLocksEndTogether() {
+    void predictsReleaseOfChildLockIfParentLockIsRevoked() {
         String key = ask("a", "resource=/prod&reason=maintenance");
         ask("b", "resource=/prod/db&under=" + key);
         ask("c", "resource=/prod");
@@ -164,7 +164,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void previewCancelsWaitingChildRequestWithItsParentLock() {
+    void predictsCancellationOfChildRequestIfParentLockIsRevoked() {
         ask("a", "resource=/prod");
         ask("b", "resource=/archive");
         Parent parent = new Parent(Long.parseLong(tokenOf("/prod")), null, false);
@@ -178,7 +178,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void previewPredictsWhetherHolderIsDisconnected() throws InterruptedException {
+    void predictsWhetherRevocationDisconnectsHolder() throws InterruptedException {
         try (FlomClient client = api.client()) {
             HeldLock plain = client.acquire(LockRequest.of("/plain"));
             assertThat(get("/locks/" + tokenOf("/plain"))

@@ -150,7 +150,7 @@ class ReleasePreviewTest {
     }
 
     @Test
-    void copyLimitCountsOnlyLocksThatRevocationCanAffect() {
+    void doesNotCountUnrelatedLocksTowardsPreviewSizeLimit() {
         LockTable table = new LockTable(LockLimits.INITIAL, TableZone.UTC, 1);
         // The resource itself counts as one item.
         for (int i = 1; i < ReleasePreview.MAX_COPIED; i++) {

@@ -71,7 +71,7 @@ class CredentialFilterTest {
     }
 
     @Test
-    void answersAreDelayedAfterManyWrongTokens() {
+    void delaysResponsesAfterManyWrongTokens() {
         CredentialFilter filter = filter("operator-token-of-tests", null);
         for (int i = 0; i < 2 * MAX_WRONG; i++) {
             ask(filter, "Bearer guess" + i);

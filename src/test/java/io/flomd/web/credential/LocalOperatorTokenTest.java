@@ -34,7 +34,7 @@ class LocalOperatorTokenTest {
     }
 
     @Test
-    void tokenGrantsOperatorRoleFromWriteUntilDelete() throws IOException {
+    void grantsOperatorRoleOnlyWhileTokenFileExists() throws IOException {
         LocalOperatorToken token = new LocalOperatorToken(List.of(directory));
         Tokens tokens = new Tokens(List.of(Tokens.Source.ofHost(token)));
         assertThat(tokens.rolesOf("").join()).isEmpty();
@@ -70,7 +70,7 @@ class LocalOperatorTokenTest {
     }
 
     @Test
-    void renewRecreatesDeletedFile() throws IOException {
+    void recreatesDeletedTokenFileOnRenewal() throws IOException {
         LocalOperatorToken token = new LocalOperatorToken(List.of(directory.resolve("new")));
         token.renew();
         assertThat(names(directory)).isEmpty();
@@ -82,7 +82,7 @@ class LocalOperatorTokenTest {
     }
 
     @Test
-    void aSymbolicLinkIsReplacedAndNeverFollowed() throws IOException {
+    void replacesSymbolicLinkInsteadOfFollowingIt() throws IOException {
         Path precious = Files.writeString(directory.resolve("precious"), "text");
         Path folder = Files.createDirectory(directory.resolve("folder"));
         Files.createSymbolicLink(folder.resolve("token-1"), precious);

@@ -41,7 +41,7 @@ class TokensTest {
     }
 
     @Test
-    void tokenSharedBySeveralRolesGrantsThemAll() {
+    void grantsAllRolesThatShareTheSameToken() {
         Tokens tokens = new Tokens(Stream.of(Role.CLIENT, Role.READER)
                 .map(role -> Tokens.Source.ofText(role, FIRST))
                 .toList());
@@ -62,7 +62,7 @@ class TokensTest {
     }
 
     @Test
-    void aChangedFileIsReadAgain() throws Exception {
+    void rereadsTokenFileAfterItChanges() throws Exception {
         Path file = directory.resolve("token");
         Tokens tokens = new Tokens(List.of(Tokens.Source.ofFile(Role.OPERATOR, file)));
         assertThat(tokens.rolesOf(FIRST).join()).isEmpty();
