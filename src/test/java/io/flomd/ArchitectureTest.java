@@ -72,7 +72,7 @@ class ArchitectureTest {
             Map.entry("table does not recurse", List.of("Recurses.depth", "Recurses.visit")));
 
     @TestFactory
-    Stream<DynamicTest> theCodeKeepsTheRules() {
+    Stream<DynamicTest> mainCodeFollowsArchitectureRules() {
         JavaClasses main = new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())
                 .importPackages(BASE);
@@ -84,7 +84,7 @@ class ArchitectureTest {
     }
 
     @TestFactory
-    Stream<DynamicTest> tangledCodeBreaksTheRules() {
+    Stream<DynamicTest> rulesDetectViolationsInSampleCode() {
         JavaClasses tangled = new ClassFileImporter().importPackages(TANGLED);
         Map<String, ArchRule> rules = new ArchitectureRules(TANGLED).all();
         return VIOLATIONS.entrySet().stream()

@@ -61,7 +61,7 @@ class TidyTest {
     }
 
     @Test
-    void reportsSystemTagOutsideAnIntegrationTest() throws IOException {
+    void reportsUnitTestThatIsTaggedAsSystemTest() throws IOException {
         String tag = "@Tag" + "(\"system\")\n";
         write("src/test/java/io/flomd/table/AIT.java", tag);
         write("src/test/java/io/flomd/table/ATest.java", tag);

@@ -33,7 +33,7 @@ class ChartConfigTest {
     private Path directory;
 
     @Test
-    void defaultValuesListenOnAllAddressesWithoutDiscovery(CapturedOutput output) throws Exception {
+    void listensOnAllAddressesWithoutDiscoveryByDefault(CapturedOutput output) throws Exception {
         try (ConfigurableApplicationContext context = ChartService.start(Chart.render(Chart.DEFAULT), directory)) {
             assertThat(Objects.requireNonNull(context.getBean(FlomServer.class).address())
                             .getAddress()
@@ -75,7 +75,7 @@ class ChartConfigTest {
     }
 
     @Test
-    void hostNetworkModeAdvertisesTheHostsAddress(CapturedOutput output) throws Exception {
+    void advertisesHostAddressInHostNetworkMode(CapturedOutput output) throws Exception {
         RenderedChart chart = Chart.render("host-network");
         try (ConfigurableApplicationContext context =
                 ChartService.start(chart, directory, "--flom.network.network-interface=lo")) {
@@ -110,7 +110,7 @@ class ChartConfigTest {
     }
 
     @Test
-    void allowedHostsExtendTheServicesDnsNames() throws Exception {
+    void addsConfiguredAllowedHostsToServiceDnsNames() throws Exception {
         RenderedChart chart = Chart.renderValues(
                 "{fullnameOverride: locks, allowedHosts: [locks.example.com, locks], clusterDomain: cluster.example}");
         try (ConfigurableApplicationContext context = ChartService.start(chart, directory)) {
@@ -126,7 +126,7 @@ class ChartConfigTest {
 
     /** The chart's schema cannot validate time zones, so the server has to reject this value. */
     @Test
-    void invalidValueThatPassesTheSchemaFailsStartup(CapturedOutput output) {
+    void failsStartupWhenInvalidValuePassesTheSchema(CapturedOutput output) {
         RenderedChart chart = Chart.renderValues("config: {flom: {locking: {time-zone: Europe/Rom}}}");
         assertThatThrownBy(() -> ChartService.start(chart, directory)).isNotNull();
         assertThat(output).contains("flom.locking.time-zone = Europe/Rom: not allowed");

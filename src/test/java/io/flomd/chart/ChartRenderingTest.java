@@ -93,7 +93,7 @@ class ChartRenderingTest {
 
     @ParameterizedTest
     @MethodSource("modes")
-    void servicesTargetPortsOfTheServerPod(String mode) {
+    void everyServiceTargetsPortsThatServerPodExposes(String mode) {
         RenderedChart chart = Chart.render(mode);
         Map<String, String> podLabels = chart.pods().getMetadata().getLabels();
         Map<String, String> selector = chart.selector();
@@ -141,7 +141,7 @@ class ChartRenderingTest {
             {server: {ssl: {bundle: web}}, management: {server: {ssl: {enabled: false}}}}        | 8081 | HTTP
             {management: {server: {ssl: {bundle: web}}}}                                         | 8081 | HTTPS
             """)
-    void probesAndScrapesUseHttpsWhenTlsIsConfigured(String config, int managementPort, String scheme) {
+    void usesHttpsForProbesAndScrapesWhenTlsIsConfigured(String config, int managementPort, String scheme) {
         RenderedChart chart =
                 Chart.renderValues("config: %s\nservice: {managementPort: %d}\nserviceMonitor: {enabled: true}"
                         .formatted(config, managementPort));
@@ -173,7 +173,7 @@ class ChartRenderingTest {
     }
 
     @Test
-    void configChangeChangesThePodChecksum() {
+    void changesPodChecksumWhenConfigChanges() {
         assertThat(checksum(Chart.renderValues("config: {flom: {locking: {max-overtakes: 3}}}")))
                 .isNotEqualTo(checksum(Chart.render(Chart.DEFAULT)))
                 .isEqualTo(checksum(Chart.renderValues("config: {flom: {locking: {max-overtakes: 3}}}")));
@@ -222,7 +222,7 @@ class ChartRenderingTest {
 
     /** The templates must merge the maps, because a duplicate key would be invalid YAML. */
     @Test
-    void userLabelsAndAnnotationsMayOverrideTheChartsOwn() {
+    void letsUserOverrideChartLabelsAndAnnotations() {
         RenderedChart chart = Chart.renderValues("""
                 commonLabels: {team: storage, app.kubernetes.io/version: "2"}
                 podLabels: {team: locks}

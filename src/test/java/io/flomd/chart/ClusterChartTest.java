@@ -71,7 +71,7 @@ class ClusterChartTest {
 
     /** With host networking, a pod has its host's address, so the members' DNS names resolve to the hosts. */
     @Test
-    void hostNetworkModeRunsOnePodPerHostAndAdvertisesTheHostsAddress() {
+    void runsOnePodPerHostInHostNetworkMode() {
         RenderedChart chart = Chart.render("host-network-cluster");
         PodSpec pod = chart.pods().getSpec();
         assertThat(pod.getHostNetwork()).isTrue();

@@ -78,7 +78,7 @@ class HelmUpgradeIT {
 
     /** The first release with clusters cannot share a Raft log with later ones, so all its pods must stop first. */
     @Test
-    void upgradeFromTheFirstClusterReleaseScalesToZeroFirst() {
+    void scalesToZeroBeforeUpgradingFromFirstClusterRelease() {
         installEarlier(FIRST, " --set cluster.enabled=true --set cluster.secretName=nodes");
         String commands = block("helm/flomd/README.md", "replicaCount=0 --set-string image.tag=NEW-TAG");
         int switchedOff = commands.indexOf("\n") + 1;
@@ -107,7 +107,7 @@ class HelmUpgradeIT {
     }
 
     @Test
-    void convertsStandaloneServerToClusterOnlyAfterItIsDeleted() {
+    void requiresDeletingStandaloneServerBeforeSwitchingToCluster() {
         succeed("helm install flomd helm/flomd" + OPTIONS);
         Run refused = command.shell("helm upgrade flomd helm/flomd --set cluster.enabled=true" + OPTIONS);
         assertThat(refused.status()).isNotZero();
@@ -118,7 +118,7 @@ class HelmUpgradeIT {
 
     /** Each installation generates its own secrets, and an upgrade must not replace them. */
     @Test
-    void upgradesKeepTheGeneratedSecrets() {
+    void keepsGeneratedSecretsAcrossUpgrades() {
         succeed("helm install flomd helm/flomd --set cluster.enabled=true" + OPTIONS);
         Object tokens = api.objects().get("Secret/flomd-tokens").get("data");
         Object nodes = api.objects().get("Secret/flomd-nodes").get("data");

@@ -74,7 +74,7 @@ class NetworkAccessTest {
     }
 
     @Test
-    void ingressRoutesToHttpPortWithTlsAndAnAllowedHost() {
+    void routesIngressToHttpPortWithTlsAndAnAllowedHost() {
         RenderedChart chart = Chart.render("console");
         IngressSpec ingress = chart.one(Ingress.class).getSpec();
         assertThat(ingress.getTls())
@@ -91,7 +91,7 @@ class NetworkAccessTest {
 
     /** The chart must omit the rule, because Kubernetes treats a rule without peers as admitting everyone. */
     @Test
-    void emptyPeerListAdmitsOnlyTheTestPod() {
+    void admitsOnlyTheTestPodWhenPeerListIsEmpty() {
         NetworkPolicy policy = Chart.renderValues("networkPolicy: {enabled: true, lockFrom: []}")
                 .one(NetworkPolicy.class);
         assertThat(policy.getSpec().getIngress())

@@ -36,7 +36,7 @@ class OperatorCommandsTest {
     }
 
     @Test
-    void everyCommandThatTheScriptRunsExistsInTheDocs() {
+    void kubernetesTestScriptRunsOnlyDocumentedCommands() {
         List<MatchResult> steps = STEP.matcher(Chart.read(Path.of("src/test/scripts/operate-kubernetes.sh")))
                 .results()
                 .toList();
@@ -56,7 +56,7 @@ class OperatorCommandsTest {
 
     /** Otherwise, Helm reuses the previous tag and starts the old release again. */
     @Test
-    void upgradeFromAnEarlierReleaseSetsTheNewImageTag() {
+    void documentedUpgradeCommandSetsTheNewImageTag() {
         assertThat(commands)
                 .filteredOn(block -> block.contains("delete deployment") && block.contains("helm upgrade"))
                 .isNotEmpty()
@@ -65,7 +65,7 @@ class OperatorCommandsTest {
 
     /** Without {@code --wait}, Helm returns before the pod exists, and {@code helm test} fails. */
     @Test
-    void installCommandWaitsBeforeHelmTest() {
+    void documentedInstallCommandWaitsBeforeHelmTestRuns() {
         assertThat(commands)
                 .filteredOn(block -> block.contains("helm install") && block.contains("helm test"))
                 .isNotEmpty()
@@ -74,7 +74,7 @@ class OperatorCommandsTest {
 
     /** Even with {@code --wait}, Helm 4.1 returns while the pods are still running. */
     @Test
-    void uninstallCommandWaitsForPodsWithKubectl() {
+    void documentedUninstallCommandWaitsUntilPodsAreDeleted() {
         assertThat(commands)
                 .filteredOn(block -> block.contains("helm uninstall"))
                 .isNotEmpty()

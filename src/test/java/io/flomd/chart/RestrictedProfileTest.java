@@ -101,7 +101,7 @@ class RestrictedProfileTest {
 
     @ParameterizedTest
     @CsvSource({"hostPID, host PID", "hostIPC, host IPC", "automountServiceAccountToken, token"})
-    void checkerDetectsViolationsThatValuesCannotCause(String key, String violation) {
+    void checkerDetectsViolationsInManuallyEditedPod(String key, String violation) {
         PodSpec pod = Chart.renderValues("{}")
                 .one(StatefulSet.class)
                 .getSpec()

@@ -21,7 +21,7 @@ class RolloutRefusalsTest {
             uRuRR | 5 | flomd-4 | flomd-0, flomd-2
             uRR   | 5 | flomd-2 | flomd-0
             """)
-    void rejectsUpgradeThatWouldStopANodeTheQuorumNeeds(String pods, int nodes, String stopped, String unready) {
+    void rejectsUpgradeThatWouldBreakTheQuorum(String pods, int nodes, String stopped, String unready) {
         assertThatThrownBy(() -> upgrade(pods, nodes, "", ""))
                 .hasMessageContaining("would stop %s, which the majority", stopped)
                 .hasMessageContaining("not ready: %s. Repair them first", unready);
@@ -40,7 +40,7 @@ class RolloutRefusalsTest {
             uRR   | 3 | updateStrategy: {type: OnDelete} | the operator replaces the pods
             uRR   | 3 | updateStrategy: {rollingUpdate: {partition: 3}} | the partition excludes all pods
             """)
-    void acceptsUpgradeThatCannotCostTheQuorum(String pods, int nodes, String values, String reason) {
+    void acceptsUpgradeThatCannotBreakTheQuorum(String pods, int nodes, String values, String reason) {
         assertThat(upgrade(pods, nodes, values, "").plain()).as(reason).containsKey("StatefulSet/flomd");
     }
 

@@ -40,7 +40,7 @@ class SecretsTest {
     }
 
     @Test
-    void upgradeKeepsExistingTokenAndNodeSecret() {
+    void keepsExistingTokenAndNodeSecretOnUpgrade() {
         RenderedChart chart = Chart.renderValues("""
                 cluster: {enabled: true}
                 global:
@@ -55,7 +55,7 @@ class SecretsTest {
 
     /** A rollback applies an earlier manifest but does not run these hooks, so it cannot restore an old secret. */
     @Test
-    void writesSecretsOnlyFromHooksOnARealInstall() {
+    void createsSecretsOnlyThroughHooksWhenInstalledInACluster() {
         RenderedChart chart = renderInCluster("cluster: {enabled: true}", "");
         assertThat(hooks(chart))
                 .containsExactlyInAnyOrder(
@@ -81,7 +81,7 @@ class SecretsTest {
      * revision.
      */
     @Test
-    void keepsSecretOfAnEarlierChartInTheManifest() {
+    void leavesSecretInManifestIfEarlierChartCreatedIt() {
         RenderedChart chart = renderInCluster("", tokens("other: annotation", "operator-token: b2xk"));
         assertThat(hooks(chart)).containsExactly("flomd-tokens null");
         assertThat(text(chart, "flomd-tokens", "operator-token")).isEqualTo("old");
@@ -139,7 +139,7 @@ class SecretsTest {
 
     /** The user supplies these tokens through a mounted file and an environment variable. */
     @Test
-    void leavesTokensFromFilesOrVariablesUntouched() {
+    void doesNotChangeTokensThatComeFromFilesOrVariables() {
         RenderedChart chart = Chart.renderValues(
                 "config: {flom: {admin: {operator-token-file: /mine/token, reader-token: '${READER_TOKEN}'}}}");
         assertThat(chart.every(Secret.class)).isEmpty();

@@ -100,7 +100,7 @@ class SeriesTest {
 
     @ParameterizedTest
     @MethodSource("expressions")
-    void queryUsesOnlyExistingSeriesAndLabels(Query query) {
+    void everyQueryUsesOnlyExistingSeriesAndLabels(Query query) {
         assertThat(PromSelector.unread(query.expression)).isEmpty();
         List<PromSelector> selectors = PromSelector.selectors(query.expression);
         assertThat(selectors).isNotEmpty();
@@ -127,7 +127,7 @@ class SeriesTest {
     }
 
     @Test
-    void checkDetectsWrongMetricLabelOrValue() {
+    void detectsQueryWithUnknownMetricLabelOrValue() {
         String good = "sum by (type) (flom_waiters{job=\"flomd\",mode=\"EX\"})";
         assertThat(scrape.find(PromSelector.selectors(good).get(0))).isNotEmpty();
         for (String bad : List.of("flom_waiting{}", "flom_waiters{mode=\"XX\"}", "flom_waiters{kind=\"simple\"}")) {

@@ -44,7 +44,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void firstLeaderCreatesTableWithItsWallClockAsFirstToken() {
+    void usesWallClockAsFirstTokenWhenTableIsCreated() {
         table.apply(3, start(3));
         assertThat(table.term()).isEqualTo(3);
         table.apply(3, entry(3, 10, open("a", 1)));
@@ -58,7 +58,7 @@ class ClusterStateTest {
 
     /** A cluster that was restored from a backup does not know which tokens were issued after the backup. */
     @Test
-    void newTermRaisesNextTokenToWallClock() {
+    void raisesNextTokenToWallClockWhenNewTermStarts() {
         begin();
         List<LockCommand> all = locks(1, 1, "r", "s", "t", "u");
         table.apply(1, entry(1, 1, commands(1, 1, 1, all.subList(0, 2))));
@@ -82,7 +82,7 @@ class ClusterStateTest {
 
     /** At table level 2, the start of a term does not raise the token by itself. */
     @Test
-    void aRecoveryRaisesTheNextTokenOnceAtEveryTableLevel() {
+    void raisesNextTokenOnlyOnceAfterClusterRecovery() {
         begin();
         List<LockCommand> all = locks(1, 1, "r", "s", "t");
         table.apply(1, entry(1, 1, commands(1, 1, 1, all.subList(0, 2))));
@@ -144,7 +144,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void heartbeatAppliedBeforeExpirationKeepsNodeAlive() {
+    void keepsNodeAliveWhenHeartbeatIsAppliedBeforeExpiration() {
         begin();
         table.apply(1, entry(1, 1, commands(1, 1, 1, locks(1, 1, "r"))));
         table.apply(1, entry(1, LEASE, renew(1, 1), expire(1, 1), expire(2, 1)));
@@ -174,7 +174,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void newEpochStartsOnceAndClosesSessionsOfPreviousEpoch() {
+    void closesOldSessionsWhenNodeStartsNewEpoch() {
         begin();
         table.apply(1, entry(1, 1, commands(1, 1, 1, locks(1, 1, "r"))));
         table.apply(1, entry(1, 2, open("a", 1), open("a", 3)));
@@ -224,14 +224,14 @@ class ClusterStateTest {
     }
 
     @Test
-    void rejectsFollowerMessageThatRemovesNode() {
+    void rejectsNodeRemovalSentByFollower() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> MessageValidator.isUrgent(bar("a", "")))
                 .withMessageContaining("only the leader");
     }
 
     @Test
-    void rejectsFollowerCommandThatRaisesTableLevel() {
+    void rejectsTableLevelIncreaseSentByFollower() {
         byte[] message = commands(1, 1, 1, List.of(new LockCommand.RaiseLevel(LockTable.NEWEST_LEVEL, 0)));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> MessageValidator.isUrgent(message))

@@ -26,7 +26,7 @@ class ConsistencyCheckTest {
     }
 
     @Test
-    void nodeStopsWhenMajorityHasAnotherDigest() {
+    void stopsNodeWhenItsDigestDiffersFromMajority() {
         checks.begin(7);
         add("n1", 5);
         assertThat(add("n2", 6)).isNull();
@@ -52,7 +52,7 @@ class ConsistencyCheckTest {
     }
 
     @Test
-    void ignoresDigestsOfOtherChecksAndOfNonMembers() {
+    void ignoresDigestsFromOtherChecksOrFromNonMembers() {
         checks.begin(7);
         add("n1", 5);
         checks.add("n2", 6, 6, MEMBERS);

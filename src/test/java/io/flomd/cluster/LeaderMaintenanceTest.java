@@ -20,7 +20,7 @@ class LeaderMaintenanceTest {
 
     /** The table's time can stand still for a long time after a leader whose clock was ahead. */
     @Test
-    void consistencyChecksGetUniqueNumbersWhileTableTimeStandsStill() {
+    void assignsUniqueCheckNumbersEvenIfClockDoesNotAdvance() {
         AtomicLong monotonicNanos = new AtomicLong();
         MemoryLog log = new MemoryLog();
         ClusterSettings settings = new ClusterSettings(

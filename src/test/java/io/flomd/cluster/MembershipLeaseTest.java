@@ -21,7 +21,7 @@ class MembershipLeaseTest {
             new MembershipLease(new SlewingClock(() -> monotonicMicros + jumpMicros, () -> monotonicMicros * 1_000));
 
     @Test
-    void expiresFourFifthsOfLeaseTimeAfterHeartbeatWasSent() {
+    void expiresWhen80PercentOfLeaseTimeHasPassedSinceHeartbeat() {
         assertThat(lease.isExpired()).isTrue();
         long sent = lease.beginHeartbeat(LEASE);
         monotonicMicros += 3_999;
@@ -37,7 +37,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void pausedLeaseIsConfirmedOnlyByALaterHeartbeat() {
+    void confirmsPausedLeaseOnlyIfHeartbeatWasSentAfterPause() {
         lease.onConfirmed(lease.beginHeartbeat(LEASE), LEASE);
         monotonicMicros++;
         long beforePause = lease.beginHeartbeat(LEASE);
@@ -53,7 +53,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void pausedLeaseExpiresUnlessItIsPausedAgain() {
+    void expiresWhenPauseRunsOut() {
         lease.pause(LEASE);
         monotonicMicros += 3_999;
         assertThat(lease.isPaused()).isTrue();
@@ -92,7 +92,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void toleratesClockJumpOfOneFiftiethOfLeaseTime() {
+    void toleratesClockJumpOfTwoPercentOfLeaseTime() {
         lease.onConfirmed(lease.beginHeartbeat(LEASE), LEASE);
         jumpMicros = LEASE / 50;
         assertThat(lease.isConfirmed()).isTrue();

@@ -38,7 +38,7 @@ class PendingCommandsTest {
     }
 
     @Test
-    void numbersCommandsConsecutivelyAndResendsThemUntilApplied() {
+    void resendsCommandsUntilTheyAreApplied() {
         add(3);
         assertThat(send()).containsExactly(1L, 3L);
         add(2);

@@ -100,7 +100,7 @@ class SharedTableTest {
     }
 
     @Test
-    void unknownTableLevelIsRejectedWithNameOfRequiredRelease() {
+    void namesRequiredReleaseWhenTableLevelIsUnknown() {
         ClusterState table = new ClusterState((command, itsEffects) -> {});
         table.apply(1, start(1));
         SnapshotWriter out = new SnapshotWriter();

@@ -56,7 +56,7 @@ class SnapshotReplicaTest {
     }
 
     @Test
-    void snapshotExcludesEntriesAddedAfterItStarted() {
+    void excludesEntriesAddedAfterSnapshotStarted() {
         begin();
         lock("r");
         long then = checksum();
@@ -70,7 +70,7 @@ class SnapshotReplicaTest {
     }
 
     @Test
-    void startingNewSnapshotAbortsPreviousOne() {
+    void abortsRunningSnapshotWhenNewOneStarts() {
         begin();
         Iterator<byte[]> first = shadow.segments();
         first.next();
@@ -110,7 +110,7 @@ class SnapshotReplicaTest {
     }
 
     @Test
-    void computesDigestAtCheckEntryAfterRunningSnapshotFinishes() {
+    void defersDigestUntilRunningSnapshotFinishes() {
         begin();
         lock("r");
         Iterator<byte[]> snapshot = shadow.segments();

@@ -39,7 +39,7 @@ class KeptProgramInterfacesTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void librariesKeepReleasedApiWithoutBreakingAdditions(Release release) throws Exception {
+    void librariesStayCompatibleWithReleasedApi(Release release) throws Exception {
         compare(release, "libraries.txt", Today.libraries(), KeptProgramInterfacesTest::breaksCallers);
     }
 
@@ -104,7 +104,7 @@ class KeptProgramInterfacesTest {
     }
 
     @Test
-    void upgradeGuideListsEveryBreakingChange() {
+    void everyBreakingChangeIsListedInUpgradeGuide() {
         assertThat(ChangedOnPurpose.rowsWithoutPage()).isEmpty();
     }
 

@@ -77,7 +77,7 @@ class ReleasedServiceTest {
     }
 
     @Test
-    void releasedRoutesStillReturnTheirFields() throws IOException, InterruptedException {
+    void httpRoutesStillReturnAllReleasedFields() throws IOException, InterruptedException {
         KeptProgramInterfacesTest.compare(
                 release, "http.txt", Today.routes(http, locks), KeptProgramInterfacesTest::asksForMore);
     }

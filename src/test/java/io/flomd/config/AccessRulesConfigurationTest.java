@@ -40,7 +40,7 @@ class AccessRulesConfigurationTest {
     }
 
     @Test
-    void dryRunCountsDenialsButAllowsRequests(CapturedOutput output) throws Exception {
+    void countsDenialsButAllowsRequestsInDryRun(CapturedOutput output) throws Exception {
         AccessControl access = control("--flom.access.rules[0]=deny resource=b", "--flom.access.dry-run=true");
         assertThat(access.allows(lock("b"))).isTrue();
         assertThat(access.allows(lock("a"))).isTrue();
@@ -50,7 +50,7 @@ class AccessRulesConfigurationTest {
     }
 
     @Test
-    void dryRunStillEnforcesShutdownFrom(CapturedOutput output) throws Exception {
+    void enforcesShutdownFromSettingEvenInDryRun(CapturedOutput output) throws Exception {
         AccessControl access =
                 control("--flom.access.rules[0]=allow what=shutdown principal=ops", "--flom.access.dry-run=true");
         assertThat(access.allows(shutdown("192.0.2.7"))).isFalse();
@@ -66,7 +66,7 @@ class AccessRulesConfigurationTest {
     }
 
     @Test
-    void invalidRuleFailsStartupAndReportsItsIndex(CapturedOutput output) {
+    void failsStartupWithRuleIndexWhenRuleIsInvalid(CapturedOutput output) {
         assertThatThrownBy(() -> StartTest.start(
                         "--flom.access.rules[0]=deny what=shutdown", "--flom.access.rules[1]=allow from=host\u001b[2J"))
                 .isNotNull();

@@ -34,20 +34,20 @@ class AotSelectionTest {
         "spring.aot.enabled, false, false",
         "spring.config.location, optional:file:/nowhere/, false"
     })
-    void usesGeneratedBeansOnlyIfNoSettingCouldChangeThem(String key, String value, boolean expected) {
+    void usesAotOnlyIfNoSettingCouldChangeTheBeans(String key, String value, boolean expected) {
         assertThat(allowsAot(new MapPropertySource("arguments", Map.of(key, value))))
                 .isEqualTo(expected);
     }
 
     @ParameterizedTest
     @CsvSource({"SERVER_PORT, true", "PATH, true", "MANAGEMENT_SERVER_PORT, false", "SPRING_PROFILES_ACTIVE, false"})
-    void appliesTheSameRuleToEnvironmentVariables(String variable, boolean expected) {
+    void usesAotOnlyIfNoEnvironmentVariableCouldChangeTheBeans(String variable, boolean expected) {
         assertThat(allowsAot(new SystemEnvironmentPropertySource("systemEnvironment", Map.of(variable, "1"))))
                 .isEqualTo(expected);
     }
 
     @Test
-    void noBeanOfTheServiceDependsOnOneOfItsSettings() {
+    void noBeanIsConditionalOnAFlomSetting() {
         Stream<String> conditional = new ClassFileImporter()
                         .withImportOption(new ImportOption.DoNotIncludeTests())
                         .importPackagesOf(FlomConfiguration.class)

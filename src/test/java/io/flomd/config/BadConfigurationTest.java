@@ -200,7 +200,7 @@ class BadConfigurationTest {
     }
 
     @Test
-    void listsTheSectionsKeysWhenAKeyIsUnknown(CapturedOutput output) {
+    void listsValidKeysWhenAKeyIsUnknown(CapturedOutput output) {
         assertThatThrownBy(() -> Bound.run("--flom.daemon.unicast-prot=1")).isNotNull();
         assertThat(output)
                 .contains("Allowed are flom.daemon.unicast-address, flom.daemon.unicast-port, flom.daemon.multicast-");
@@ -232,7 +232,7 @@ class BadConfigurationTest {
                 "flom_network_mtu",
                 "FLOM_HTTP_ALLOWED_HOSTS_0_"
             })
-    void unknownVariableWithSectionPrefixFailsStartup(String variable, CapturedOutput output) {
+    void failsStartupWhenVariableWithSectionPrefixIsUnknown(String variable, CapturedOutput output) {
         assertThatThrownBy(() -> Bound.run(Map.of(variable, "29000"))).isNotNull();
         assertThat(output).contains(variable + " = 29000: there is no such key (environment). Allowed are flom.");
     }

@@ -36,7 +36,7 @@ class BrokenServerIT {
         "CONVERSATION, StackOverflowError",
         "DEADLINE, IllegalStateException: planted in a deadline"
     })
-    void exitsWithinFiveSecondsAndLogsTheCauseOfAFatalError(PlantedFaults.Fault fault, String reason) throws Exception {
+    void logsCauseAndExitsWithinFiveSecondsAfterFatalError(PlantedFaults.Fault fault, String reason) throws Exception {
         Process server = start(fault);
         try (TestClient client = new TestClient(address(server))) {
             client.send(TestClient.lockMessage(PlantedFaults.TRIGGER, 5, true));

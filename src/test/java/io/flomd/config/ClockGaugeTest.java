@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class ClockGaugeTest {
     @Test
-    void reportsSecondsByWhichTheHostClockIsAhead() {
+    void reportsHostClockOffsetInSeconds() {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         AtomicLong differenceMicros = new AtomicLong(1_500_000);
         SlewingClock clock = new SlewingClock(EngineClock.WALL, System::nanoTime) {

@@ -104,7 +104,7 @@ class ClusterPropertiesTest {
     /** A templating error can leave the list empty. The node must not then grant locks independently of its cluster. */
     @ParameterizedTest
     @ValueSource(strings = {"node=n1", "data-directory=/data", "secret=hard-to-guess-0815", "bundle=nodes"})
-    void nodeSettingWithoutMembersFailsStartup(String setting, CapturedOutput output) {
+    void failsStartupWhenNodeIsConfiguredWithoutMembers(String setting, CapturedOutput output) {
         assertThatThrownBy(() -> StartTest.start(
                         "--spring.main.web-application-type=none",
                         "--flom.discovery.enabled=false",

@@ -57,7 +57,7 @@ class ClusterTlsTest {
     }
 
     @Test
-    void reloadsUpdatedBundleAndKeepsTheOldOneIfTheUpdateIsInvalid(CapturedOutput output) {
+    void reloadsUpdatedBundleOnlyIfItIsValid(CapturedOutput output) {
         bundles.registerBundle("nodes", ServerTlsTest.bundle(authority.files("n1")));
         start();
         assertThat(shown()).isEqualTo("CN=n1");

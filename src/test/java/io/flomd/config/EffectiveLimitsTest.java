@@ -41,7 +41,7 @@ class EffectiveLimitsTest {
     }
 
     @Test
-    void limitsNeverShrinkAsTheHeapGrows() {
+    void neverLowersLimitsWhenHeapGrows() {
         EffectiveLimits before = of(8);
         for (long megabytes = 9; megabytes < 100_000; megabytes += 1 + megabytes / 50) {
             EffectiveLimits now = of(megabytes);
@@ -141,7 +141,7 @@ class EffectiveLimitsTest {
         "160, 70, 20, 10",
         "90, 14, 8, 8"
     })
-    void givesLockClientsMostFileDescriptors(long left, long forLocks, int forHttp, int forPolls) {
+    void reservesMostFileDescriptorsForLockClients(long left, long forLocks, int forHttp, int forPolls) {
         assertThat(FileDescriptorBudget.share(left, HTTP, LEASES))
                 .isEqualTo(new FileDescriptorBudget(forLocks, forHttp, forPolls));
     }

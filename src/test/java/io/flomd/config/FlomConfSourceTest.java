@@ -117,7 +117,7 @@ class FlomConfSourceTest {
     }
 
     @Test
-    void enablesTlsWithAllThreeFilesAndRejectsFewer(CapturedOutput output) throws IOException {
+    void requiresAllThreeFilesToEnableTls(CapturedOutput output) throws IOException {
         String files = "[TLS]\nTlsCertificate=/c\nTlsPrivateKey=/k\nTlsCheckPeerId=yes\n";
         assertThat(effective("--flom.config-file=" + file("flom.conf", files + "TlsCaCertificate=/a\n")))
                 .endsWith(
@@ -182,7 +182,7 @@ class FlomConfSourceTest {
     }
 
     @Test
-    void precedenceRisesFromDefaultsToFlomConfYamlEnvironmentAndArguments() throws IOException {
+    void appliesSettingSourcesInOrderOfPrecedence() throws IOException {
         String conf = file("flom.conf", """
                 [Network]
                 TcpKeepaliveTime=101
@@ -218,7 +218,7 @@ class FlomConfSourceTest {
     }
 
     @Test
-    void fullCopyOfDefaultsOverridesFlomConfOnlyWhereItWasChanged() throws IOException {
+    void onlyEditedValuesOverrideFlomConfWhenDefaultYamlIsCopied() throws IOException {
         String conf = file("flom.conf", "[Daemon]\nUnicastPort=29000\nMulticastPort=29001\n");
         String copy;
         try (InputStream in = FlomKey.class.getResourceAsStream("/application.yml")) {

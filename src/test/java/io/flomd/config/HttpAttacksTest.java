@@ -107,7 +107,7 @@ class HttpAttacksTest {
     }
 
     @Test
-    void setsHeadersAgainstFramingCachingAndScriptInjection() throws IOException {
+    void setsHeadersThatPreventFramingCachingAndScriptInjection() throws IOException {
         for (String path : List.of("/api/v1/resources", "/api/v1/sessions/" + session.id(), "/locks")) {
             assertThat(ask("GET " + path, ""))
                     .contains("\r\nX-Frame-Options: DENY\r\n", "frame-ancestors 'none'", "default-src 'none'")

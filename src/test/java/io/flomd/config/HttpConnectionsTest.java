@@ -58,7 +58,7 @@ class HttpConnectionsTest {
     }
 
     @Test
-    void abortsAndCountsResponseThatIsNotRead() throws Exception {
+    void abortsResponseWhenClientDoesNotReadIt() throws Exception {
         try (ConfigurableApplicationContext context =
                 start("--flom.http.idle-timeout=1s", "--flom.http.max-listings=1")) {
             LockEngine engine = context.getBean(LockEngine.class);

@@ -47,7 +47,7 @@ class HttpResponsesTest {
                 "/api/v1/events",
                 "/actuator/health"
             })
-    void answersHeadLikeGetWithoutABody(String path) throws Exception {
+    void answersHeadRequestWithHeadersButNoBody(String path) throws Exception {
         HttpResponse<String> answer = ask("HEAD", path);
         assertThat(answer.statusCode()).isEqualTo(200);
         assertThat(answer.body()).isEmpty();
@@ -55,7 +55,7 @@ class HttpResponsesTest {
     }
 
     @Test
-    void escapesOperatorsReasonExactlyOnceInTheLog(CapturedOutput output) throws Exception {
+    void escapesOperatorSuppliedReasonExactlyOnceInTheLog(CapturedOutput output) throws Exception {
         String lease = ask("POST", "/api/v1/lease").body().replaceFirst(".*\"session\":\"([^\"]*)\".*", "$1");
         assertThat(ask("DELETE", "/api/v1/sessions/" + lease + "?reason=turned%E2%80%AEround")
                         .statusCode())

@@ -21,7 +21,7 @@ class MemoryReleaseTest {
     }
 
     @Test
-    void collectsOnceWhenIdleAfterTheStart() {
+    void collectsGarbageOnceWhenIdleAfterStartup() {
         pass(MemoryRelease.IDLE_INTERVALS - 1, MemoryRelease.BUSY);
         assertThat(collections).isZero();
 
@@ -30,7 +30,7 @@ class MemoryReleaseTest {
     }
 
     @Test
-    void collectsAfterEachBurstButNeverDuringOne() {
+    void collectsGarbageAfterEachBurstButNeverDuringOne() {
         for (int burst = 0; burst < 3; burst++) {
             pass(100, MemoryRelease.BUSY.plusNanos(1));
             assertThat(collections).isEqualTo(burst);
@@ -41,7 +41,7 @@ class MemoryReleaseTest {
     }
 
     @Test
-    void waitsUntilALargeTableHasShrunk() {
+    void defersGarbageCollectionWhileTableIsLarge() {
         tableBytes = MemoryRelease.MAX_TABLE_BYTES + 1;
         pass(100, Duration.ZERO);
         assertThat(collections).isZero();

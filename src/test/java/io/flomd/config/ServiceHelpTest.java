@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ServiceHelpTest {
     @ParameterizedTest
     @ValueSource(strings = {"--help", "-h"})
-    void helpMentionsOnlyExistingSettings(String word) throws IOException {
+    void helpTextMentionsOnlyExistingSettings(String word) throws IOException {
         assertThat(ServiceHelp.answerTo("--server.port=0", word))
                 .startsWith("Usage: ")
                 .satisfies(help -> assertThat(help.lines().filter(line -> line.startsWith("  --flom.")))
@@ -25,7 +25,7 @@ class ServiceHelpTest {
     }
 
     @Test
-    void returnsNullWithoutHelpOrVersionOption() throws IOException {
+    void returnsNullWhenNeitherHelpNorVersionIsRequested() throws IOException {
         assertThat(ServiceHelp.answerTo("--flom.daemon.unicast-port=1", "help")).isNull();
     }
 }

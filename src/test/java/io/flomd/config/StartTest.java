@@ -94,7 +94,7 @@ class StartTest {
     }
 
     @Test
-    void drainingStandaloneServerStillAnswersDiscovery() throws Exception {
+    void answersDiscoveryWhileStandaloneServerIsDraining() throws Exception {
         String port = Integer.toString(FreePorts.one());
         ConfigurableApplicationContext context =
                 start(NO_HTTP, "--flom.daemon.multicast-port=" + port, "--flom.server.drain-timeout=1h");
@@ -220,7 +220,7 @@ class StartTest {
     }
 
     @Test
-    void exitsAfterBeingIdleForItsLifespan() {
+    void exitsWhenIdleForConfiguredLifespan() {
         try (ConfigurableApplicationContext context = start(NO_HTTP, "--flom.daemon.lifespan=300")) {
             await().atMost(Duration.ofSeconds(60)).until(() -> !context.isActive());
         }

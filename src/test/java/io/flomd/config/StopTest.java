@@ -56,7 +56,7 @@ class StopTest {
     /** MAX_MILLIS is well below Spring's default graceful shutdown timeout, and well above a normal shutdown time. */
     @ParameterizedTest
     @CsvSource({MAIN + ", /endless", MAIN + ", /actuator/endless", MANAGEMENT + ", /actuator/endless"})
-    void openHttpRequestsDoNotDelayShutdown(String port, String path) throws Exception {
+    void doesNotDelayShutdownForOpenHttpRequests(String port, String path) throws Exception {
         ConfigurableApplicationContext context = start(port);
         Thread stop = new Thread(context::close, "stop");
         try (Socket reader = request(context, port, path);

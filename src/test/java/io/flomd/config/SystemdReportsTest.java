@@ -37,7 +37,7 @@ class SystemdReportsTest {
     }
 
     @Test
-    void nodeWaitingForPeersReportsItsStatusAndIsReadyAfterAMinute() {
+    void reportsReadyAfterAMinuteWhenStillWaitingForPeers() {
         status = of("waits for n2");
         reports.report(Duration.ZERO);
         reports.report(SystemdReports.MAX_START.minusNanos(1));

@@ -21,7 +21,7 @@ class TableLimitPropagationTest {
 
     @ParameterizedTest
     @EnumSource
-    void settingChangesOnlyItsOwnLimit(TableLimit limit) {
+    void eachSettingChangesOnlyTheCorrespondingLimit(TableLimit limit) {
         long number = limit == TableLimit.PATH_LEVELS ? limit.max() : NUMBER;
         // Other limits are derived from the table size, so both sides of the comparison use the same size.
         String bytes = TABLE + (limit == TableLimit.TABLE_BYTES ? number : 1 << 30);
@@ -32,7 +32,7 @@ class TableLimitPropagationTest {
 
     @ParameterizedTest
     @EnumSource
-    void limitSurvivesCommandEncodingAndSnapshots(TableLimit limit) {
+    void preservesLimitInEncodedCommandsAndSnapshots(TableLimit limit) {
         LockLimits limits = LockLimits.INITIAL.with(limit, 17);
         LockCommand command = new LockCommand.Configure(1, 2, limits, TableZone.UTC);
         assertThat(CommandCodec.read(CommandCodec.write(command))).isEqualTo(command);

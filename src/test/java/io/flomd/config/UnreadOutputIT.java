@@ -28,7 +28,7 @@ class UnreadOutputIT {
 
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
-    void servesClientsAndStopsWhileItsLogIsBlocked() throws Exception {
+    void servesClientsAndShutsDownEvenIfLogOutputIsBlocked() throws Exception {
         Process process = ServiceProcess.ofJar(
                         List.of(), "--flom.logging.max-lines-per-second=1000000", "--flom.logging.max-queued-lines=100")
                 .start();

@@ -86,7 +86,7 @@ class DocPageTest {
     }
 
     @Test
-    void checksReadmeContributingGuideAndChartReadme() throws IOException {
+    void includesReadmesAndContributingGuideInPageChecks() throws IOException {
         write("README.md", "[x](nowhere.md)\n");
         write("CONTRIBUTING.md", "[x](nowhere.md)\n");
         write("helm/flomd/README.md", "[x](nowhere.md)\n");

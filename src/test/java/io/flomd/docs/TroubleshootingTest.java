@@ -89,7 +89,7 @@ class TroubleshootingTest {
     private final List<String> firstCells = firstCells(Path.of("src/docs/troubleshooting.md"));
 
     @Test
-    void pageListsEveryErrorMessageOfCommand() throws IOException {
+    void listsEveryCommandLineErrorMessage() throws IOException {
         List<String> rows = firstCells.stream()
                 .flatMap(cell -> CODE.matcher(cell).results())
                 .map(code -> code.group(1))
@@ -113,7 +113,7 @@ class TroubleshootingTest {
     }
 
     @Test
-    void pageListsEveryErrorCode() throws IOException {
+    void listsEveryErrorCode() throws IOException {
         List<String> numbers = firstCells.stream()
                 .filter(cell -> !cell.contains("`"))
                 .flatMap(cell -> NUMBER.matcher(cell).results())

@@ -33,7 +33,7 @@ class DockerfileTest {
     }
 
     @Test
-    void aCheckoutWithAutocrlfKeepsTheLineEndingsOfScripts(@TempDir Path folder) throws Exception {
+    void scriptsKeepLineEndingsWhenCheckedOutWithAutocrlf(@TempDir Path folder) throws Exception {
         Files.copy(Path.of(".gitattributes"), folder.resolve(".gitattributes"));
         Path script = Files.copy(Path.of("src/main/scripts/flomd"), folder.resolve("flomd"));
         String checkout = "git init -q && git add . && rm flomd && git -c core.autocrlf=true checkout-index flomd";

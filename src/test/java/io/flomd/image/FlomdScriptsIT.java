@@ -90,7 +90,7 @@ class FlomdScriptsIT {
     }
 
     @Test
-    void hasSameMetersAndEndpointsWithGeneratedAndWithDiscoveredBeans() throws IOException {
+    void exposesSameMetersAndEndpointsWithAndWithoutAot() throws IOException {
         List<String> generated = metersAndEndpoints(List.of(), true);
         List<String> discovered =
                 metersAndEndpoints(List.of("MANAGEMENT_ENDPOINT_HEALTH_SHOWCOMPONENTS=always"), false);

@@ -29,7 +29,7 @@ class BufferLeakCheckTest {
         }
         assertThat(results.getSummary().getFailures().get(0).getException())
                 .hasMessageContaining("did not release a Netty buffer")
-                .hasMessageContaining("leaksOneBuffer");
+                .hasMessageContaining("sampleTestThatLeaksOneBuffer");
     }
 
     @EnabledIf(Samples.REQUESTED)
@@ -38,7 +38,7 @@ class BufferLeakCheckTest {
 
         /** Leaks only in its first run, so that no second report can fail another test. */
         @Test
-        void leaksOneBuffer() {
+        void sampleTestThatLeaksOneBuffer() {
             if (!LEAKED.getAndSet(true)) {
                 UnpooledByteBufAllocator.DEFAULT.directBuffer(1);
             }

@@ -20,24 +20,24 @@ class ConsoleReporterTest {
                         new PrintStream(console, true, StandardCharsets.UTF_8), "reports", new AtomicReference<>()));
         String sample = Mixed.class.getName();
         assertThat(console.toString(StandardCharsets.UTF_8))
-                .contains("FAILED " + sample + " fails()\n    java.lang.AssertionError: planted failure\n")
+                .contains("FAILED " + sample + " sampleFailingTest()\n    java.lang.AssertionError: planted failure\n")
                 .contains("reports/" + sample + "-output.txt")
                 .contains("Skipped in " + sample + ": planted reason")
-                .doesNotContain("passes");
+                .doesNotContain("samplePassingTest");
     }
 
     @EnabledIf(Samples.REQUESTED)
     static class Mixed {
         @Test
-        void passes() {}
+        void samplePassingTest() {}
 
         @Test
-        void fails() {
+        void sampleFailingTest() {
             throw new AssertionError("planted failure");
         }
 
         @Test
-        void isSkipped() {
+        void sampleSkippedTest() {
             Assumptions.abort("planted reason");
         }
     }

@@ -72,7 +72,7 @@ class ClusterDisksIT {
     }
 
     @Test
-    void nodeExitsWhenDiskIsFullAndRejoinsWhenSpaceIsFreed() throws IOException {
+    void exitsWhenDiskIsFullAndRejoinsAfterSpaceIsFreed() throws IOException {
         for (String full : BOTH ? List.of(nodes.follower(), nodes.leader()) : List.of(nodes.leader())) {
             Path filler = root.resolve(full).resolve("filler");
             fill(filler);

@@ -140,7 +140,7 @@ class ClusterFaultsIT {
     }
 
     @Test
-    void lockHasOneHolderDuringEveryKindOfPartition() {
+    void preservesMutualExclusionDuringEveryKindOfPartition() {
         for (int i = 0; i < ROUNDS; i++) {
             String leader = nodes.leader();
             List<String> rest = nodes.others(leader);

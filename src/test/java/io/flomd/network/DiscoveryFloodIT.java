@@ -74,7 +74,7 @@ class DiscoveryFloodIT {
 
     @ParameterizedTest(name = "{0} source(s)")
     @MethodSource("sources")
-    void floodDoesNotSlowLocksLeakMemoryOrExceedReplyLimit(int sources) throws IOException {
+    void staysResponsiveAndWithinLimitsDuringQueryFlood(int sources) throws IOException {
         Switch lan = networks.network("lan");
         Host server = networks.host("server");
         server.plug(lan, "eth0", "10.77.0.1/24");

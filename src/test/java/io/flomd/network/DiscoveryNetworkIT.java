@@ -34,7 +34,7 @@ class DiscoveryNetworkIT {
     }
 
     @Test
-    void aClientOnEachOfThreeHostsFindsTheServer() {
+    void clientsOnThreeHostsDiscoverServer() {
         Switch lan = networks.network("lan");
         Host one = host(lan, "one", "10.77.0.1");
         Host two = host(lan, "two", "10.77.0.2");
@@ -48,7 +48,7 @@ class DiscoveryNetworkIT {
     }
 
     @Test
-    void aClientOnEachOfThreeHostsFindsTheServerOverIpv6() {
+    void clientsOnThreeHostsDiscoverServerOverIpv6() {
         Switch lan = networks.network("lan");
         Host one = host(lan, "one", "10.77.0.1");
         Host two = host(lan, "two", "10.77.0.2");
@@ -107,7 +107,7 @@ class DiscoveryNetworkIT {
 
     @Test
     @Tag("release")
-    void aServerOnLoopbackIsFoundOnItsOwnHostOnly() {
+    void onlyLocalClientsDiscoverServerThatListensOnLoopback() {
         Switch lan = networks.network("lan");
         Host one = host(lan, "one", "10.77.0.1");
         Host two = host(lan, "two", "10.77.0.2");
@@ -132,7 +132,7 @@ class DiscoveryNetworkIT {
     }
 
     @Test
-    void serverOnTwoNetworksIsFoundAtItsAddressInEach() {
+    void advertisesAddressPerNetworkWhenServerIsOnTwoNetworks() {
         Switch left = networks.network("left");
         Switch right = networks.network("right");
         Host server = networks.host("server");
@@ -183,7 +183,7 @@ class DiscoveryNetworkIT {
 
     /** Linux allows a socket 20 group memberships, and a host with containers can have more interfaces than that. */
     @Test
-    void serverIsFoundOnFirstInterfaceWhenMembershipLimitIsExceeded() {
+    void staysDiscoverableWhenMulticastMembershipLimitIsExceeded() {
         Switch lan = networks.network("lan");
         Host one = host(lan, "one", "10.77.0.1");
         Host two = host(lan, "two", "10.77.0.2");

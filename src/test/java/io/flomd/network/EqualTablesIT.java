@@ -111,7 +111,7 @@ class EqualTablesIT {
      */
     @Test
     @Order(1)
-    void nodeRestoredFromSnapshotHasSameTableAsOthers() {
+    void nodeHasSameTableAsOthersAfterRestoringSnapshot() {
         for (int round = 0; round < ROUNDS; round++) {
             String name = nodes.names().get(round % nodes.names().size());
             int before = hits(name);

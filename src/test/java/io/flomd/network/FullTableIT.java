@@ -112,7 +112,7 @@ class FullTableIT {
     }
 
     @TestFactory
-    Stream<DynamicTest> serverRefusesRequestsWhenTableIsFullAndRecoversAfterwards() {
+    Stream<DynamicTest> refusesRequestsOnlyWhileTableIsFull() {
         return Arrays.stream(Size.values())
                 .map(size -> DynamicTest.dynamicTest(size + " " + size.options, () -> {
                     try (FloodedServer server = FloodedServer.start(size.options)) {

@@ -18,7 +18,7 @@ class NetworkNamespacesIT {
     }
 
     @Test
-    void hostsOfOneSwitchReachEachOtherUntilTheLinkIsCut() {
+    void hostsOnSameSwitchReachEachOtherUntilLinkIsCut() {
         try (NetworkNamespaces networks = new NetworkNamespaces()) {
             Switch lan = networks.network("lan");
             Host first = networks.host("first");

@@ -121,7 +121,7 @@ class NodeByNodeUpgradeIT {
     }
 
     @Test
-    void leasesKeepTheirLocksWhileTheTableLevelRises() throws InterruptedException {
+    void keepsLeasedLocksWhileTableLevelIsRaised() throws InterruptedException {
         startNodes(OtherBuilds.earlier(RELEASE_OF_LEVEL_2));
         level = nodes.level("n1");
         assertThat(level).isLessThan(LockTable.NEWEST_LEVEL);
@@ -150,7 +150,7 @@ class NodeByNodeUpgradeIT {
     }
 
     @Test
-    void clusterOfPreviousReleaseCanBeUpgradedAndThenChangeMembers() throws Exception {
+    void allowsMembershipChangesAfterUpgradeFromPreviousRelease() throws Exception {
         List<String> last = OtherBuilds.earlier(LAST_RELEASE);
         startNodes(last);
         level = nodes.level("n1");

@@ -70,7 +70,7 @@ class OneStepUpgradeIT {
     }
 
     @Test
-    void singleUpgradedNodeStaysOutUntilAllNodesAreUpgraded() throws Exception {
+    void upgradedNodeDoesNotJoinUntilOtherNodesAreUpgraded() throws Exception {
         takeOrdersAt(nodes.names());
         oneAloneStaysAway("n3", List.of("n1", "n2"));
 

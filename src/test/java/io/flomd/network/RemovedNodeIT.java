@@ -79,7 +79,7 @@ class RemovedNodeIT {
     }
 
     @Test
-    void runningNodeDrainsBeforeRemovalAndCanBeAddedAgain() throws Exception {
+    void nodeDrainsBeforeRemovalAndCanBeAddedAgain() throws Exception {
         String leader = nodes.leader();
         String removed = nodes.follower();
         String third = nodes.others(leader, removed).get(0);
@@ -117,7 +117,7 @@ class RemovedNodeIT {
     }
 
     @Test
-    void removingKilledNodeReleasesItsLocks() throws Exception {
+    void releasesLocksWhenKilledNodeIsRemoved() throws Exception {
         String leader = nodes.leader();
         String removed = nodes.follower();
         FlomClient client = clientOf(removed);

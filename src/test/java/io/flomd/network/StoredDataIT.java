@@ -86,7 +86,7 @@ class StoredDataIT {
 
     @ParameterizedTest(name = "{0} after {1}")
     @MethodSource("data")
-    void opensDataOfEarlierReleaseWithItsResourcesAndLeases(String name, Duration age) throws Exception {
+    void restoresResourcesAndLeasesStoredByEarlierRelease(String name, Duration age) throws Exception {
         Commands.run(List.of("tar", "xzf", FORMATS.resolve(name + ".tar.gz").toString(), "-C", root.toString()));
         try (Reader in = Files.newBufferedReader(FORMATS.resolve(name + ".expected"))) {
             was.load(in);

@@ -44,7 +44,7 @@ class VanishedPeerIT {
      */
     @ParameterizedTest(name = "time {0} s, intvl {1} s, probes {2}, {3}")
     @CsvSource({"5, 1, 3, epoll", "2, 1, 2, epoll", "3, 2, 4, epoll", "5, 1, 3, io_uring"})
-    void locksOfUnreachableHolderPassToWaitersWithinKeepaliveTime(
+    void grantsLocksToWaitersWithinKeepaliveTimeWhenHolderIsUnreachable(
             int time, int interval, int probes, String transport) {
         if (transport.equals("io_uring")) {
             SystemRequirements.requireIoUring();
@@ -101,7 +101,7 @@ class VanishedPeerIT {
      */
     @ParameterizedTest(name = "an outage of {0} ms")
     @CsvSource({"3500, true", "5500, false"})
-    void aLockSurvivesAnOutageThatEndsBeforeTheLastProbe(long outageMillis, boolean survives)
+    void keepsLockWhenOutageEndsBeforeLastKeepaliveProbe(long outageMillis, boolean survives)
             throws InterruptedException {
         Switch lan = networks.network("lan");
         Host server = host(lan, "server", 1);
@@ -148,7 +148,7 @@ class VanishedPeerIT {
 
     /** The kernel keeps accepting events for a client that has vanished, but the client's lease must still expire. */
     @Test
-    void leaseExpiresWhenItsEventStreamClientVanishes() {
+    void expiresLeaseWhenEventStreamClientBecomesUnreachable() {
         Switch lan = networks.network("lan");
         Host server = host(lan, "server", 1);
         Host doomed = host(lan, "doomed", 2);

@@ -89,7 +89,7 @@ class CertificatesTest {
     }
 
     @Test
-    void refusesCertificateThatNamesNoMember() throws Exception {
+    void refusesCertificateIssuedToNonMember() throws Exception {
         SslContext stranger = certificates(earlier.files("n3")).identity().forLinks();
         try (StubNode node =
                 new StubNode("127.0.0.1", 0, certificates(earlier.files("n1")).identity(), "yes")) {

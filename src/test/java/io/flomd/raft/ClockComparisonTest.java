@@ -17,7 +17,7 @@ class ClockComparisonTest {
     }
 
     @Test
-    void nodeMayLeadOnlyWithinToleranceOfMedianClock() {
+    void allowsNodeToLeadOnlyIfItsClockIsCloseToMedian() {
         for (int sign : new int[] {1, -1}) {
             long limit = sign * 10 * SECOND;
             ClockComparison close = new ClockComparison(3, Map.of("n2", limit, "n3", limit));
@@ -30,7 +30,7 @@ class ClockComparisonTest {
     }
 
     @Test
-    void wrongClockDisqualifiesOnlyItsOwnNode() {
+    void disqualifiesOnlyTheNodeWhoseClockIsWrong() {
         ClockComparison ofOneThatIsRight = new ClockComparison(3, Map.of("n2", 3L, "n3", DAY));
         assertThat(ofOneThatIsRight.agreesWithMajority(TOLERANCE)).isTrue();
         assertThat(ofOneThatIsRight.aheadMicros()).isEqualTo(-3);
@@ -41,7 +41,7 @@ class ClockComparisonTest {
 
     /** No majority can decide which clock is right, and only a clock that is ahead does lasting harm. */
     @Test
-    void nodeWithEarlierClockLeadsWhenTwoDisagreeAndThirdIsDown() {
+    void prefersEarlierClockWhenTwoNodesDisagreeAndThirdIsDown() {
         ClockComparison earlier = new ClockComparison(3, Map.of("n2", DAY));
         assertThat(earlier.decide(TOLERANCE, true)).isEqualTo(ClockComparison.Decision.LEAD);
         assertThat(problem(earlier)).isNull();
@@ -53,7 +53,7 @@ class ClockComparisonTest {
 
     /** The member with the wrong clock would only transfer leadership back. */
     @Test
-    void doesNotTransferLeadershipToMemberWhoseClockIsFarBehindMajority() {
+    void doesNotTransferLeadershipToMemberWhoseClockIsFarBehind() {
         ClockComparison comparison = new ClockComparison(5, Map.of("n2", -DAY, "n3", 0L, "n4", DAY));
         assertThat(comparison.decide(TOLERANCE, true)).isEqualTo(ClockComparison.Decision.LEAD);
     }

@@ -58,7 +58,7 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void nodeThatLosesItsDiskNeitherRejoinsNorFormsSecondCluster() {
+    void neitherRejoinsNorBootstrapsAfterLosingItsDisk() {
         AtomicInteger lost = new AtomicInteger();
         Seeds.checkEach(SEEDS, random -> {
             Nodes cluster = new Nodes(random.nextBoolean() ? 3 : 5, random, 0.02);
@@ -69,7 +69,7 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void aNodeThatHasHeardFromAClusterNeverBootstraps() {
+    void neverBootstrapsAfterContactWithExistingCluster() {
         for (NodeRecord witness : List.of(member("n2@02"), member("n2@02").removed("ada: old"))) {
             NodeRecord heard = ClusterBootstrap.merge(handshake(NodeRecord.empty("n1@01"), 1), handshake(witness, 3));
             NodeHandshake restarted = handshake(NodeRecord.of(heard.bytes()), 1);
@@ -93,7 +93,7 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void anEvenNumberOfNodesDoesNotBootstrap() {
+    void doesNotBootstrapWhenNodeCountIsEven() {
         Nodes cluster = new Nodes(2, new Random(1), 0);
         cluster.steps(300);
 
@@ -103,14 +103,14 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void aNodeOfAnEarlierReleaseDoesNotTakePartInABootstrap() {
+    void doesNotBootstrapWithNodeThatRunsEarlierRelease() {
         NodeHandshake earlier = StubNode.earlierHandshake("n2", "NEW", "");
         assertThat(ClusterBootstrap.obstacle(handshake(NodeRecord.empty("n1@01"), 3), List.of(earlier)))
                 .isEqualTo("n2 is of flomd a51e15c; start all nodes of a new cluster with flomd of the test");
     }
 
     @Test
-    void memberConsidersItselfRemovedOnlyIfItsOwnClusterWasRecoveredWithoutIt() {
+    void marksMemberAsRemovedWhenItsClusterWasRecoveredWithoutIt() {
         NodeRecord own = member("n1@01");
         NodeAddress survivor = new NodeAddress("n2@22", "host2:28016");
         NodeRecord twiceRecovered =
@@ -129,7 +129,7 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void logOfReleaseWithoutTableLevelsResumesOnlyWhenMajorityIsUpgraded() {
+    void resumesLegacyLogOnlyAfterMajorityIsUpgraded() {
         NodeRecord own = NodeRecord.of(Utf8.encode("format=1\nnode=n1\nstate=MEMBER\ncluster=" + CLUSTER + "\n"));
         NodeRecord foreign =
                 NodeRecord.empty("n3").prepared(new UUID(7, 8), List.of()).member();

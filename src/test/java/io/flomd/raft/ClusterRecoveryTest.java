@@ -73,7 +73,7 @@ class ClusterRecoveryTest {
     }
 
     @Test
-    void refusedRecoveryRequestDoesNotAffectNextStart() throws Exception {
+    void startsNormallyAfterRecoveryRequestWasRefused() throws Exception {
         try (TestNodes nodes = stoppedCluster()) {
             nodes.start("n2");
             Path request = nodes.requestRecovery("n1");
@@ -92,7 +92,7 @@ class ClusterRecoveryTest {
 
     /** After an ordinary start, the only voter would become the leader without revoking the leases in its backup. */
     @Test
-    void keepsRecoveryRequestOfOnlyVoterUntilRecoverySucceeds() throws Exception {
+    void retriesSingleNodeRecoveryAfterFailedStart() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
             nodes.commit("before");
             UUID before = nodes.log("n1").disk().cluster();
@@ -153,7 +153,7 @@ class ClusterRecoveryTest {
 
     /** The two returning nodes would have a majority in the old cluster. */
     @Test
-    void nodesThatReturnAfterRecoveryLearnOfRemovalAndNeverLead() throws Exception {
+    void treatsOldNodesAsRemovedWhenTheyReturnAfterRecovery() throws Exception {
         try (TestNodes nodes = stoppedCluster()) {
             nodes.requestRecovery("n1");
             nodes.start("n1");

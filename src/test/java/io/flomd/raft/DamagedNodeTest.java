@@ -80,7 +80,7 @@ class DamagedNodeTest {
     }
 
     @Test
-    void aNodeDoesNotStartWithADamagedLog() throws Exception {
+    void refusesToStartWhenLogIsDamaged() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
             nodes.commit("one");
             nodes.commit("two");
@@ -96,7 +96,7 @@ class DamagedNodeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"raft", "current", "raft-meta", "log_.*"})
-    void aNodeDoesNotStartWithoutItsLog(String missing) throws Exception {
+    void refusesToStartWhenLogIsMissing(String missing) throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
             nodes.commit("one");
             nodes.stop("n1");
@@ -201,7 +201,7 @@ class DamagedNodeTest {
     }
 
     @Test
-    void nodeWithDiskOfAnotherClusterStaysOutAndReportsIt() throws Exception {
+    void doesNotJoinWhenDiskBelongsToAnotherCluster() throws Exception {
         try (TestNodes other = new TestNodes(root.resolve("other"), 3, null).startAll()) {
             other.commit("theirs");
             List.of("n1", "n2", "n3").forEach(other::stop);

@@ -24,7 +24,7 @@ class DataDirectoryTest {
     private Path root;
 
     @Test
-    void refusesDirectoryThatIsInUseOrBelongsToAnotherNodeOrProgram() throws IOException {
+    void refusesDirectoryThatIsInUseOrHasAnotherOwner() throws IOException {
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             try (DataDirectory open = DataDirectory.open(nodes.settings("n1"))) {
                 open.store(open.record().prepared(new UUID(1, 2), List.of()).member());
@@ -45,7 +45,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void aDirectoryKeepsItsMemberIdUntilItIsEmptied() throws IOException {
+    void keepsMemberIdUntilDirectoryIsEmptied() throws IOException {
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             String first = idOf(nodes.settings("n1"));
             assertThat(first).matches("n1@[0-9a-f]{16}");
@@ -130,7 +130,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void refusesNodeRecordOfLaterRelease() throws IOException {
+    void refusesNodeRecordWrittenByLaterRelease() throws IOException {
         try (TestNodes nodes = new TestNodes(root, 1, null)) {
             Files.writeString(Files.createDirectory(nodes.disk("n1")).resolve("node"), "format=4\nnode=n1\n");
 
@@ -155,7 +155,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void movesLogOfReleaseWithoutTableLevelsOnlyWhenNodeBecomesMember() throws IOException {
+    void movesLegacyLogOnlyWhenNodeBecomesMember() throws IOException {
         UUID cluster = new UUID(1, 2);
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             Path earlierLog = root.resolve("n1/log/" + cluster);

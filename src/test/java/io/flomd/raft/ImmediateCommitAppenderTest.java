@@ -39,7 +39,7 @@ class ImmediateCommitAppenderTest {
     }
 
     @Test
-    void aCommitIsNotReportedRepeatedly() throws Exception {
+    void notifiesFollowersOnlyOncePerCommit() throws Exception {
         AtomicInteger withoutEntries = new AtomicInteger();
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("first");

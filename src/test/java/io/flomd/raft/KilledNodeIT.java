@@ -30,7 +30,7 @@ class KilledNodeIT {
     private Path directory;
 
     @Test
-    void killedNodeKeepsAcknowledgedEntriesAndValidSnapshots() throws Exception {
+    void keepsAcknowledgedEntriesAndValidSnapshotsWhenNodeIsKilled() throws Exception {
         Random random = new Random(4711);
         int port = FreePorts.one();
         long[] acknowledged = new long[CountingNode.THREADS];

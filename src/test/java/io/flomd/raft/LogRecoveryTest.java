@@ -97,7 +97,7 @@ class LogRecoveryTest {
     }
 
     @Test
-    void truncatesLastRecordThatIsIncompleteAtAnyOffset() throws IOException {
+    void truncatesIncompleteLastRecordOfAnyLength() throws IOException {
         WrittenLog log = new WrittenLog(1, 190, 380, 570);
         for (int end = log.last(); end < log.end(); end++) {
             assertCut(log.without(end, log.end()), log, "zeros from " + end);

@@ -47,7 +47,7 @@ class MembershipChangesTest {
     }
 
     @Test
-    void shutdownAbortsRunningMembershipChange() throws Exception {
+    void abortsMembershipChangeOnShutdown() throws Exception {
         CountDownLatch asked = new CountDownLatch(1);
         CountDownLatch never = new CountDownLatch(1);
         try (StubNode silent = new StubNode(0, other -> {
@@ -75,7 +75,7 @@ class MembershipChangesTest {
     }
 
     @Test
-    void joinRequestHasTimeoutOfSeveralMinutes() throws Exception {
+    void allowsSeveralMinutesForJoinRequest() throws Exception {
         AtomicLong minutes = new AtomicLong();
         NodeHandshake empty = StubNode.handshake(NodeRecord.empty("n4@04"));
         try (StubNode slow = new StubNode(
@@ -127,7 +127,7 @@ class MembershipChangesTest {
 
     /** Such a node would use its name as its member id, which a previous member may also have used. */
     @Test
-    void anEmptyNodeOfAnEarlierReleaseIsNotAdded() throws Exception {
+    void refusesToAddEmptyNodeThatRunsEarlierRelease() throws Exception {
         try (StubNode earlier = new StubNode(0, other -> StubNode.earlierHandshake("n3", "NEW", ""));
                 TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             assertThatThrownBy(() -> nodes.log(nodes.leader()).add("n3", earlier.address()))
@@ -138,7 +138,7 @@ class MembershipChangesTest {
     }
 
     @Test
-    void aLeaderOfAnEarlierReleaseCannotAddAnEmptyNode() throws Exception {
+    void cannotAddEmptyNodeWhenLeaderRunsEarlierRelease() throws Exception {
         NodeHandshake leader = StubNode.earlierHandshake("n1", "MEMBER", new UUID(1, 2).toString());
         try (TestNodes nodes = new TestNodes(root, 3, null);
                 NodeLinks links = new NodeLinks(null)) {
@@ -151,7 +151,7 @@ class MembershipChangesTest {
     }
 
     @Test
-    void refusesToAddNodeWithWrongNameClusterOrLevelOrThatRunsTwice() throws Exception {
+    void refusesToAddMismatchedOrDuplicateNode() throws Exception {
         AtomicReference<NodeHandshake> answer = new AtomicReference<>();
         try (StubNode stub = new StubNode(0, other -> answer.get());
                 TestNodes nodes = new TestNodes(root, 1, null).startAll()) {

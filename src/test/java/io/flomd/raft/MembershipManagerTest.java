@@ -54,7 +54,7 @@ class MembershipManagerTest {
     }
 
     @Test
-    void refusesToAddNodeWhileLeaderListsOnlyItself() throws Exception {
+    void refusesToAddNodeWhileLeaderIsConfiguredAsSoleMember() throws Exception {
         try (TestNodes nodes = foundedByOne()) {
             assertThatThrownBy(() -> nodes.log("n1").add("n2", nodes.address("n2")))
                     .isInstanceOf(RefusedChangeException.class)
@@ -70,7 +70,7 @@ class MembershipManagerTest {
     }
 
     @Test
-    void emptyNodeThatListsOnlyItselfDoesNotBootstrapWhenItsClusterCalls() throws Exception {
+    void doesNotBootstrapAloneWhenFormerClusterContactsEmptyNode() throws Exception {
         try (TestNodes nodes = foundedByOne()) {
             grow(nodes);
             nodes.stop("n1");
@@ -108,7 +108,7 @@ class MembershipManagerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aNodeIsReplacedAtAnotherAddress(boolean isLost) throws Exception {
+    void replacesMemberWhenSuccessorIsAddedAtNewAddress(boolean isLost) throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -159,7 +159,7 @@ class MembershipManagerTest {
 
     /** The settings of n2 have the old address of n3, so n2 reaches only the replaced node. */
     @Test
-    void replacedNodeThatReturnsCannotVoteAndLearnsOfItsRemoval() throws Exception {
+    void treatsReplacedNodeAsRemovedWhenItReturns() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -192,7 +192,7 @@ class MembershipManagerTest {
     }
 
     @Test
-    void aNodeThatMustNotBootstrapWaitsForAnAdministrator() throws Exception {
+    void waitsForAdministratorWhenBootstrapIsDisabled() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             nodes.mustNotBootstrap.add("n2");
             nodes.startAll();
@@ -213,7 +213,7 @@ class MembershipManagerTest {
     }
 
     @Test
-    void membersRestartWithTwoNodesInTheirSettings() throws Exception {
+    void restartsWithTwoConfiguredMembersAfterThirdIsRemoved() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");

@@ -27,7 +27,7 @@ class NodeLinkTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(TIMEOUT_SECONDS);
 
     @Test
-    void everyMessageFailsWhileNodeIsDown() throws Exception {
+    void failsEveryMessageWhileNodeIsDown() throws Exception {
         int port = FreePorts.one();
         try (NodeLink link = new NodeLink("127.0.0.1:" + port, null)) {
             // The first message waits for the connection; later ones fail while their stream is opened.
@@ -69,7 +69,7 @@ class NodeLinkTest {
 
     /** An error left over from the previous attempt would mislead administrators. */
     @Test
-    void firstCallSucceedsAfterNodeIsBack() throws Exception {
+    void succeedsOnFirstCallAfterNodeIsBack() throws Exception {
         int port = FreePorts.one();
         try (NodeLink link = new NodeLink("127.0.0.1:" + port, null)) {
             for (int i = 0; i < 10; i++) {

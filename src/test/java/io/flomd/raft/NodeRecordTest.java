@@ -14,7 +14,7 @@ class NodeRecordTest {
             EMPTY.prepared(new UUID(1, 2), List.of(OWN)).member();
 
     @Test
-    void recordAndHandshakeSurviveRoundTrip() {
+    void preservesRecordAndHandshakeWhenEncodedAndDecoded() {
         List<NodeRecord> records = List.of(
                 EMPTY,
                 EMPTY.withClusterSeen(),
@@ -33,7 +33,7 @@ class NodeRecordTest {
      * to the node.
      */
     @Test
-    void fileUsesNewFormatWhileHandshakeStaysReadableForEarlierReleases() {
+    void keepsHandshakeBackwardCompatibleWhenFileUsesNewFormat() {
         assertThat(Utf8.decode(MEMBER.bytes())).startsWith("format=3\n");
         assertThat(MEMBER.forHandshake()).startsWith("format=2\nnode=n1\n");
     }

@@ -84,7 +84,7 @@ class RatisLogTest {
     }
 
     @Test
-    void messagesReachLeadersStateMachineInOrder() throws Exception {
+    void deliversMessagesToLeaderInOrder() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, SECRET).startAll()) {
             String leader = nodes.leader();
             String follower = nodes.follower();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 class RatisNodeTest {
     @Test
     @Timeout(value = 1, unit = TimeUnit.MINUTES)
-    void aLogThatCannotBeClosedDoesNotBlockTheShutdown() throws Exception {
+    void shutsDownEvenIfLogCannotBeClosed() throws Exception {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch never = new CountDownLatch(1);
         RatisNode.closeWithin(Duration.ofMillis(50), () -> {

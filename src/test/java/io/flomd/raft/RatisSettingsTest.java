@@ -55,7 +55,7 @@ class RatisSettingsTest {
      * timeout.
      */
     @Test
-    void allowsNewNodeTenMinutesToCatchUp() {
+    void givesNewNodeTenMinutesToCatchUp() {
         assertThat(RaftServerConfigKeys.stagingTimeout(settings).toLong(TimeUnit.MINUTES))
                 .isEqualTo(10);
     }
@@ -81,7 +81,7 @@ class RatisSettingsTest {
     }
 
     @Test
-    void retryDelayStaysShortAfterManyFailures() {
+    void keepsRetryDelayShortAfterManyFailures() {
         RetryPolicy policy = RetryPolicy.parse(Log.Appender.retryPolicy(settings), "");
         for (int failures : new int[] {1, 10, 31, 1_000, 100_000_000}) {
             RetryPolicy.Action action = policy.handleAttemptFailure(() -> failures);

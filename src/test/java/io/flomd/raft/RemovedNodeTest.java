@@ -59,7 +59,7 @@ class RemovedNodeTest {
     }
 
     @Test
-    void aRunningNodeDrainsItsClientsFirstAndThenReportsWhoRemovedIt() throws Exception {
+    void drainsClientsBeforeRunningNodeIsRemoved() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             RatisLog leader = nodes.log(nodes.leader());
@@ -100,7 +100,7 @@ class RemovedNodeTest {
     }
 
     @Test
-    void nodeRemovedWhileDownLearnsOfRemovalAtRestart() throws Exception {
+    void detectsRemovalAtRestartIfNodeWasRemovedWhileDown() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             String removed = nodes.follower();
@@ -138,7 +138,7 @@ class RemovedNodeTest {
     }
 
     @Test
-    void aNodeWithAnEmptyDiskDoesNotCountTowardsTheMajority() throws Exception {
+    void doesNotCountNodeWithEmptyDiskTowardsMajority() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -157,7 +157,7 @@ class RemovedNodeTest {
     }
 
     @Test
-    void aRemovalContinuesWhenTheNodeThatForwardedItStops() throws Exception {
+    void continuesRemovalWhenForwardingNodeStops() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -183,7 +183,7 @@ class RemovedNodeTest {
 
     /** Two of the three remaining voters are active, but that is not a majority of the current four. */
     @Test
-    void aLeaderWithoutAMajorityRefusesARemovalInsteadOfWaiting() throws Exception {
+    void refusesRemovalImmediatelyWhenLeaderHasNoMajority() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 5, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -210,7 +210,7 @@ class RemovedNodeTest {
 
     /** In earlier releases, a replacement node got the same member id as the node that it replaced. */
     @Test
-    void addingRemovedNodeDoesNotRemoveVoterWithSameId() throws Exception {
+    void keepsVoterWithSameIdWhenRemovedNodeIsAddedAgain() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -229,7 +229,7 @@ class RemovedNodeTest {
 
     @ParameterizedTest
     @CsvSource({"DELETE, n2", "DELETE, n3", "PUT, n2", "PUT, n3"})
-    void anInterruptedRemovalIsCompletedWhicheverNodeLeadsNext(String method, String nextLeader) throws Exception {
+    void completesInterruptedRemovalAfterLeaderChanges(String method, String nextLeader) throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -260,7 +260,7 @@ class RemovedNodeTest {
      * If it were not asked, the node would keep its clients and its lease, and the removal would wait for ten minutes.
      */
     @Test
-    void aNodeThatMovesDuringItsRemovalIsAskedToDrainAtItsNewAddress() throws Exception {
+    void sendsDrainRequestToNewAddressWhenNodeMovesDuringRemoval() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -342,7 +342,7 @@ class RemovedNodeTest {
      * Ratis closes the log as soon as the leader tells it to, but the other nodes may confirm the removal only later.
      */
     @Test
-    void aNodeWhoseLogWasClosedKeepsAskingUntilItsRemovalIsConfirmed() throws Exception {
+    void pollsPeersToConfirmRemovalAfterRatisClosesLog() throws Exception {
         AtomicInteger questions = new AtomicInteger();
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
             nodes.commit("before");
@@ -366,7 +366,7 @@ class RemovedNodeTest {
     }
 
     @Test
-    void logClosedByRatisIsFatalUnlessNodeWasRemoved() throws Exception {
+    void treatsLogClosedByRatisAsFatalUnlessNodeWasRemoved() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
             nodes.leader();
 

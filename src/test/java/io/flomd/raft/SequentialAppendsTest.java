@@ -67,7 +67,7 @@ class SequentialAppendsTest {
 
     /** While this node writes the entry of one leader, the next leader sends another entry with the same index. */
     @Test
-    void followerStoresNewLeadersEntryBeforeAcknowledgingIt() throws Exception {
+    void followerStoresEntryFromNewLeaderBeforeAcknowledgingIt() throws Exception {
         try (TestNodes nodes = follower();
                 FakeLeader before = new FakeLeader(nodes, "n2", "n1");
                 FakeLeader next = new FakeLeader(nodes, "n3", "n1")) {

@@ -58,7 +58,7 @@ class SharedSecretTest {
     }
 
     @Test
-    void refusesCertificateThatReusesHmacOfAnotherKey() throws Exception {
+    void refusesCertificateWithHmacCopiedFromAnotherKey() throws Exception {
         X509Certificate seen = chain(ONE)[0];
         X509Certificate forged = SelfSignedCertificate.of("n1", keys(), seen.getSerialNumber());
         assertThatThrownBy(() -> ONE.trust().checkClientTrusted(new X509Certificate[] {forged}, "EC"))

@@ -107,7 +107,7 @@ class SnapshotStoreTest {
      * snapshot is not yet in place.
      */
     @Test
-    void cleanupKeepsDigestOfSnapshotThatIsBeingAdded() throws IOException {
+    void keepsDigestDuringCleanupWhileSnapshotIsBeingAdded() throws IOException {
         Path digest = Files.createFile(snapshots().resolve("snapshot.3_10.md5"));
         folder.cleanupOldSnapshots(TWO);
         assertThat(digest).exists();
@@ -147,7 +147,7 @@ class SnapshotStoreTest {
 
     /** This can happen when a snapshot was received from the leader and the older log has not been purged yet. */
     @Test
-    void failsIfLogEndsBeforeDamagedSnapshot() throws IOException {
+    void failsIfLogDoesNotCoverDamagedSnapshot() throws IOException {
         add(99);
         flip(add(100), 20);
         assertThatThrownBy(() -> started().open()).isInstanceOf(DamagedFileException.class);
@@ -160,7 +160,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void reportsMissingSnapshotWhenLogStartsLate() throws IOException {
+    void reportsMissingSnapshotWhenLogLacksFirstEntries() throws IOException {
         log(31);
         assertThatThrownBy(() -> started().open())
                 .isInstanceOf(StartRefusedException.class)
@@ -169,7 +169,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void distinguishesSnapshotOfLaterReleaseFromDamage() throws IOException {
+    void doesNotTreatSnapshotFromLaterReleaseAsDamaged() throws IOException {
         add(10);
         Path last = add(20);
         flip(last, 7);

@@ -114,7 +114,7 @@ class JarsIT {
 
     /** A version override in pom.xml must not hold a library back once Spring Boot manages a newer version. */
     @Test
-    void noVersionOverrideIsOlderThanTheOneSpringBootManages() throws IOException {
+    void versionOverridesNeverDowngradeSpringBootDependencies() throws IOException {
         String pom = Files.readString(Path.of("pom.xml"));
         Matcher parent = Pattern.compile("spring-boot-starter-parent</artifactId>\\s*<version>(.+?)<")
                 .matcher(pom);
@@ -253,7 +253,7 @@ class JarsIT {
     }
 
     @Test
-    void jdkCheckRejectsClassesOfFlomdAndSpring() {
+    void doesNotMistakeFlomdOrSpringClassesForJdkClasses() {
         assertThat(isInJdk("java.lang.String")).isTrue();
         assertThat(isInJdk("jdk.net.ExtendedSocketOptions")).isTrue();
         assertThat(isInJdk("io.flomd.table.LockTable")).isFalse();

@@ -77,7 +77,7 @@ class ReproducibleBuildIT {
                 "starter-pom.xml",
                 "test-pom.xml"
             })
-    void bothBuildsProduceIdenticalFiles(String name) throws IOException {
+    void twoBuildsProduceIdenticalFiles(String name) throws IOException {
         Path one = first.resolve("target").resolve(name);
         Path other = second.resolve("target").resolve(name);
         assertThat(Files.mismatch(one, other))
@@ -86,7 +86,7 @@ class ReproducibleBuildIT {
     }
 
     @Test
-    void buildWithoutGitReportsAnUnknownCommit() throws Exception {
+    void reportsUnknownCommitWhenBuiltWithoutGit() throws Exception {
         assertThat(JavaProgram.run("-jar", first.resolve("target/flom.jar").toString(), "--version"))
                 .contains("\nCommit: unknown\n");
     }

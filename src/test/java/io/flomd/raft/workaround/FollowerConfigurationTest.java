@@ -69,7 +69,7 @@ class FollowerConfigurationTest {
     }
 
     @Test
-    void repeatedEntryIsAcknowledgedWithoutChangingConfiguration() throws Exception {
+    void keepsConfigurationWhenEarlierEntryIsRepeated() throws Exception {
         AppendEntriesReplyProto reply = resultOf(patched().appendEntriesAsync(repetition()));
 
         assertThat(reply.getResult()).isEqualTo(AppendResult.SUCCESS);
@@ -80,7 +80,7 @@ class FollowerConfigurationTest {
     }
 
     @Test
-    void ratisForgetsAConfigurationThatReplacesEntriesOfAnEarlierLeader() throws Exception {
+    void ratisForgetsConfigurationThatOverwritesStaleEntries() throws Exception {
         resultOf(follower.server.appendEntriesAsync(replacement()));
 
         assertThat(follower.division.getRaftLog().getTermIndex(1).getTerm()).isEqualTo(TERM + 1);
@@ -90,7 +90,7 @@ class FollowerConfigurationTest {
     }
 
     @Test
-    void aConfigurationThatReplacesEntriesOfAnEarlierLeaderTakesEffect() throws Exception {
+    void appliesConfigurationThatOverwritesStaleEntries() throws Exception {
         resultOf(patched().appendEntriesAsync(replacement()));
 
         assertThat(follower.division.getRaftConf().getCurrentPeers())
@@ -100,7 +100,7 @@ class FollowerConfigurationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {TERM - 1, TERM})
-    void ratisAdoptsTheConfigurationOfASnapshotThatItDoesNotInstall(long term) throws IOException {
+    void ratisAdoptsSnapshotConfigurationEvenIfSnapshotIsNotInstalled(long term) throws IOException {
         follower.server.installSnapshot(oldSnapshot(term));
 
         assertThat(configurationIndex())

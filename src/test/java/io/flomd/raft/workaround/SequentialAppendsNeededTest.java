@@ -48,7 +48,7 @@ class SequentialAppendsNeededTest {
     }
 
     @Test
-    void ratisAcknowledgesNewLeadersEntryWithoutStoringIt() throws Exception {
+    void ratisAcknowledgesEntryFromNewLeaderWithoutStoringIt() throws Exception {
         follower.blockWrites();
         CompletableFuture<AppendEntriesReplyProto> first =
                 send(follower.requestFrom(firstLeader, 1).addEntries(entry(1, 0)));
