@@ -26,7 +26,7 @@ class CommandLineTest {
     }
 
     @Test
-    void takesNextWordAsValueEvenIfItStartsWithDash() throws CommandFailure {
+    void takesNextWordAsOptionValueEvenIfItStartsWithDash() throws CommandFailure {
         CommandLine options = CommandLine.parse("-s -path --resource-name --verbose -a -- -d -1 x".split(" "));
         assertThat(options.text(Options.SOCKET_NAME)).isEqualTo("-path");
         assertThat(options.text(Options.RESOURCE_NAME)).isEqualTo("--verbose");
@@ -79,7 +79,7 @@ class CommandLineTest {
     }
 
     @Test
-    void acceptsBundledFlagsAndIgnoresValueOfFlomFlag() throws CommandFailure {
+    void acceptsBundledFlagsAndIgnoresValueGivenToVersionFlag() throws CommandFailure {
         CommandLine options = CommandLine.parse("-Vd 0 --version=1".split(" "));
         assertThat(options.has(Options.VERBOSE)).isTrue();
         assertThat(options.number(Options.DAEMON_LIFESPAN)).isZero();
@@ -141,7 +141,7 @@ class CommandLineTest {
     }
 
     @Test
-    void commandAfterDoubleHyphenMayStartWithDash() throws CommandFailure {
+    void acceptsCommandStartingWithDashAfterDoubleHyphen() throws CommandFailure {
         assertThat(CommandLine.parse(new String[] {"--", "\u2014"}).words()).containsExactly("\u2014");
     }
 
@@ -157,7 +157,7 @@ class CommandLineTest {
     }
 
     @Test
-    void explainsTimeFormatAfterInvalidTime() {
+    void explainsTimeFormatWhenTimeIsInvalid() {
         assertThat(CommandRun.of("-o", "5min").err())
                 .isEqualTo("flom: a time is a number of milliseconds, or has a unit: 250ms, 1.5s, 10m, 2h, 1d\n"
                         + "option parsing failed: Cannot parse integer value '5min' for -o\n");
@@ -179,7 +179,7 @@ class CommandLineTest {
         "2147483647ms, 2147483647",
         "2147483.647s, 2147483647"
     })
-    void timesMayHaveAUnit(String word, int millis) throws CommandFailure {
+    void acceptsDurationsWithUnit(String word, int millis) throws CommandFailure {
         assertThat(CommandLine.parse(new String[] {"-o", word}).number(Options.RESOURCE_TIMEOUT))
                 .isEqualTo(millis);
     }
@@ -235,7 +235,7 @@ class CommandLineTest {
     }
 
     @Test
-    void aSocketPathHasAtMost107Bytes() {
+    void rejectsSocketPathLongerThan107Bytes() {
         String longest = "/" + "x".repeat(106);
         assertThat(CommandRun.of("-V", "-s", longest).out()).contains("[Daemon]/SocketName='" + longest + "'");
         CommandRun tooLong = CommandRun.of("-s", longest + "x", "true").asTheOriginal();
@@ -247,7 +247,7 @@ class CommandLineTest {
     }
 
     @Test
-    void ignoresNegativeQuantityWithWarningAndZeroSilently() {
+    void ignoresNonPositiveQuantityAndWarnsOnlyIfNegative() {
         CommandRun run = CommandRun.of("-V", "-r", "n[9]", "-q", "-3").asTheOriginal();
         assertThat(run.err())
                 .isEqualTo(
@@ -277,7 +277,7 @@ class CommandLineTest {
     }
 
     @Test
-    void printsTheSignalsAsTheOriginalDoes() {
+    void printsSignalListLikeOriginalFlom() {
         CommandRun run = CommandRun.of("--signal-list");
         assertThat(run.exitStatus()).isZero();
         assertThat(run.out())
@@ -309,7 +309,7 @@ class CommandLineTest {
     }
 
     @Test
-    void debugFeatureAlwaysFails() {
+    void failsWhenDebugFeatureOptionIsGiven() {
         CommandRun run = CommandRun.of("--debug-feature", "tls.client");
         assertThat(run.exitStatus()).isEqualTo(1);
         assertThat(run.err()).contains("tls.client");

@@ -80,7 +80,7 @@ class CommandStartTest {
     }
 
     @Test
-    void tracesTheStepsOfTheClientAsTheOriginalDoes() {
+    void tracesClientStepsLikeOriginalFlom() {
         try (ScriptedServer server = new ScriptedServer(first(0))) {
             CommandRun run = CommandRun.in(
                     dir, Map.of("FLOM_TRACE_MASK", "0x8"), "-a", "127.0.0.1", "-p", "" + server.port(), "--", "true");

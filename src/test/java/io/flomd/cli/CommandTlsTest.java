@@ -93,7 +93,7 @@ class CommandTlsTest {
     }
 
     @Test
-    void failsWhenServerChecksPeerIdAndCertificateIsOfOtherMachine() {
+    void failsPeerIdCheckWhenCertificateBelongsToAnotherMachine() {
         try (TestServer server = TlsTestServer.start(serverFiles, true)) {
             assertFailed(
                     run(server, good),

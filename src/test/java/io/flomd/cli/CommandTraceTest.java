@@ -67,7 +67,7 @@ class CommandTraceTest {
     }
 
     @Test
-    void failsAfterConfiguredAttemptsAndTimeout() {
+    void failsWhenAllDiscoveryAttemptsTimeOut() {
         long begin = System.nanoTime();
         CommandRun run = CommandRun.of(
                 "-A", "239.255.77.2", "-P", "31199", "-n", "lo", "-d", "0", "-D", "2", "-I", "200", "--", "true");
@@ -81,7 +81,7 @@ class CommandTraceTest {
     }
 
     @Test
-    void verbosePrintsQueriesAndAnswers() {
+    void printsQueriesAndAnswersInVerboseMode() {
         try (ScriptedServer server = new ScriptedServer(ScriptedServer.first(0));
                 ScriptedResponder responder = new ScriptedResponder(List.of(
                         List.of(),

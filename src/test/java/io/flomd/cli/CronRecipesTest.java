@@ -53,7 +53,7 @@ class CronRecipesTest {
     }
 
     @Test
-    void aScheduledMethodRunsInOneInstance() throws InterruptedException {
+    void runsScheduledMethodOnOnlyOneInstance() throws InterruptedException {
         LockRequest once = LockRequest.ofText("once-a-night")
                 .keepFor(Duration.ofMinutes(50))
                 .notWaiting();

@@ -85,7 +85,7 @@ class ExhaustedHostIT extends FlomScriptFixture {
     }
 
     @Test
-    void terminatesCommandOnLossWhenProcessLimitIsReached() throws Exception {
+    void terminatesCommandOnLockLossWhenProcessLimitIsReached() throws Exception {
         Process flom = startAllProcesses();
         server.close();
         assertThatItEnds(flom, 99);

@@ -78,7 +78,7 @@ class FlomArchiveIT extends FlomScriptFixture {
      * contain.
      */
     @Test
-    void plainRunLoadsNeitherRecordMethodsNorRegularExpressions() throws Exception {
+    void loadsNoRecordMethodsOrRegularExpressionsInSimpleRun() throws Exception {
         assertThat(script.run(
                         surroundings(), "export FLOM_JAVA_OPTS=-Xlog:class+load:file=classes", "flom -- echo ran"))
                 .isEqualTo(RAN);

@@ -70,7 +70,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void passesTheElementAsLastArgumentAndInTheEnvironment() throws IOException {
+    void passesGrantedElementAsLastArgumentAndInEnvironment() throws IOException {
         Path out = dir.resolve("out");
         CommandRun run = CommandRun.at(
                 port,
@@ -89,7 +89,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void aResourceWithoutElementsAddsNoArgument() {
+    void addsNoArgumentWhenResourceHasNoElements() {
         Path out = dir.resolve("out");
         CommandRun.at(port, "-r", "foo", "--", "sh", "-c", "echo $# \"${FLOM_ELEMENT-unset}\" > " + out, "sh");
         assertThat(out).hasContent("0 unset");
@@ -102,7 +102,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void aCommandThatFailsRollsATransactionalSequenceBack() {
+    void rollsBackTransactionalSequenceWhenCommandFails() {
         Path out = dir.resolve("out");
         String append = "echo $0 >> " + out;
         CommandRun.at(port, "-i", "60000", "-r", "_S_s[1]", "--", "sh", "-c", append + "; kill -9 $$");
@@ -213,7 +213,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void intermediateAnswersDoNotRestartTimeout() {
+    void doesNotRestartTimeoutAfterIntermediateAnswer() {
         // If each message restarted the timeout, the request would fail only after 5.5 seconds.
         try (ScriptedServer scripted = new ScriptedServer(first(2), new Pause(2500), later(24, 1))) {
             long begin = System.nanoTime();
@@ -225,7 +225,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void reportsMissingServerAndStartsNoneWithZeroLifespan() throws IOException {
+    void doesNotStartMissingServerWhenLifespanIsZero() throws IOException {
         int freePort = FreePorts.one();
         String message = "flom_client_connect: ret_cod=-105 (ERROR: 'connect' function returned an error condition)\n";
         assertThat(CommandRun.at(freePort, "--", "true").asTheOriginal()).isEqualTo(new CommandRun(99, "", message));
@@ -280,7 +280,7 @@ class FlomCommandTest {
         "UnicastAddress=192.0.2.1, -s/tmp/none, SocketName='/tmp/none'",
         "SocketName=/tmp/none, -a192.0.2.1, UnicastAddress='192.0.2.1'"
     })
-    void serverOnCommandLineOverridesConfigurationFile(String inFile, String option, String shown) throws IOException {
+    void prefersServerFromCommandLineOverConfigurationFile(String inFile, String option, String shown) throws IOException {
         Files.writeString(dir.resolve("flom.conf"), "[Daemon]\n" + inFile + "\nLifespan=0\n");
         CommandRun run = CommandRun.in(dir, Map.of(), "-V", option);
         assertThat(run.out()).contains("[Daemon]/" + shown + "\n").doesNotContain(inFile.replace("=", "='"));
@@ -288,14 +288,14 @@ class FlomCommandTest {
     }
 
     @Test
-    void noServerIsStartedForACluster() {
+    void startsNoServerWhenSeveralAddressesAreGiven() {
         CommandRun run = CommandRun.of("-a", "127.0.0.1:1,127.0.0.1:2", "-o", "0", "--", "true");
         assertThat(run.exitStatus()).isEqualTo(99);
         assertThat(run.err()).contains("no server could be started: several servers are named");
     }
 
     @Test
-    void twoCommandsOnOneResourceNeverOverlap() throws Exception {
+    void neverRunsTwoCommandsConcurrentlyOnSameResource() throws Exception {
         Path file = Files.createFile(dir.resolve("log"));
         String script = "for i in 1 2 3; do echo $0 >> " + file + "; sleep 0.02; done";
         List<CompletableFuture<CommandRun>> runs = new ArrayList<>();
@@ -315,7 +315,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void twoHundredCommandsFinishInTheOrderOfTheirArrival() throws Exception {
+    void runsTwoHundredCommandsInArrivalOrder() throws Exception {
         int commands = 200;
         Path file = Files.createFile(dir.resolve("log"));
         List<String> expected = new ArrayList<>();
@@ -341,7 +341,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void worksThroughAUnixDomainSocket() {
+    void runsCommandUnderLockOverUnixSocket() {
         Path socket = dir.resolve("flomd.sock");
         try (TestServer local = new TestServer(
                 TestServer.settings(

@@ -29,7 +29,7 @@ class FlomInContainerIT extends FlomScriptFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"dash", "bash"})
-    void signalTerminatesWaitingFlom(String shell) throws Exception {
+    void exitsWhenSignalArrivesWhileWaitingForLock(String shell) throws Exception {
         FlomScript other = new FlomScript(Files.createDirectory(dir.resolve("other")), script.port());
         Process holder = other.start("flom -r foo -- sh -c 'echo > held; while ! test -e go; do sleep 0.05; done'");
         await().atMost(LIMIT).until(() -> Files.exists(dir.resolve("other/held")));

@@ -67,7 +67,7 @@ class FlomProcessIT {
     }
 
     @Test
-    void streamsAndStatusPassThrough() throws Exception {
+    void passesThroughStandardStreamsAndExitStatus() throws Exception {
         CommandRun run = flom("--", "sh", "-c", "echo to stdout; echo to stderr >&2; exit 5")
                 .await();
         assertThat(run).isEqualTo(new CommandRun(5, "to stdout\n", "to stderr\n"));
@@ -142,7 +142,7 @@ class FlomProcessIT {
     }
 
     @Test
-    void anIgnoredSignalDoesNothing() throws Exception {
+    void keepsRunningWhenIgnoredSignalArrives() throws Exception {
         Path child = dir.resolve("child");
         Path go = dir.resolve("go");
         FlomProcess flom = flom(
@@ -160,7 +160,7 @@ class FlomProcessIT {
     }
 
     @Test
-    void signalTerminatesWaitingFlom() throws Exception {
+    void exitsWhenSignalArrivesWhileWaitingForLock() throws Exception {
         try (FlomClient client = new FlomClient(ClientSettings.of(
                 new ServerAddress.Tcp("127.0.0.1", server.address().getPort())))) {
             client.acquire(LockRequest.of("foo"));

@@ -25,7 +25,7 @@ class FlomScriptIT extends FlomScriptFixture {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @Test
-    void streamsAndStatusPassThrough() throws Exception {
+    void passesThroughStandardStreamsAndExitStatus() throws Exception {
         assertThat(script.run("echo in | flom -- sh -c 'cat; echo err >&2; exit 5'"))
                 .isEqualTo(new CommandRun(5, "in\n", "err\n"));
         assertThat(script.run("flom -- /nonexistent")).satisfies(run -> {
@@ -144,7 +144,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void nothingRunsWhenJavaDoesNotStart() throws Exception {
+    void doesNotRunCommandWhenJavaFailsToStart() throws Exception {
         CommandRun run =
                 script.run("export FLOM_JAVA_OPTS='-Xms100m -Xmx10m'", "exec " + FlomScript.PATH + " echo ran");
         assertThat(run.exitStatus()).isEqualTo(99);
@@ -262,7 +262,7 @@ class FlomScriptIT extends FlomScriptFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"HUP", "INT", "QUIT", "USR1", "USR2", "ALRM", "TERM"})
-    void everySignalReachesTheCommandAndItsChildren(String signal) throws Exception {
+    void forwardsEverySignalToCommandAndItsChildren(String signal) throws Exception {
         Path grandchild = script.write(
                 "grandchild.sh",
                 "trap 'echo grandchild; exit' " + signal,
@@ -287,7 +287,7 @@ class FlomScriptIT extends FlomScriptFixture {
      */
     @ParameterizedTest
     @ValueSource(strings = {"signal", "lost lock", "killed JVM"})
-    void inMixedModeOtherProcessesAreTerminatedAfterTheCommand(String cause) throws Exception {
+    void terminatesCommandBeforeOtherProcessesInMixedKillMode(String cause) throws Exception {
         String loop = "while :; do sleep 0.05; done";
         script.write(
                 "tool.sh",
@@ -346,7 +346,7 @@ class FlomScriptIT extends FlomScriptFixture {
 
     /** Process 1 of a container gets such a storm of signals when many orphans exit. */
     @Test
-    void survivesBurstOfChildAndPipeSignals() throws Exception {
+    void survivesBurstOfSigchldAndSigpipe() throws Exception {
         Path restless = script.write(
                 "restless.sh",
                 "i=0",
@@ -386,7 +386,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void signalTerminatesWaitingFlom() throws Exception {
+    void exitsWhenSignalArrivesWhileWaitingForLock() throws Exception {
         Process holder = script.start("flom -r foo -- sh -c 'echo > held; while ! test -e go; do sleep 0.05; done'");
         await().atMost(LIMIT).until(() -> Files.exists(dir.resolve("held")));
         Process waiter = new FlomScript(Files.createDirectory(dir.resolve("other")), script.port())
@@ -404,7 +404,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void ignoredSignalsDoNothing() throws Exception {
+    void keepsRunningWhenIgnoredSignalsArrive() throws Exception {
         Process flom =
                 script.start("flom --ignore-signal=SIGTERM --ignore-signal=SIGVTALRM --ignore-signal=SIGKILL -- sh -c '"
                         + "echo > ready; while ! test -e go; do sleep 0.05; done; exit 6'");
@@ -459,7 +459,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void takeReleasesLockWhenKeyCannotBePrinted() throws Exception {
+    void releasesLockWhenTakeOptionCannotPrintKey() throws Exception {
         server.close();
         server = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 100));
         script = new FlomScript(dir, server.address().getPort());

@@ -68,7 +68,7 @@ class HostTokenTest {
     }
 
     @Test
-    void consoleLinkHasOperatorTokenThatIsNotLogged(CapturedOutput output) throws Exception {
+    void putsOperatorTokenInConsoleLinkButNotInLog(CapturedOutput output) throws Exception {
         CommandRun run = flom("--console");
         assertThat(run.err()).isEmpty();
         Matcher link = LINK.matcher(run.out());
@@ -184,7 +184,7 @@ class HostTokenTest {
     }
 
     @Test
-    void refusesReleaseAndNamesSettingWhenTokenFileIsDisabled() {
+    void refusesReleaseWithHintWhenTokenFileIsDisabled() {
         try (ConfigurableApplicationContext without = start("")) {
             port = without.getEnvironment().getRequiredProperty("local.server.port");
             CommandRun run = flom("--release=1", "--reason=x");

@@ -180,7 +180,7 @@ class KilledFlomIT {
     }
 
     @Test
-    void commandSurvivesKilledFlomWithOnLostContinue() throws Exception {
+    void keepsCommandRunningAfterFlomIsKilledIfOnLostOptionIsContinue() throws Exception {
         String done = "echo yes > " + dir.resolve("done");
         String child = script(
                 "child.sh",
@@ -209,7 +209,7 @@ class KilledFlomIT {
     }
 
     @Test
-    void doesNotKillProcessThatReusedCommandsPid() throws Exception {
+    void doesNotKillUnrelatedProcessWhenPidIsReused() throws Exception {
         Process other = new ProcessBuilder("sleep", "600").start();
         try {
             String startTime = ProcessTree.startTime(other.pid());

@@ -55,14 +55,14 @@ class LeaseOptionsTest {
                 "--take=10s --lease | 10000 | 0 | 0",
                 "--take=10m --keep=1h | 30000 | 3600000 | 0",
             })
-    void holdAndKeepOptionsImplyDefaultLease(String args, long lease, long keep, long hold) throws CommandFailure {
+    void usesDefaultLeaseWhenHoldOrKeepOptionIsGiven(String args, long lease, long keep, long hold) throws CommandFailure {
         CommandSettings settings = read(args);
         assertThat(List.of((long) settings.leaseMillis, settings.keepMillis, settings.holdMillis))
                 .containsExactly(lease, keep, hold);
     }
 
     @Test
-    void configurationFileEnablesLeaseByDefault() throws IOException, CommandFailure {
+    void usesLeaseWhenConfigurationFileEnablesIt() throws IOException, CommandFailure {
         Path file = Files.writeString(dir.resolve(".flom"), "[Resource]\nLease=60000\n");
         assertThat(read("true").leaseMillis).isEqualTo(60_000);
         assertThat(read("--lease true").leaseMillis).isEqualTo(60_000);
@@ -74,7 +74,7 @@ class LeaseOptionsTest {
     }
 
     @Test
-    void addsTerminationTimeToHoldTime() throws CommandFailure {
+    void extendsHoldTimeByTimeNeededToKillCommand() throws CommandFailure {
         LockRequest request = LockRequest.of("a");
         assertThat(LeaseOptions.withTimes(request, read("--hold=1m --kill-after=2s true"))
                         .holdMillis())

@@ -79,7 +79,7 @@ class LeasedCommandTest {
     }
 
     @Test
-    void keepPreventsSecondRunWithinPeriod() {
+    void preventsSecondRunUntilKeepTimeHasPassed() {
         Path log = dir.resolve("log");
         String[] job = {"-r", "/nightly", "-o", "0", "--keep=1h", "--", "sh", "-c", "echo ran >> " + log};
         assertThat(flom(job)).isEqualTo(new CommandRun(0, "", ""));
@@ -117,7 +117,7 @@ class LeasedCommandTest {
     }
 
     @Test
-    void jobOutlivesHoldTimeWithOnLostContinue() throws Exception {
+    void letsJobOutliveHoldTimeIfOnLostOptionIsContinue() throws Exception {
         Path passedOn = dir.resolve("passed-on");
         String patient = "while ! [ -e " + passedOn + " ]; do sleep 0.02; done; exit 4";
         ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -136,7 +136,7 @@ class LeasedCommandTest {
     }
 
     @Test
-    void releaseKeyReleasesLockOfTake() {
+    void releasesLockByKeyThatTakeOptionPrinted() {
         CommandRun first = flom("-r", "/deploy", "--take");
         assertThat(first.exitStatus()).isZero();
         assertThat(first.err()).isEmpty();
@@ -153,20 +153,20 @@ class LeasedCommandTest {
     }
 
     @Test
-    void takePrintsElementAfterKey() {
+    void printsElementAfterKeyWhenTakeOptionIsGiven() {
         CommandRun first = flom("-r", "red.green", "--take");
         assertThat(first.out()).matches("\\S{22,64} red\n");
         assertThat(flom("--release-key", first.out())).isEqualTo(new CommandRun(0, "", ""));
     }
 
     @Test
-    void lockOfTakeExpiresWithoutRelease() {
+    void letsLockFromTakeOptionExpireUnlessReleased() {
         assertThat(flom("-r", "/deploy", "--take=1s").exitStatus()).isZero();
         await().until(() -> isFree("/deploy"));
     }
 
     @Test
-    void takeReportsBusyLockLikeNormalRun() {
+    void exitsWithBusyStatusWhenTakeOptionFindsLockHeld() {
         assertThat(flom("-r", "/deploy", "--take").exitStatus()).isZero();
         CommandRun busy = flom("-r", "/deploy", "-o", "0", "--take");
         assertThat(busy.asTheOriginal())

@@ -117,7 +117,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void suggestsTheNameWithOrWithoutItsSlash() throws Exception {
+    void suggestsCorrectNameWhenLeadingSlashIsMissing() throws Exception {
         Job job = job("-r", "/slashed");
         assertThat(flom("--show", "slashed").err()).contains("did you mean '/slashed'?");
         assertThat(flom("--release", "slashed", "--reason=test").err()).contains("did you mean '/slashed'?");
@@ -125,7 +125,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void terminalShowsListingAsTableAndReleaseAsSentences() throws Exception {
+    void printsHumanReadableOutputOnTerminal() throws Exception {
         Job job = job("-r", "/terminal", "--reason=new disks");
         Map<String, String> environment = Map.of("FLOM_SHOW_URL", url);
 
@@ -161,7 +161,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void showStatusDistinguishesHeldKeptAndFreeLocks() throws Exception {
+    void reportsWhetherLockIsHeldKeptOrFreeWithShowOption() throws Exception {
         String statuses = "--status=held=0,kept=3,free=4";
         assertThat(flom("--show", "/state", statuses).exitStatus()).isEqualTo(4);
         Job job = job("-r", "/state", "--keep=1h");
@@ -183,7 +183,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void withoutServerRunExecutesCommandWhenNoServerAnswers() throws IOException {
+    void runsCommandUnlockedWhenNoServerAnswersIfFallbackIsEnabled() throws IOException {
         Path ran = dir.resolve("ran");
         CommandRun run = flom(
                 "-p",
@@ -207,7 +207,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void keepIfSuccessAllowsRetryOfFailedJobOnly() {
+    void allowsRetryOnlyAfterFailureWithKeepIfSuccessOption() {
         String[] job = {"-r", "/once", "-o", "0", "--keep=1h", "--keep-if=success", "--", "sh", "-c", "exit 5"};
         assertThat(flom(job).exitStatus()).isEqualTo(5);
         job[job.length - 1] = "exit 0";
@@ -220,7 +220,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void releaseRevokesLockByNameUnlessItHasSeveralHolders() throws Exception {
+    void revokesLockByNameUnlessItHasSeveralHolders() throws Exception {
         assertThat(flom("-r", "my-env", "--take").exitStatus()).isZero();
         assertThat(flom("--release", "my-env", "--reason=its runner died").exitStatus())
                 .isZero();
@@ -283,7 +283,7 @@ class LockScenariosTest {
 
     /** Otherwise a nested command would wait forever for the command that started it. */
     @Test
-    void nestedCommandsRunUnderLockThatWasTakenOver() throws Exception {
+    void letsNestedCommandUseOuterLockAfterTakeover() throws Exception {
         Job urgent = job("-r", "/within", "--take-over", "--reason=test", "--keep=1h");
         assertThat(Files.readString(urgent.file())).contains("FLOM_UNDER=");
         String key = Files.readString(urgent.file()).replaceFirst("(?s).*FLOM_UNDER=(\\S+).*", "$1");
@@ -294,7 +294,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void takenOverLockExpiresAfterHoldTime() throws Exception {
+    void expiresLockFromTakeoverAfterHoldTime() throws Exception {
         Job urgent = job("-r", "/brief", "--take-over", "--reason=test", "--hold=1s", "--on-lost=continue");
 
         assertThat(flom("-r", "/brief", "--", "true").exitStatus()).isZero();
@@ -303,7 +303,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void takeOverDeniedByAccessRulesDoesNotRevokeHolder() throws Exception {
+    void doesNotRevokeLockWhenAccessRulesDenyTakeover() throws Exception {
         LockSession holder = Objects.requireNonNull(service.getBean(LockEngine.class)
                 .open(new SessionInfo("tcp", "192.0.2.1:4711", null, 0), effect -> {}));
         holder.acquire(new AcquireRequest(ResourceName.of("/operators"), LockMode.EX, 1, false, true, 0));
@@ -338,7 +338,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void rejectsMalformedKeyAndUnderWithTakeOver() {
+    void rejectsParentKeyWhenMalformedOrCombinedWithTakeover() {
         assertThat(flom(Map.of("FLOM_UNDER", "key"), "-r", "/plain", "--", "true")
                         .err())
                 .isEqualTo("flom: FLOM_UNDER: 'key' is an invalid value; allowed is what --take has printed\n");
@@ -348,7 +348,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void aTakeOverThatMayNotCreateItsResourceIsRefused() {
+    void refusesTakeoverWhenResourceCreationIsDisabled() {
         assertThat(flom("-r", "/plain", "--take-over", "--reason=test", "-e", "no", "-o", "0", "--", "true")
                         .err())
                 .endsWith("a take-over creates the resource if it does not exist\n");
@@ -361,7 +361,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void withoutServerRunWorksWhenFlomUnderIsSet() {
+    void fallsBackToUnlockedRunEvenIfFlomUnderVariableIsSet() {
         String[] words = {"-p", "1", "--show-url=http://127.0.0.1:1", "-r", "/plain", "--without-server=run", "true"};
         CommandRun run = flom(Map.of("FLOM_UNDER", "key"), words);
         assertThat(run.exitStatus()).isZero();
@@ -391,7 +391,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void rejectsElementWithoutSetAndTakeOverOfSeveralLocks() {
+    void rejectsInvalidUseOfElementAndTakeoverOptions() {
         assertThat(flom("-r", "/a", "-r", "/b", "--element=red", "--", "true").err())
                 .contains("resource '/a' has no element 'red'");
         assertThat(flom("-r", "/a", "-r", "/b", "--take-over", "--reason=test", "--", "true")
@@ -428,7 +428,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void showsReasonToOtherClients() {
+    void showsLockReasonToOtherClients() {
         String key =
                 flom("-r", "/staging", "--take", "--reason=demo until 5 pm").out();
         assertThat(flom("-r", "/staging", "-o", "0", "--", "true").err()).contains("demo until 5 pm");
@@ -446,7 +446,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void newerRequestOfGroupReplacesWaitingOne() throws Exception {
+    void replacesWaitingRequestWithNewerRequestInSameGroup() throws Exception {
         Job running = job("-r", "/production");
         CompletableFuture<CommandRun> old = waiter("/production", 0, "--group=web", "--", "true");
         CompletableFuture<CommandRun> next = CompletableFuture.supplyAsync(
@@ -461,7 +461,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void higherPriorityRunsBeforeEarlierWaiter() throws Exception {
+    void runsHigherPriorityCommandBeforeEarlierWaiter() throws Exception {
         Path order = dir.resolve("order");
         Job running = job("-r", "/hot");
         String write = "echo $0 >> " + order;
@@ -485,7 +485,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void printsHolderWhileWaitingInCi() throws Exception {
+    void printsLockHolderWhileWaitingInCiPipeline() throws Exception {
         Job running = job("-r", "/busy");
         String[] waiter = {"-r", "/busy", "-o", "1s", "--", "true"};
         String news = "flom: resource '/busy': waiting for ";
@@ -503,7 +503,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void extendProlongsReservation() {
+    void prolongsReservationWhenExtendOptionIsGiven() {
         String key = flom("-r", "/demo", "--take=1m").out().strip();
         assertThat(flom("--extend", key + "=2h")).isEqualTo(new CommandRun(0, "", ""));
         assertThat(flom("--show", "/demo").out()).contains("(lease, 119 min left)");
@@ -515,7 +515,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void takeOverRevokesHolderAndOvertakesQueue() throws Exception {
+    void revokesLockAndSkipsQueueWhenCommandTakesOver() throws Exception {
         Path order = dir.resolve("order");
         Job running = job("-r", "/live", "--lease");
         CompletableFuture<CommandRun> waiting = waiter("/live", 0, "--", "sh", "-c", "echo usual >> " + order);
@@ -537,7 +537,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void clientTakeOverRevokesHolderAndOvertakesQueue() throws Exception {
+    void revokesLockAndSkipsQueueWhenJavaClientTakesOver() throws Exception {
         Job running = job("-r", "/batch", "--lease");
         CompletableFuture<CommandRun> waiting = waiter("/batch", 0, "--", "true");
         LockRequest request = LockRequest.ofText("/batch").withReason("site is down");
@@ -564,7 +564,7 @@ class LockScenariosTest {
 
     /** The service may have granted the lock without answering, so the client must release it. */
     @Test
-    void releasesLockWhenTakeOverGetsNoAnswer() throws Exception {
+    void releasesLockWhenTakeoverGetsNoAnswer() throws Exception {
         List<String> requests = new CopyOnWriteArrayList<>();
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(
@@ -600,7 +600,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void clientLocksUnderReservationAndExtendsIt() throws Exception {
+    void letsJavaClientUseAndExtendReservation() throws Exception {
         String key;
         try (FlomClient client = client()) {
             HeldLock stage = client.acquire(LockRequest.ofText("/program"));

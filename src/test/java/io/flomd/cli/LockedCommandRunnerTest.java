@@ -38,7 +38,7 @@ class LockedCommandRunnerTest {
     }
 
     @Test
-    void terminatesProcessTreeAndKillsProcessesThatIgnoreTerm() throws IOException {
+    void terminatesProcessTreeAndKillsProcessesThatIgnoreSigterm() throws IOException {
         Path child = dir.resolve("child");
         Path grandchild = dir.resolve("grandchild");
         String script = "echo $$ > " + child + "; sh -c 'trap \"\" TERM; echo $$ > " + grandchild
@@ -59,7 +59,7 @@ class LockedCommandRunnerTest {
     }
 
     @Test
-    void mixedModeKillsAllProcessesIfTheCommandIgnoresTerm() throws IOException {
+    void killsAllProcessesInMixedModeIfCommandIgnoresSigterm() throws IOException {
         Path child = dir.resolve("child");
         String script = "sleep 600 & echo $! > " + child + "; trap '' TERM; while :; do sleep 0.1; done";
         try (TestServer server = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 1))) {
@@ -77,7 +77,7 @@ class LockedCommandRunnerTest {
     }
 
     @Test
-    void findsOrphanedGrandchildByEnvironmentMark() throws IOException {
+    void findsOrphanedGrandchildByEnvironmentVariable() throws IOException {
         Path orphan = dir.resolve("orphan");
         // The intermediate shell exits immediately, so the orphan is not a descendant of the command.
         String script = "sh -c '(trap \"\" TERM; sh -c \"echo \\$\\$ > " + orphan
@@ -91,7 +91,7 @@ class LockedCommandRunnerTest {
     }
 
     @Test
-    void commandKeepsRunningWithOnLostContinue() throws IOException {
+    void keepsCommandRunningAfterLockLossIfOnLostOptionIsContinue() throws IOException {
         Path done = dir.resolve("done");
         try (ScriptedServer server = new ScriptedServer(first(0), new Pause(100), new Close())) {
             CommandRun run = CommandRun.at(
@@ -108,7 +108,7 @@ class LockedCommandRunnerTest {
     }
 
     @Test
-    void letsCommandHandleTermAndExitsWithLostStatus() {
+    void exitsWithLockLostStatusAfterCommandHandlesSigterm() {
         Path said = dir.resolve("said");
         try (ScriptedServer server = new ScriptedServer(first(0), new Pause(300), new Close())) {
             long begin = System.nanoTime();

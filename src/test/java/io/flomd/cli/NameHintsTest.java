@@ -40,7 +40,7 @@ class NameHintsTest {
         "_s_invoice[1], _s_invoice[1]",
         "_t_%H:%M[1], _t_%H:%M[1]",
     })
-    void usesFlomGrammarAndOtherwiseTreatsNameAsSingleLock(String typed, String name) {
+    void treatsNameAsSingleLockUnlessItMatchesFlomGrammar(String typed, String name) {
         assertThat(UserInputName.mistake(typed)).isNull();
         assertThat(UserInputName.of(typed)).isEqualTo(ResourceName.of(name));
     }
@@ -142,7 +142,7 @@ class NameHintsTest {
     }
 
     @Test
-    void nameHintSettingSuppressesHint() throws IOException {
+    void printsNoHintWhenNameHintsAreDisabled() throws IOException {
         String hint = SetHint.of("backup.lock") + "\n";
         assertThat(errOf("backup.lock")).startsWith(hint);
         assertThat(errOf("backup.lock", "--name-hint=no")).doesNotContain("set of");

@@ -42,7 +42,7 @@ class OptionHintsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--take-over=no", "--quiet=false"})
-    void refusesAValueThatAFlagWouldIgnore(String flag) {
+    void rejectsValueGivenToFlagThatTakesNone(String flag) {
         assertThat(CommandRun.of(flag, "job").err()).contains("takes no value");
     }
 

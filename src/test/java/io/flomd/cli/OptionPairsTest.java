@@ -82,7 +82,7 @@ class OptionPairsTest {
     }
 
     @Test
-    void everyPairHasBothEffectsOrIsRefused() throws IOException {
+    void appliesBothOptionsOfEveryPairOrRejectsThePair() throws IOException {
         assertThat(ALL)
                 .allSatisfy(option ->
                         assertThat(whenUp.of(option)).as("probe of " + option).isNotNull());

@@ -23,13 +23,13 @@ class OptionReferenceTest {
     private static final Path MANUAL = Path.of("src/docs/flom.md");
 
     @Test
-    void theHelpFitsOneScreen() {
+    void fitsHelpOnOneScreen() {
         List<String> lines = CommandRun.of("--help").out().lines().toList();
         assertThat(lines).hasSizeLessThanOrEqualTo(SCREEN_LINES).allMatch(line -> line.length() <= Help.WIDTH);
     }
 
     @Test
-    void theFullHelpListsEveryOptionInItsGroup() {
+    void listsEveryOptionByGroupInFullHelp() {
         String help = CommandRun.of("--help-all").out();
         assertThat(help.lines()).allMatch(line -> line.length() <= Help.WIDTH);
         assertThat(help)
@@ -42,13 +42,13 @@ class OptionReferenceTest {
     }
 
     @Test
-    void everyKeyOfTheConfigurationFileHasOneOption() {
+    void hasOneOptionForEveryConfigurationKey() {
         assertThat(Options.ALL.stream().map(option -> option.key).filter(Objects::nonNull))
                 .containsExactlyInAnyOrder(FlomConfKey.values());
     }
 
     @Test
-    void theDocumentedDefaultsAreThoseOfTheSettings() {
+    void documentedDefaultsMatchActualDefaults() {
         for (Option option : Options.ALL) {
             if (option.key != null && !option.defaultValue.isEmpty() && option != Options.RESOURCE_TIMEOUT) {
                 assertThat(configuration(option + "=" + option.defaultValue))
@@ -70,7 +70,7 @@ class OptionReferenceTest {
     }
 
     @Test
-    void theManualHasATableForEachGroup() throws IOException {
+    void manualHasTableForEachOptionGroup() throws IOException {
         StringBuilder tables = new StringBuilder();
         for (OptionGroup group : OptionGroup.values()) {
             tables.append("### ").append(group.title).append("\n\n");
@@ -107,7 +107,7 @@ class OptionReferenceTest {
     }
 
     @Test
-    void theCompletionKnowsEveryOptionAndItsValues() throws IOException {
+    void shellCompletionCoversEveryOptionAndItsValues() throws IOException {
         Map<String, String> patterns = new LinkedHashMap<>();
         for (Option option : Options.ALL) {
             if (takesNextWord(option)) {

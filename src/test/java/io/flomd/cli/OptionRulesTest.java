@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class OptionRulesTest {
     @Test
-    void theExclusiveOptionOfFlockDoesNotShutTheServerDown() {
+    void refusesShutdownOptionWhenUsedLikeFlockExclusiveFlag() {
         try (TestServer server = new TestServer()) {
             CommandRun run = CommandRun.at(server.address().getPort(), "-x", "-r", "/backup", "--", "true");
 
@@ -41,7 +41,7 @@ class OptionRulesTest {
                 "--take --status=lost=3 | --status: the case 'lost' occurs only with a command",
                 "--show /a --status=busy=3 | --status: the case 'busy' occurs only with a command or --take",
             })
-    void rejectsOptionsThatActionWouldIgnore(String args, String message) {
+    void rejectsOptionsThatDoNotApplyToChosenAction(String args, String message) {
         assertThat(CommandRun.of(args.split(" "))).isEqualTo(new CommandRun(99, "", "flom: " + message + "\n"));
     }
 

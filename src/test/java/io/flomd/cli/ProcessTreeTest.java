@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class ProcessTreeTest {
     @Test
-    void processesReceiveTermBeforeKill() throws Exception {
+    void sendsSigtermBeforeSigkill() throws Exception {
         Process told = new ProcessBuilder("sleep", "600").start();
         ProcessTree tree = new ProcessTree("no such mark", new Termination(Termination.KillMode.ALL, 0));
         tree.add(told.toHandle());

@@ -112,7 +112,7 @@ class RequestFailuresTest {
     }
 
     @Test
-    void namesHolderOfBusyLock() {
+    void reportsHolderWhenLockIsBusy() {
         try (TestServer server = new TestServer();
                 FlomClient holder = new FlomClient(ClientSettings.builder(new ServerAddress.Tcp(
                                 "127.0.0.1", server.address().getPort()))
@@ -133,7 +133,7 @@ class RequestFailuresTest {
     }
 
     @Test
-    void namesHolderByAddressWhenItsProgramIsUnknown() {
+    void identifiesHolderByAddressWhenItsProgramIsUnknown() {
         try (TestServer server = new TestServer();
                 FlomClient holder = new FlomClient(ClientSettings.builder(new ServerAddress.Tcp(
                                 "127.0.0.1", server.address().getPort()))
@@ -147,7 +147,7 @@ class RequestFailuresTest {
     }
 
     @Test
-    void busyStatusAndQuietChangeHowBusyLockIsReported() {
+    void honorsBusyStatusAndQuietOptionsWhenLockIsBusy() {
         try (TestServer server = new TestServer();
                 FlomClient holder = new FlomClient(ClientSettings.of(
                         new ServerAddress.Tcp("127.0.0.1", server.address().getPort())))) {
@@ -168,7 +168,7 @@ class RequestFailuresTest {
     }
 
     @Test
-    void reportsUnresponsiveServerDespiteQuiet() {
+    void reportsUnresponsiveServerEvenInQuietMode() {
         try (ScriptedServer silent = new ScriptedServer()) {
             String[] words = {"--quiet", "--busy-status=0", "-r", "/backup", "-o", "300ms", "--", "true"};
             CommandRun run = CommandRun.at(silent.port(), words);
@@ -183,7 +183,7 @@ class RequestFailuresTest {
     }
 
     @Test
-    void quietSuppressesOnlyBusyMessages() throws IOException {
+    void suppressesOnlyBusyMessagesInQuietMode() throws IOException {
         String[] quiet = {"--quiet", "--busy-status=0", "-r", "/backup", "--", "true"};
         CommandRun noServer = CommandRun.at(FreePorts.one(), quiet);
         assertThat(noServer.exitStatus()).isEqualTo(99);

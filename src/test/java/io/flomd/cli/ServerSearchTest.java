@@ -55,7 +55,7 @@ class ServerSearchTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "--lease"})
-    void commandStartedDuringOutageWaitsForServer(String lease) throws Exception {
+    void waitsForServerWhenStartedDuringOutage(String lease) throws Exception {
         Path ran = dir.resolve("ran");
         try (TestServer next = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 100));
                 ServerPlace place = new ServerPlace(0)) {
@@ -77,7 +77,7 @@ class ServerSearchTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--release-key=KEY", "--extend=KEY=1s"})
-    void retriesExtendAndReleaseKeyUntilServerIsBack(String action) throws Exception {
+    void retriesExtensionAndReleaseByKeyUntilServerIsBack(String action) throws Exception {
         try (TestServer server = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 100));
                 ServerPlace place = new ServerPlace(0)) {
             int port = server.address().getPort();
@@ -97,7 +97,7 @@ class ServerSearchTest {
     }
 
     @Test
-    void releasingAKeyNeverStartsAServer() {
+    void startsNoServerWhenReleasingByKey() {
         String key = "--release-key=" + "k".repeat(22);
         CommandRun atSocket = CommandRun.in(dir, Map.of(), key);
         CommandRun atPort = CommandRun.in(
@@ -119,7 +119,7 @@ class ServerSearchTest {
     }
 
     @Test
-    void lockTimeoutLimitsWaitForServer() throws Exception {
+    void stopsWaitingForServerWhenLockTimeoutExpires() throws Exception {
         CommandRun run = CommandRun.at(FreePorts.one(), "--reconnect-timeout=2m", "-o", "20ms", "--", "true");
         assertThat(run.exitStatus()).isEqualTo(99);
         assertThat(run.err()).contains("; looking for a server for 20ms\n");

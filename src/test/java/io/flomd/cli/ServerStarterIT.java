@@ -59,7 +59,7 @@ class ServerStarterIT {
     }
 
     @Test
-    void concurrentCommandsStartOneServerWhoseDeathTerminatesHolder() throws Exception {
+    void startsOnlyOneServerForConcurrentCommands() throws Exception {
         List<FlomProcess> starters = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             starters.add(flom("-d", "60000", "-r", "foo", "--", "echo", "ran"));
@@ -147,7 +147,7 @@ class ServerStarterIT {
     }
 
     @Test
-    void theStartedServerShowsItsLocksAndItsConsole() throws Exception {
+    void supportsShowAndConsoleOptionsOnAutoStartedServer() throws Exception {
         Path held = dir.resolve("held");
         Path go = dir.resolve("go");
         String command = "echo > " + held + "; while ! test -e " + go + "; do sleep 0.05; done";
@@ -166,7 +166,7 @@ class ServerStarterIT {
     }
 
     @Test
-    void saysThatNoServerCouldBeStarted() throws Exception {
+    void reportsFailedServerStartWhenSocketDirectoryIsMissing() throws Exception {
         String message =
                 "flom_client_connect: ret_cod=-2 (ERROR: flom command was not able to start a new daemon and/or"
                         + " connect to it)\n";

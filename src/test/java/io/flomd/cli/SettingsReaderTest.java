@@ -67,7 +67,7 @@ class SettingsReaderTest {
     }
 
     @Test
-    void printsTheDefaultsAsTheOriginalDoes() {
+    void printsDefaultsLikeOriginalFlom() {
         CommandRun run = run();
         assertThat(run.out()).isEqualTo(DEFAULTS);
         assertThat(run.asTheOriginal().err()).isEqualTo("No command to execute!\n");
@@ -129,7 +129,7 @@ class SettingsReaderTest {
     }
 
     @Test
-    void everyKeyOfTheOriginalIsPrinted() {
+    void printsEveryConfigurationKeyOfOriginalFlom() {
         long ours = Stream.of(
                         FlomConfKey.NAME_HINT,
                         FlomConfKey.SHOW_URL,
@@ -192,7 +192,7 @@ class SettingsReaderTest {
     /** If the file were skipped, flom might lock on the wrong server. */
     @ParameterizedTest
     @ValueSource(strings = {".flom", "flom.conf"})
-    void aMalformedDefaultFileIsNotSkipped(String name) throws IOException {
+    void failsWhenDefaultConfigurationFileIsMalformed(String name) throws IOException {
         Files.writeString(home.resolve(name), "nonsense\n");
         CommandRun run = run();
         assertThat(run.exitStatus()).isEqualTo(99);
@@ -203,7 +203,7 @@ class SettingsReaderTest {
     /** Container engines create a directory in place of a missing file. */
     @ParameterizedTest
     @ValueSource(strings = {".flom", "flom.conf"})
-    void aDirectoryInPlaceOfADefaultFileIsNotSkipped(String name) throws IOException {
+    void failsWhenDefaultConfigurationFileIsDirectory(String name) throws IOException {
         Files.createDirectory(home.resolve(name));
         CommandRun run = run();
         assertThat(run.exitStatus()).isEqualTo(99);
@@ -219,7 +219,7 @@ class SettingsReaderTest {
     }
 
     @Test
-    void warnsAboutTrailingSpacesInNameAndTrimsThemFromAddress() throws IOException {
+    void warnsAboutTrailingSpacesInNameButTrimsAddress() throws IOException {
         Files.writeString(home.resolve(".flom"), "[Resource]\nName=/room \n[Daemon]\nUnicastAddress=127.0.0.1 \n");
         CommandRun run = run();
         assertThat(run.out()).contains("[Resource]/Name='/room '\n", "[Daemon]/UnicastAddress='127.0.0.1'\n");
@@ -278,7 +278,7 @@ class SettingsReaderTest {
                 "[Resource]/Lease | -1",
                 "[Resource]/Lease | 30s",
             })
-    void failsWithFileAndLineOfInvalidValue(String key, String value) throws IOException {
+    void reportsFileAndLineWhenValueIsInvalid(String key, String value) throws IOException {
         Path file = home.resolve(".flom");
         Files.writeString(
                 file, key.substring(0, key.indexOf('/')) + "\n" + key.substring(key.indexOf('/') + 1) + "=" + value);

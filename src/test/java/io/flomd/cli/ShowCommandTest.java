@@ -118,7 +118,7 @@ class ShowCommandTest {
     }
 
     @Test
-    void mineFiltersByCurrentUserAndHost() {
+    void filtersByCurrentUserAndHostWhenMineOptionIsGiven() {
         CommandRun.of("--show-url", url, "--show", "--mine");
         CommandRun.of("--show-url", url, "--show", "/a", "--mine");
         String user = System.getProperty("user.name") + "@";
@@ -127,7 +127,7 @@ class ShowCommandTest {
     }
 
     @Test
-    void watchRepeatsUntilRequestFails() {
+    void repeatsListingInWatchModeUntilRequestFails() {
         answersLeft.set(1);
         CommandRun run = CommandRun.of("--show-url", url, "--show", "--watch");
         assertThat(run.exitStatus()).isEqualTo(99);
@@ -136,7 +136,7 @@ class ShowCommandTest {
     }
 
     @Test
-    void releaseSendsReasonAndTokenFromEnvironment() {
+    void sendsReasonAndEnvironmentTokenWhenReleasingLock() {
         Map<String, String> environment = Map.of("FLOM_SHOW_URL", url, "FLOM_TOKEN", "\uFEFFan-operator-token\n");
         CommandRun run = CommandRun.in(home, environment, "--release", "17", "--reason", "it hangs & more");
         assertThat(run).isEqualTo(new CommandRun(0, "{\"released\":17}\n", ""));
@@ -150,7 +150,7 @@ class ShowCommandTest {
     }
 
     @Test
-    void theUrlComesFromTheOptionTheFileOrTheEnvironment() throws IOException {
+    void readsUrlFromOptionFileOrEnvironment() throws IOException {
         assertThat(CommandRun.in(home, Map.of("FLOM_SHOW_URL", url), "--show").exitStatus())
                 .isZero();
         Files.writeString(home.resolve(".flom"), "[Monitor]\nShowUrl=" + url + "\n");
@@ -273,7 +273,7 @@ class ShowCommandTest {
 
     @Test
     @Timeout(value = 1, unit = TimeUnit.MINUTES)
-    void watchStopsWhenStdoutIsClosed() {
+    void stopsWatchingWhenStdoutIsClosed() {
         OutputStream pipe = new OutputStream() {
             private int lines;
 

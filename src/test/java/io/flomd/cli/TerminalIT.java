@@ -78,7 +78,7 @@ class TerminalIT {
 
     @ParameterizedTest
     @CsvSource({"3, INT", "28, QUIT"})
-    void interruptKeyStopsShellLoopAroundFlom(int key, String signal) throws Exception {
+    void ctrlCStopsShellLoopThatRunsFlom(int key, String signal) throws Exception {
         start(
                 "cd " + dir,
                 "for i in 1 2 3; do (flom -- sh -c 'echo > started; exec sleep 600'); echo $i >> ended; done",
@@ -129,7 +129,7 @@ class TerminalIT {
     }
 
     @Test
-    void theCommandReadsFromTheTerminal() throws Exception {
+    void letsCommandReadFromTerminal() throws Exception {
         start("cd " + dir, "flom -- sh -c 'echo > started; read line; echo got $line; test -t 0 && echo terminal'");
         awaitFile("started");
         terminal.getOutputStream().write("words\n".getBytes(StandardCharsets.US_ASCII));

@@ -59,7 +59,7 @@ class TerminalViewsTest {
     }
 
     @Test
-    void fitsEveryWidthWithWideCharactersAndEscapesControlCharacters() throws IOException {
+    void fitsEveryTerminalWidthDespiteWideAndControlCharacters() throws IOException {
         String json = holding(claim("/" + "夜間".repeat(40), "\\u001b[2J 🚀" + "x".repeat(200)));
         for (int width = 1; width < 300; width++) {
             int columns = width;
@@ -89,7 +89,7 @@ class TerminalViewsTest {
     }
 
     @Test
-    void describesAReleaseInWords() throws IOException {
+    void describesReleaseResultInSentences() throws IOException {
         String released =
                 "\"released\":{\"name\":\"/a\",\"heldMillis\":61000,\"client\":{\"process\":\"ci@web1 job[7]\"}}";
         String waiter = "{\"client\":{\"address\":\"192.0.2.7\"}}";

@@ -49,7 +49,7 @@ class ChildLocksTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void refusesChildOfReleasedParent(boolean hasLease) throws Exception {
+    void refusesChildLockAfterParentIsReleased(boolean hasLease) throws Exception {
         HeldLock old = client(hasLease).acquire(PROD);
         old.release();
         client(hasLease).acquire(PROD);
@@ -59,7 +59,7 @@ class ChildLocksTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void othersWaitForChildAfterItsParentIsReleased(boolean hasLease) throws Exception {
+    void blocksOtherClientsWhileChildLockOutlivesParent(boolean hasLease) throws Exception {
         HeldLock parent = client(true).acquire(PROD);
         HeldLock child = client(hasLease).acquire(DB.under(parent));
         CompletableFuture<HeldLock> sibling = client(hasLease).acquireAsync(DB.under(parent));
@@ -92,7 +92,7 @@ class ChildLocksTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void childUsesElementsAndAccessRulesOfItsOwnName(boolean hasLease) throws Exception {
+    void usesRequestedNameForElementsAndAccessRulesOfChildLock(boolean hasLease) throws Exception {
         LockRequest devices = LockRequest.of("red.green.blue");
         HeldLock green = client(true).acquire(devices.withElement("green"));
         HeldLock parent = client(true).acquire(PROD);
@@ -110,7 +110,7 @@ class ChildLocksTest extends ClientFixture {
 
     /** The server stores a child under the name PARENT~TOKEN/CHILD, which clients of earlier releases lock directly. */
     @Test
-    void childConflictsWithDirectLockOnItsInternalName() throws Exception {
+    void refusesChildLockWhileItsInternalNameIsLockedAndViceVersa() throws Exception {
         HeldLock parent = client(true).acquire(PROD);
         LockRequest filed = LockRequest.ofText("/prod~" + parent.token().orElseThrow() + "/db");
 
@@ -123,7 +123,7 @@ class ChildLocksTest extends ClientFixture {
     }
 
     @Test
-    void childWithMinimumHoldTimeStaysLockedAfterParentIsReleased() throws Exception {
+    void keepsChildLockForMinimumHoldTimeAfterParentIsReleased() throws Exception {
         FlomClient client = client(true);
         HeldLock parent = client.acquire(PROD);
         client.acquire(DB.under(parent).keepFor(Duration.ofHours(1))).release();
@@ -134,7 +134,7 @@ class ChildLocksTest extends ClientFixture {
     }
 
     @Test
-    void childrenOfCompoundLockAndOfItsPartExcludeEachOther() throws Exception {
+    void refusesChildUnderOnePartWhenHeldUnderWholeCompoundLock() throws Exception {
         FlomClient client = client(true);
         HeldLock both = client.acquire(PROD.and(LockRequest.ofText("/stage")));
         client.acquire(DB.under(both).withReason("first"));
@@ -145,7 +145,7 @@ class ChildLocksTest extends ClientFixture {
     }
 
     @Test
-    void underKeyIfHeldLocksUncoveredNamesNormally() throws Exception {
+    void locksNameNormallyWhenOptionalParentKeyDoesNotCoverIt() throws Exception {
         FlomClient owner = client(true);
         owner.acquire(PROD);
         String key = owner.key().orElseThrow();

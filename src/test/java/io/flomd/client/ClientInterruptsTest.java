@@ -112,7 +112,7 @@ class ClientInterruptsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"unix", "tcp"})
-    void lockAndTryLockSucceedWhileThreadIsInterrupted(String kind) throws Exception {
+    void acquiresWithLockAndTryLockWhileThreadIsInterrupted(String kind) throws Exception {
         for (int round = 1; round <= ROUNDS / 10; round++) {
             try (FlomClient client = client(kind);
                     Interrupter interrupter = new Interrupter(Thread.currentThread())) {
@@ -152,7 +152,7 @@ class ClientInterruptsTest {
     }
 
     @Test
-    void lockKeepsQueuePositionWhenInterrupted() throws Exception {
+    void keepsQueuePositionWhenLockMethodIsInterrupted() throws Exception {
         try (FlomClient client = client("unix");
                 FlomClient other = client("unix")) {
             HeldLock held = other.acquire(LockRequest.of("r"));

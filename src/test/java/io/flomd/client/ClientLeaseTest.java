@@ -107,7 +107,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void releaseReportsExpiredLeaseBeforeBackgroundThreadsNoticeIt() throws Exception {
+    void reportsExpiredLeaseOnReleaseBeforeBackgroundThreadsDetectIt() throws Exception {
         try (FlomClient client = client(SHORT_LEASE)) {
             HeldLock lock = client.acquire(REQUEST);
             ClientLease lease = ((LeaseLockHandle) lock.handle).lease;
@@ -141,7 +141,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void sendsConcurrentRequestsInOrderOfTheirNumbers() throws Exception {
+    void sendsConcurrentRequestsInSequenceNumberOrder() throws Exception {
         int threads = 32;
         // Use one server. On a busy machine, a failover would resend some requests and disturb the order.
         try (FlomClient client = clientOfOneServer()) {
@@ -239,7 +239,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void leaseExpiryDoesNotRestartTimeoutOfNonWaitingRequest() throws Exception {
+    void doesNotRestartAnswerTimeoutWhenLeaseExpires() throws Exception {
         Duration limit = Duration.ofSeconds(5);
         try (FlomClient client =
                 new FlomClient(ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", firstPlace.port()))
@@ -276,7 +276,7 @@ class ClientLeaseTest {
 
     /** The test holds the monitor of the first lock, so that reporting the loss must not depend on it. */
     @Test
-    void lossIsAvailableAsSoonAsIsHeldReturnsFalse() throws Exception {
+    void exposesLossDetailsAsSoonAsLockIsNoLongerHeld() throws Exception {
         try (FlomClient client = client(SHORT_LEASE)) {
             HeldLock first = client.acquire(REQUEST);
             HeldLock second = client.acquire(LockRequest.of("s"));
@@ -324,7 +324,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void waiterRetriesWithBackoffAtDrainingServer() throws Exception {
+    void retriesWaitingRequestWithBackoffWhileServerIsDraining() throws Exception {
         try (FlomClient client = clientOfOneServer();
                 FlomClient other = other();
                 TestServer next = new TestServer(LEASES)) {
@@ -400,7 +400,7 @@ class ClientLeaseTest {
 
     /** The loss listener brings a server back, so none is reachable until close() has begun. */
     @Test
-    void closeReconnectsToReleaseLocks() throws Exception {
+    void reconnectsToReleaseLocksWhenClientCloses() throws Exception {
         FlomClient client = new FlomClient(ClientSettings.builder(
                         ServerAddress.tcp("127.0.0.1:" + firstPlace.port() + ",127.0.0.1", secondPlace.port()))
                 .lease(LEASE)
@@ -417,7 +417,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void leaveRetriesWithBackoffWhenServerIsDown() throws Exception {
+    void retriesDetachingLocksWithBackoffWhenServerIsDown() throws Exception {
         AtomicInteger changes = new AtomicInteger();
         ClientObserver observer = new ClientObserver() {
             @Override
@@ -473,7 +473,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void minimumHoldTimeBlocksLockAfterRelease() throws Exception {
+    void keepsLockUnavailableForMinimumHoldTimeAfterRelease() throws Exception {
         try (FlomClient client = client(LEASE);
                 FlomClient other = other()) {
             client.acquire(REQUEST.keepFor(Duration.ofSeconds(5))).release();
@@ -510,7 +510,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void minimumHoldTimeExtendsShorterMaximumHoldTime() throws Exception {
+    void raisesMaximumHoldTimeWhenMinimumIsLonger() throws Exception {
         try (FlomClient client = client(LEASE)) {
             HeldLock lock = client.acquire(REQUEST.holdFor(Duration.ofMillis(1500)));
             lock.extend(Duration.ofMillis(2000));
@@ -599,7 +599,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void anotherClientReleasesDetachedLocksByKey() throws Exception {
+    void letsAnotherClientReleaseDetachedLocksByKey() throws Exception {
         try (FlomClient client = client(LEASE);
                 FlomClient other = other()) {
             HeldLock lock = client.acquire(REQUEST);
@@ -617,7 +617,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void closeReleasesLocksImmediately() throws Exception {
+    void releasesLocksImmediatelyWhenClientCloses() throws Exception {
         FlomClient client = client(LEASE);
         client.connect();
         HeldLock lock = client.acquire(REQUEST);

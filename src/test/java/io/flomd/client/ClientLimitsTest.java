@@ -29,7 +29,7 @@ class ClientLimitsTest {
     }
 
     @Test
-    void closeWaitsForAllConnectionsConcurrently() throws Exception {
+    void waitsForAllConnectionsConcurrentlyWhenClientCloses() throws Exception {
         try (ScriptedServer server = new ScriptedServer(ScriptedServer.first(0), new Linger(600_000))) {
             FlomClient client = new FlomClient(
                     settings(server.port()).closeTimeout(Duration.ofSeconds(2)).build());
@@ -49,7 +49,7 @@ class ClientLimitsTest {
     }
 
     @Test
-    void repeatedConnectKeepsAtMostMaxIdleConnections() {
+    void limitsIdleConnectionsWhenConnectIsCalledRepeatedly() {
         try (ScriptedServer server = new ScriptedServer(ScriptedServer.granted(1));
                 FlomClient client = new FlomClient(
                         settings(server.port()).maxIdleConnections(3).build())) {

@@ -17,7 +17,7 @@ class ClientProcessTest {
         "' ', java",
         ", java"
     })
-    void namesProgramAfterMainClassOrJar(String javaCommand, String program) {
+    void derivesProgramNameFromMainClassOrJar(String javaCommand, String program) {
         assertThat(ClientProcess.programOf(javaCommand)).isEqualTo(program);
     }
 

@@ -86,7 +86,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void locksOverTlsWithAllChecks() throws Exception {
+    void acquiresLockOverTlsWithAllChecksEnabled() throws Exception {
         ClientTls tls = ClientTls.of(good).checkingPeerId().checkingHostName();
         try (TestServer server = TlsTestServer.start(serverFiles, true);
                 FlomClient client = client(server, tls)) {
@@ -174,7 +174,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void rejectsMachineIdThatDiffersFromCommonNameWhenChecked() {
+    void rejectsMachineIdDifferentFromCommonNameWhenPeerIdIsChecked() {
         try (TestServer server = TlsTestServer.start(authority.files("somebody else"), false)) {
             FlomException failure = failure(server, ClientTls.of(good).checkingPeerId());
             assertThat(failure.code()).isEqualTo(ReturnCode.UNIQUE_ID_DOES_NOT_MATCH);
@@ -309,7 +309,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void namesUnusableTlsFileInError() throws IOException {
+    void reportsWhichTlsFileIsUnusable() throws IOException {
         Path garbage = Files.writeString(folder.resolve("garbage.pem"), "nothing");
         try (TestServer server = TlsTestServer.start(serverFiles, false)) {
             check(server, new TlsFiles(garbage, good.privateKey(), good.caCertificate()), -403, garbage);
@@ -327,7 +327,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void usesRotatedFilesForNextConnectionAndReportsBrokenOnes() throws Exception {
+    void reloadsTlsFilesForNextConnectionAfterRotation() throws Exception {
         TestAuthority next = new TestAuthority(otherFolder);
         AtomicReference<SslContext> context = new AtomicReference<>(TlsTestServer.context(serverFiles));
         List<String> reported = new CopyOnWriteArrayList<>();
@@ -367,7 +367,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void reportsLossWhenTlsServerStops() throws Exception {
+    void reportsLockLossWhenTlsServerStops() throws Exception {
         TestServer server = TlsTestServer.start(serverFiles, false);
         try (FlomClient client = client(server, ClientTls.of(good))) {
             HeldLock lock = client.acquire(LockRequest.of("r"));
@@ -382,7 +382,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void closeAbortsWaitingRequest() throws Exception {
+    void abortsWaitingRequestWhenClientCloses() throws Exception {
         try (TestServer server = TlsTestServer.start(serverFiles, false);
                 FlomClient holder = client(server, ClientTls.of(good))) {
             holder.acquire(LockRequest.of("r"));

@@ -105,7 +105,7 @@ class ConnectAttemptTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"tcp", "unix", "discovery"})
-    void connectTimesOutWhenServerDoesNotAccept(String kind) throws Exception {
+    void timesOutWhenServerDoesNotAcceptConnection(String kind) throws Exception {
         try (HangingServer place = new HangingServer(kind);
                 FlomClient client = place.client(Duration.ofMillis(300))) {
             assertThat(new Waiter(client).end()).isInstanceOf(ServerUnavailableException.class);
@@ -125,7 +125,7 @@ class ConnectAttemptTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"tcp", "unix", "discovery"})
-    void interruptAbortsConnecting(String kind) throws Exception {
+    void abortsConnectingWhenThreadIsInterrupted(String kind) throws Exception {
         try (HangingServer place = new HangingServer(kind);
                 FlomClient client = place.client(HOUR)) {
             Waiter waiter = new Waiter(client);
@@ -137,7 +137,7 @@ class ConnectAttemptTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"tcp", "unix", "discovery"})
-    void closeAbortsConnecting(String kind) throws Exception {
+    void abortsConnectingWhenClientCloses(String kind) throws Exception {
         try (HangingServer place = new HangingServer(kind);
                 FlomClient client = place.client(HOUR)) {
             Waiter waiter = new Waiter(client);
@@ -149,7 +149,7 @@ class ConnectAttemptTest {
 
     /** The client holds no locks. If it did, close() would wait for a server in order to release them. */
     @Test
-    void closeAbortsOpeningLease() throws Exception {
+    void abortsOpeningLeaseWhenClientCloses() throws Exception {
         try (HangingServer place = new HangingServer("tcp")) {
             FlomClient client = new FlomClient(ClientSettings.builder(place.address)
                     .lease(HOUR)

@@ -86,7 +86,7 @@ class ConnectorTest {
     }
 
     @Test
-    void namesEachNodeWhenNoneIsReachable() {
+    void listsEveryNodeInErrorWhenNoneIsReachable() {
         first.close();
         second.close();
         try (FlomClient client = client()) {
@@ -121,7 +121,7 @@ class ConnectorTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost", "127.0.0.1", "::ffff:127.0.0.1", "127.1", ""})
-    void discoverySkipsUnreadyNodeUnderAnySpellingOfItsAddress(String spelling) throws Exception {
+    void discoverySkipsUnreadyNodeRegardlessOfAddressNotation(String spelling) throws Exception {
         first.engine.close();
         String notReady = answer(spelling, firstPort);
         try (ScriptedResponder responder =

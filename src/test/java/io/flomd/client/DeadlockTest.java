@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DeadlockTest extends ClientFixture {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void refusesLastRequestOfDeadlockCycle(boolean hasLease) throws Exception {
+    void refusesRequestThatWouldCompleteDeadlockCycle(boolean hasLease) throws Exception {
         try (FlomClient client = client(hasLease)) {
             Lock a = client.lock("a");
             Lock b = client.lock("b");
@@ -85,7 +85,7 @@ class DeadlockTest extends ClientFixture {
     }
 
     @Test
-    void aThreadMayWaitForALockThatAnotherThreadReleases() throws Exception {
+    void letsThreadWaitForLockThatAnotherThreadReleases() throws Exception {
         try (FlomClient client = client(false)) {
             HeldLock held = client.acquire(LockRequest.ofText("/tree"));
             CompletableFuture<Void> release = CompletableFuture.runAsync(() -> {

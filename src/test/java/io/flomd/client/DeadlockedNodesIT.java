@@ -27,7 +27,7 @@ class DeadlockedNodesIT {
     private Path root;
 
     @Test
-    void refusesExactlyOneClientOfDeadlockAcrossNodes() throws Exception {
+    void refusesExactlyOneClientWhenDeadlockSpansNodes() throws Exception {
         SystemRequirements.requirePrograms("setsid");
         try (LoopbackNodes nodes = new LoopbackNodes(root)) {
             List<Long> tookMillis = new ArrayList<>();

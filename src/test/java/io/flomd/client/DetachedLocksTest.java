@@ -13,7 +13,7 @@ class DetachedLocksTest extends ClientFixture {
     private static final LockRequest JOB = LockRequest.ofText("/job");
 
     @Test
-    void extendAndReleaseByKeyReturnFalseAfterRevocation() throws Exception {
+    void returnsFalseWhenExtendingOrReleasingRevokedLockByKey() throws Exception {
         FlomClient owner = client(true);
         owner.acquire(JOB.and(LockRequest.ofText("/other")));
         String key = owner.leave(Duration.ofHours(1));
@@ -26,7 +26,7 @@ class DetachedLocksTest extends ClientFixture {
     }
 
     @Test
-    void extendByKeyCanShortenDetachedLock() throws Exception {
+    void expiresDetachedLockEarlierWhenExtendedWithShorterTime() throws Exception {
         FlomClient owner = client(true);
         owner.acquire(JOB);
         String key = owner.leave(Duration.ofHours(1));

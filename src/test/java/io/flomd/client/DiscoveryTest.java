@@ -149,7 +149,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void namesUnknownHostOrInterfaceInError() {
+    void reportsWhichHostOrInterfaceIsUnknown() {
         assertThatThrownBy(() -> new Discovery(
                                 new ServerAddress.Multicast("no-such-host.invalid", 1),
                                 null,

@@ -27,7 +27,7 @@ class ExceptionsTest extends ClientFixture {
     }
 
     @Test
-    void constructedExceptionHasSameCodeAsRealOne() throws Exception {
+    void publicConstructorSetsSameReturnCodeAsClientDoes() throws Exception {
         LockRequest busy = LockRequest.of("busy");
         client(false).acquire(busy);
         FlomClient client = client(false);
@@ -46,7 +46,7 @@ class ExceptionsTest extends ClientFixture {
     }
 
     @Test
-    void constructedSubclassesExposeTheirDetails() {
+    void subclassesExposeDetailsPassedToConstructor() {
         assertThat(new DeadlockException("/a", "a cycle").reason()).isEqualTo(Reason.BUSY);
         assertThat(new ReplacedException("/a", "anna").successor()).isEqualTo("anna");
         assertThat(new ReplacedException("/a", null).resource()).isEqualTo("/a");

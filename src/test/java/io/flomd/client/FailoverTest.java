@@ -213,7 +213,7 @@ class FailoverTest {
 
     /** The newer request may arrive before the older one has reconnected. */
     @Test
-    void retriedRequestDoesNotReplaceNewerOneOfItsGroup() throws Exception {
+    void keepsNewerRequestInGroupWhenOlderRequestIsRetried() throws Exception {
         try (FlomClient client = client();
                 FlomClient other =
                         new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", secondPlace.port())))) {
@@ -236,7 +236,7 @@ class FailoverTest {
     }
 
     @Test
-    void waitingRequestSurvivesRestartOfOnlyServer() throws Exception {
+    void waitingRequestSurvivesRestartOfSingleServer() throws Exception {
         ClientSettings settings = ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", firstPlace.port()));
         // The holder bypasses the proxy. If it were disconnected just before the waiter, the waiter would get the lock
         // and then lose it.
@@ -414,7 +414,7 @@ class FailoverTest {
     }
 
     @Test
-    void retriesWhenLockIsBlockedByItsOwnUnansweredGrant() throws Exception {
+    void retriesWhenClientItselfHoldsLockAfterLostReply() throws Exception {
         try (ScriptedServer ending = new ScriptedServer(new Close());
                 FlomClient client = clientOfFailingNode(ending);
                 // This client has the same process description, so its lock looks like the unanswered grant.
@@ -430,7 +430,7 @@ class FailoverTest {
     }
 
     @Test
-    void reportsLockOfOtherProcessAsBusyAfterFailover() throws Exception {
+    void reportsBusyAfterFailoverWhenAnotherProcessHoldsLock() throws Exception {
         try (ScriptedServer ending = new ScriptedServer(new Close());
                 FlomClient client = clientOfFailingNode(ending);
                 FlomClient other = new FlomClient(settings().program("other").build())) {

@@ -106,7 +106,7 @@ class FlomClientTest {
     /** The original FLoM server closes the connection if a message has 512 bytes or more. */
     @ParameterizedTest
     @CsvSource({"180, 511, true", "181, 445, false"})
-    void omitsTraceThatWouldExceedSizeLimitOfOriginalServer(int letters, int bytes, boolean isTold)
+    void omitsTraceWhenMessageWouldBeTooLongForOriginalServer(int letters, int bytes, boolean isTold)
             throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(first(0));
                 FlomClient client =
@@ -118,7 +118,7 @@ class FlomClientTest {
     }
 
     @Test
-    void exposesGrantAndReleasesLockOnce() throws InterruptedException {
+    void exposesGrantDetailsAndReleasesLockOnlyOnce() throws InterruptedException {
         Send grant = new Send(HEADER
                 + "<msg level=\"3\" verb=\"1\" step=\"16\"><answer rc=\"0\" element=\"a&amp;b\" token=\"7\"/></msg>");
         try (ScriptedServer server = new ScriptedServer(grant);
@@ -178,7 +178,7 @@ class FlomClientTest {
     }
 
     @Test
-    void intermediateAnswersDoNotRestartTimeout() {
+    void doesNotRestartTimeoutAfterIntermediateAnswer() {
         Step[] script = {
             first(2),
             new Pause(150),
@@ -200,7 +200,7 @@ class FlomClientTest {
     }
 
     @Test
-    void givesUpOnAServerThatNeverAnswers() {
+    void timesOutWhenServerNeverAnswers() {
         try (ScriptedServer server = new ScriptedServer(new Await());
                 FlomClient client = new FlomClient(
                         settings(server).answerTimeout(Duration.ofMillis(100)).build())) {
@@ -213,7 +213,7 @@ class FlomClientTest {
     }
 
     @Test
-    void withdrawsTheRequestOfAnInterruptedThread() throws Exception {
+    void withdrawsRequestWhenThreadIsInterrupted() throws Exception {
         try (ScriptedServer server = new ScriptedServer(first(1), new Await());
                 FlomClient client = client(server)) {
             CompletableFuture<Throwable> failure = new CompletableFuture<>();
@@ -233,7 +233,7 @@ class FlomClientTest {
     }
 
     @Test
-    void anInterruptBeforeTheRequestSendsNothing() {
+    void sendsNoRequestWhenThreadIsAlreadyInterrupted() {
         try (ScriptedServer server = new ScriptedServer(first(0));
                 FlomClient client = client(server)) {
             Thread.currentThread().interrupt();
@@ -314,7 +314,7 @@ class FlomClientTest {
     }
 
     @Test
-    void releaseWaitsForCloseTimeoutWhenServerKeepsConnectionOpen() throws InterruptedException {
+    void waitsUntilCloseTimeoutOnReleaseIfServerKeepsConnectionOpen() throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(first(0), new ScriptedServer.Linger(3000));
                 FlomClient client = new FlomClient(
                         settings(server).closeTimeout(Duration.ofMillis(200)).build())) {
@@ -326,7 +326,7 @@ class FlomClientTest {
     }
 
     @Test
-    void closingTheClientReleasesWhatItHolds() throws InterruptedException {
+    void releasesHeldLocksWhenClientCloses() throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(granted(1))) {
             FlomClient client = client(server);
             HeldLock lock = client.acquire(REQUEST);
@@ -349,7 +349,7 @@ class FlomClientTest {
     }
 
     @Test
-    void namesUnreachableServerInError() throws Exception {
+    void reportsWhichServerIsUnreachable() throws Exception {
         int port = FreePorts.one();
         try (FlomClient client = new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", port)));
                 FlomClient badPort = new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", 70_000)));

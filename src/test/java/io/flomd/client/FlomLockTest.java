@@ -70,7 +70,7 @@ class FlomLockTest extends ClientFixture {
     }
 
     @Test
-    void aLostLockIsNotHeld() {
+    void reportsLockAsNotHeldAfterLoss() {
         FlomLock lock = client.lock("r");
         assertThat(lock.isHeld()).isFalse();
         assertThatThrownBy(() -> lock.onLost(loss -> {})).isInstanceOf(IllegalMonitorStateException.class);
@@ -94,7 +94,7 @@ class FlomLockTest extends ClientFixture {
 
     /** Leader elections do this: they lock again to check whether they still lead. */
     @Test
-    void lockReacquiredAfterLossIsHeldUntilLastUnlock() {
+    void holdsLockUntilLastUnlockWhenReacquiredAfterLoss() {
         FlomLock lock = client.lock("r");
         lock.lock();
         place.end();
@@ -113,7 +113,7 @@ class FlomLockTest extends ClientFixture {
     }
 
     @Test
-    void everyNestedUnlockReportsLoss() {
+    void reportsLockLossOnEveryNestedUnlock() {
         FlomLock lock = client.lock("r");
         lock.lock();
         lock.lock();
@@ -161,7 +161,7 @@ class FlomLockTest extends ClientFixture {
     }
 
     @Test
-    void viewsWithDifferentLifespansAreSameLock() {
+    void treatsLockObjectsWithDifferentLifespansAsSameLock() {
         LockRequest request = LockRequest.of("r");
         Lock longer = client.lock(request.keepingUnusedFor(Duration.ofHours(1)));
         Lock plain = client.lock(request.waitingAtMost(LIMIT));
@@ -242,7 +242,7 @@ class FlomLockTest extends ClientFixture {
     }
 
     @Test
-    void allViewsOfANameAreTheSameLock() {
+    void treatsLockObjectsWithSameNameAsSameLock() {
         client.lock("r").lock();
         assertThat(client.lock("r")).isEqualTo(client.lock("r")).hasSameHashCodeAs(client.lock("r"));
         assertThat(client.lock("r")).isNotEqualTo(client.lock("s"));
@@ -257,7 +257,7 @@ class FlomLockTest extends ClientFixture {
     }
 
     @Test
-    void flomLockFollowsLockContract() throws Exception {
+    void followsContractOfJavaLockInterface() throws Exception {
         Lock lock = client.lock("r");
         assertThat(lock.tryLock()).isTrue();
         assertThatThrownBy(lock::newCondition).isInstanceOf(UnsupportedOperationException.class);

@@ -89,7 +89,7 @@ class FlomReadWriteLockTest extends ClientFixture {
     }
 
     @Test
-    void readAndWriteLockBothReportLoss() {
+    void reportsLossOnBothReadLockAndWriteLock() {
         FlomReadWriteLock lock = client(true).readWriteLock("/rw");
         lock.writeLock().lock();
         lock.readLock().lock();
@@ -101,7 +101,7 @@ class FlomReadWriteLockTest extends ClientFixture {
     }
 
     @Test
-    void isHeldIsFalseWhenThreadHoldsOnlyWeakerMode() {
+    void reportsNotHeldWhenThreadHoldsOnlyWeakerMode() {
         FlomClient client = client(false);
         client.lock(REQUEST.withMode(LockMode.PR)).lock();
         assertThat(client.lock(REQUEST).isHeld()).isFalse();
@@ -110,7 +110,7 @@ class FlomReadWriteLockTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void unlockingLostChildUnblocksNameOfItsParent(boolean hasLease) throws Exception {
+    void freesParentResourceWhenLostChildLockIsUnlocked(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         HeldLock parent = client.acquire(REQUEST);
         FlomLock child = client.lock(LockRequest.ofText("/rw/child").under(parent));

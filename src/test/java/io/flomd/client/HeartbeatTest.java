@@ -96,7 +96,7 @@ class HeartbeatTest {
      * The heartbeat is slow on purpose. If it closed the connection first, the request would be retried on a new one.
      */
     @Test
-    void losesOtherLocksOfConnectionWhenRequestIsNeverAnswered() throws Exception {
+    void losesOtherLocksOnConnectionWhenRequestIsNeverAnswered() throws Exception {
         try (ScriptedServer server = new ScriptedServer(ScriptedServer.granted(1));
                 FlomClient client =
                         new FlomClient(ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", server.port()))
@@ -137,7 +137,7 @@ class HeartbeatTest {
     }
 
     @Test
-    void aWaiterGetsItsLockAfterAHeartbeat() throws Exception {
+    void stillGrantsLockToWaiterAfterHeartbeat() throws Exception {
         List<Object> received = new CopyOnWriteArrayList<>();
         ClientObserver observer = new ClientObserver() {
             @Override

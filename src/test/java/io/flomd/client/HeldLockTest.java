@@ -20,7 +20,7 @@ class HeldLockTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void revokedHolderReceivesOperatorsReason(boolean hasLease) throws Exception {
+    void passesReasonToHolderWhenOperatorRevokesLock(boolean hasLease) throws Exception {
         HeldLock lock = client(hasLease).acquire(JOB);
 
         revoke(JOB);
@@ -33,7 +33,7 @@ class HeldLockTest extends ClientFixture {
 
     /** The test holds the monitor of the first lock, so that reporting the loss must not depend on it. */
     @Test
-    void lossIsAvailableAsSoonAsIsHeldReturnsFalse() throws InterruptedException {
+    void exposesLossDetailsAsSoonAsLockIsNoLongerHeld() throws InterruptedException {
         HeldLock first = client.acquire(LockRequest.of("r"));
         HeldLock single = client.acquire(LockRequest.of("s"));
         HeldLock several = client.acquire(LockRequest.of("t").and(LockRequest.of("u")));
@@ -48,7 +48,7 @@ class HeldLockTest extends ClientFixture {
     }
 
     @Test
-    void closeNotifiesHoldersBeforeReleasingTheirLocks() throws Exception {
+    void notifiesHoldersBeforeReleasingLocksWhenClientCloses() throws Exception {
         List<LockLoss> losses = new CopyOnWriteArrayList<>();
         HeldLock lock = client.acquire(LockRequest.of("r"));
         HeldLock released = client.acquire(LockRequest.of("s"));
@@ -74,7 +74,7 @@ class HeldLockTest extends ClientFixture {
     }
 
     @Test
-    void extendNeedsLease() throws Exception {
+    void refusesExtensionWhenClientHasNoLease() throws Exception {
         HeldLock lock = client.acquire(JOB);
         assertThatThrownBy(() -> lock.extend(LIMIT))
                 .isInstanceOf(IllegalStateException.class)

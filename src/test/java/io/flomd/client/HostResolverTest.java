@@ -31,7 +31,7 @@ class HostResolverTest {
     }
 
     @Test
-    void aLinkLocalAddressGetsTheScopeOfTheInterface() throws Exception {
+    void addsInterfaceScopeToLinkLocalAddress() throws Exception {
         NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
         InetAddress address = HostResolver.resolve("fe80::1", 1, loopback)[0].getAddress();
         assertThat(((Inet6Address) address).getScopeId()).isEqualTo(loopback.getIndex());

@@ -41,7 +41,7 @@ class LeaseLockHandleTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void leaveKeepsHeldLocksAndWithdrawsWaitingRequests(boolean isDisconnected) throws Exception {
+    void keepsHeldLocksButWithdrawsWaitingRequestsWhenClientLeaves(boolean isDisconnected) throws Exception {
         HeldLock busy = other.acquire(REQUEST);
         FlomClient client = new FlomClient(settings(30).build());
         client.acquire(LockRequest.of("left"));
@@ -119,7 +119,7 @@ class LeaseLockHandleTest extends ClientFixture {
 
     /** The network is cut right after the grant. The job still runs, so no other host may repeat it. */
     @Test
-    void theServerKnowsTheMinimumHoldTimeWhenItGrantsTheLock() throws Exception {
+    void honorsMinimumHoldTimeWhenClientIsCutOffRightAfterGrant() throws Exception {
         ClientObserver cut = new ClientObserver() {
             @Override
             public void onReceived(Object message) {
@@ -171,7 +171,7 @@ class LeaseLockHandleTest extends ClientFixture {
     }
 
     @Test
-    void tryLockWithHoldTimeExpiresUnlessExtended() throws Exception {
+    void expiresLockFromTryLockAfterHoldTimeUnlessExtended() throws Exception {
         try (FlomClient client = new FlomClient(settings(60).build())) {
             FlomLock lock = client.lock("r");
             assertThat(lock.tryLock(30_000, 500, TimeUnit.MILLISECONDS)).isTrue();
@@ -194,7 +194,7 @@ class LeaseLockHandleTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void tryLockFailsAfterTryTimeoutWhenServerIsFrozen(boolean hasLease) throws Exception {
+    void tryLockTimesOutWhenServerIsFrozen(boolean hasLease) throws Exception {
         ClientSettings.Builder settings = settings(60).tryTimeout(Duration.ofSeconds(1));
         try (FlomClient client = new FlomClient(
                 hasLease ? settings.build() : settings.lease(null).build())) {

@@ -170,7 +170,7 @@ class LeaseLockMachineTest {
 
     @ParameterizedTest
     @EnumSource(State.class)
-    void leaseLossTerminatesEveryStateAndNotifiesOnlyHolder(State state) {
+    void terminatesFromEveryStateOnLeaseLossAndNotifiesOnlyHolder(State state) {
         reach(state, COMPOUND);
         assertThat(machine.onLeaseLost()).isEqualTo(state == State.HELD);
         assertThat(machine.state())
@@ -187,7 +187,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void onlyCompoundRequestNeedsReleaseAfterLoss() {
+    void sendsReleaseAfterLockLossOnlyForCompoundRequest() {
         reach(State.HELD, PLAIN);
         assertThat(result(notification(LeaseAnswer.PART_LOST))).isEqualTo("ENDED LOST");
         reach(State.LOST, COMPOUND);
@@ -200,7 +200,7 @@ class LeaseLockMachineTest {
 
     @ParameterizedTest
     @EnumSource(names = {"HELD", "WAITING", "BAD_VALUE", "OTHER_REQUEST", "PART_LOST", "PART_REFUSED"})
-    void aReplyToAnEarlierMessageDoesNotConfirmTheRelease(LeaseAnswer answer) {
+    void doesNotTreatStaleReplyAsReleaseConfirmation(LeaseAnswer answer) {
         reach(State.HELD, COMPOUND);
         send();
         machine.release();
@@ -221,7 +221,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void waitsForReplyWhenLossFollowsGrantImmediately() {
+    void waitsForReplyWhenLockIsLostRightAfterGrant() {
         reach(State.QUEUED, COMPOUND.holdFor(MINUTE));
         notification(LeaseAnswer.HELD);
         send();
@@ -237,7 +237,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void confirmsExtensionOnlyByReplyToMessageThatCarriedIt() {
+    void confirmsExtensionOnlyWhenMatchingReplyArrives() {
         reach(State.HELD, PLAIN.holdFor(MINUTE));
         send();
         machine.extend(MINUTE, ++now);
@@ -256,7 +256,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void aDowngradeIsRepeatedUntilItsOwnReplyConfirmsIt() {
+    void resendsDowngradeUntilMatchingReplyArrives() {
         reach(State.HELD, PLAIN);
         send();
         machine.downgrade(Set.of(PLAIN.resource()), LockMode.PR);
@@ -269,7 +269,7 @@ class LeaseLockMachineTest {
 
     @ParameterizedTest
     @EnumSource(names = {"HELD", "LOST", "KEEPING", "RELEASING"})
-    void aRefusedDowngradeKeepsTheStateAndTheMode(State state) {
+    void keepsStateAndModeWhenDowngradeIsRefused(State state) {
         reach(state, COMPOUND);
         machine.downgrade(Set.of(PLAIN.resource()), LockMode.PR);
         assertThat(result(exchange(LeaseAnswer.OTHER_REQUEST))).isEqualTo(state + " SEND MODE_REFUSED");

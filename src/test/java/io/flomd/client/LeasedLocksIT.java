@@ -113,7 +113,7 @@ class LeasedLocksIT {
     }
 
     @Test
-    void locksAndQueueOrderSurviveKilledNodes() throws Exception {
+    void preservesLocksAndQueueOrderWhenNodesAreKilled() throws Exception {
         LockRequest contended = LockRequest.ofText("own0x0");
         List<CompletableFuture<HeldLock>> line = new ArrayList<>();
         for (int i = 1; i < CLIENTS; i++) {

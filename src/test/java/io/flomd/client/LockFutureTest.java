@@ -104,7 +104,7 @@ class LockFutureTest extends ClientFixture {
     }
 
     @Test
-    void keepsJoinedLockWhenDependentStageIsCancelled() {
+    void keepsLockWhenDependentStageIsCancelledAfterJoin() {
         CompletableFuture<HeldLock> future = client(true).acquireAsync(REQUEST);
         HeldLock lock = future.join();
         future.thenAcceptAsync(this::work, never -> {}).cancel(true);
@@ -113,7 +113,7 @@ class LockFutureTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void releasesLockWhenExecutorNeverRunsWork(boolean isRunAsync) throws Exception {
+    void releasesLockWhenExecutorNeverRunsTask(boolean isRunAsync) throws Exception {
         FlomClient client = client(true);
         Function<Executor, CompletableFuture<Integer>> start = executor -> isRunAsync
                 ? client.runAsync(REQUEST, this::work, executor)
@@ -149,7 +149,7 @@ class LockFutureTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void runAsyncReportsResultFailureOrLockLoss(boolean hasLease) throws Exception {
+    void reportsResultOrFailureOrLockLossFromRunAsync(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         assertThat(client.runAsync(REQUEST, HeldLock::isHeld))
                 .succeedsWithin(LIMIT)
@@ -170,7 +170,7 @@ class LockFutureTest extends ClientFixture {
     }
 
     @Test
-    void keepsLockOfRunningWorkWhenResultIsCancelled() throws Exception {
+    void keepsLockForRunningTaskWhenFutureIsCancelled() throws Exception {
         CompletableFuture<HeldLock> begun = new CompletableFuture<>();
         CompletableFuture<String> work = new CompletableFuture<>();
         CompletableFuture<String> result = client(true).composeAsync(REQUEST, lock -> {
@@ -219,7 +219,7 @@ class LockFutureTest extends ClientFixture {
     }
 
     @Test
-    void refusesToHandOutLockThatWasReleasedAsUnused() throws Exception {
+    void throwsCancellationExceptionAfterUnclaimedLockIsReleased() throws Exception {
         CompletableFuture<HeldLock> future = client(true).acquireAsync(REQUEST);
         await().atMost(LIMIT).until(future::isDone);
         future.thenAcceptAsync(this::work, never -> {}).cancel(true);

@@ -46,7 +46,7 @@ class LockRequestTest {
     }
 
     @Test
-    void refusesAnElementThatTheSetDoesNotHave() {
+    void rejectsElementThatIsNotInResourceSet() {
         assertRefused(() -> PLAIN.withElement("blue"), "resource 'red.green' has no element 'blue'");
         assertRefused(() -> LockRequest.ofText("red").withElement("red"), "it needs a set that contains the element");
         assertRefused(() -> PLAIN.withQuantity(2).withElement("red"), "quantity 2 is not 1");

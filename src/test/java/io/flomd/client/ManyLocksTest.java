@@ -147,7 +147,7 @@ class ManyLocksTest {
     }
 
     @Test
-    void closeAbortsWaitingRequests() throws Exception {
+    void abortsWaitingRequestsWhenClientCloses() throws Exception {
         try (FlomClient other = client();
                 HeldLock held = other.acquire(LockRequest.of("r"))) {
             client.acquire(LockRequest.of("other")).release();

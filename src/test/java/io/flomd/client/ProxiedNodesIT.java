@@ -111,7 +111,7 @@ class ProxiedNodesIT {
     }
 
     @Test
-    void locksAndWaitsOutlastIdleTimeoutOfProxy() throws Exception {
+    void keepsLocksAndWaitingRequestsBeyondProxyIdleTimeout() throws Exception {
         try (FlomClient holder = holderAt(0)) {
             await().during(LONG)
                     .atMost(LONG.multipliedBy(2))
@@ -123,7 +123,7 @@ class ProxiedNodesIT {
     }
 
     @Test
-    void frozenNodeLosesItsLocksAndItsWaitersFailOver() throws Exception {
+    void clientsLoseLocksAndWaitersFailOverWhenNodeFreezes() throws Exception {
         int frozen = 1;
         try (FlomClient holder = holderAt(0)) {
             long begun = System.nanoTime();

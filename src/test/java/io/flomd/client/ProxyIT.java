@@ -61,7 +61,7 @@ class ProxyIT {
     }
 
     @Test
-    void locksAndWaitsOutlastIdleTimeoutOfProxy() throws Exception {
+    void keepsLocksAndWaitingRequestsBeyondProxyIdleTimeout() throws Exception {
         AtomicInteger heard = new AtomicInteger();
         ClientObserver counting = new ClientObserver() {
             @Override

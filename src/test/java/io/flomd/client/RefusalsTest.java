@@ -67,12 +67,12 @@ class RefusalsTest {
     }
 
     @Test
-    void reportsLaterAnswerWithoutFirstAnswerAsProtocolError() {
+    void reportsProtocolErrorWhenFollowUpAnswerArrivesFirst() {
         assertFailsWith(ReturnCode.PROTOCOL_ERROR, later(FlomMessage.LockAnswer.LATER, ReturnCode.OK.code()));
     }
 
     @Test
-    void reportsSecondFirstAnswerAsInternalError() {
+    void reportsInternalErrorWhenInitialAnswerArrivesTwice() {
         assertFailsWith(ReturnCode.INTERNAL_ERROR, first(ReturnCode.LOCK_ENQUEUED.code()), first(ReturnCode.OK.code()));
     }
 

@@ -83,7 +83,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void nonWaitingRequestSharesOneTimeoutForConnectAndAnswer() {
+    void usesOneTimeoutForConnectionAndAnswerOfNonWaitingRequest() {
         RequestFailover failover = new RequestFailover(REQUEST.notWaiting(), SETTINGS, CALL);
         assertThat(failover.connectDeadlineNanos(BEGIN)).isEqualTo(BEGIN + seconds(6));
         long connected = BEGIN + seconds(4);
@@ -161,7 +161,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void increasesPausesUpToMaximum() {
+    void increasesRetryDelayUpToMaximum() {
         RequestFailover failover = sent(REQUEST);
         failover.onEnqueued(BEGIN);
         failover.onQueueLost("a", ENDED, BEGIN);
@@ -197,7 +197,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void recognizesItselfAsHolderWhenRequestHasReason() {
+    void recognizesOwnClientAsHolderEvenIfRequestIncludesReason() {
         for (String reason : List.of("hotfix", "new disks ".repeat(20))) {
             RequestFailover failover = sent(REQUEST.withReason(reason).notWaiting());
             failover.onNoAnswer("a", 3, BEGIN);
@@ -213,7 +213,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void neverReportsOwnUnansweredGrantAsBusy() {
+    void neverReportsBusyWhenClientItselfHoldsLockAfterLostReply() {
         LockNotAcquiredException own = busy(Reason.BUSY, SETTINGS.process());
         RequestFailover failover = sent(REQUEST.notWaiting());
         assertThat(failover.isBlockedByOwnGrant(own)).isFalse();

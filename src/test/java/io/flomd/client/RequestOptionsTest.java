@@ -29,7 +29,7 @@ class RequestOptionsTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aHigherPriorityIsGrantedFirst(boolean hasLease) throws Exception {
+    void grantsHigherPriorityRequestFirst(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         HeldLock first = client.acquire(DEPLOY);
         List<String> order = new CopyOnWriteArrayList<>();
@@ -49,7 +49,7 @@ class RequestOptionsTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aLaterRequestOfTheGroupReplacesTheWaitingOne(boolean hasLease) throws Exception {
+    void replacesWaitingRequestWithNewerRequestInSameGroup(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         HeldLock first = client.acquire(DEPLOY.withGroup("main"));
         CompletableFuture<HeldLock> second = queue(client, DEPLOY.withGroup("main"), 1);
@@ -83,7 +83,7 @@ class RequestOptionsTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void showsHoldersReasonToOtherClients(boolean hasLease) throws Exception {
+    void showsLockReasonToOtherClients(boolean hasLease) throws Exception {
         client(hasLease).acquire(DEPLOY.withReason("hotfix of the invoice"));
         FlomClient other = client(hasLease);
         assertThat(other.holder(DEPLOY).orElseThrow()).contains("hotfix of the invoice");
@@ -92,7 +92,7 @@ class RequestOptionsTest extends ClientFixture {
 
     /** The original FLoM server exits when it reads more than 511 bytes, so the client identifies the server first. */
     @Test
-    void oldServerRefusesOptionsAndNeverGetsOversizedMessage() throws Exception {
+    void explainsRefusalWhenOldServerDoesNotSupportOptions() throws Exception {
         for (String reason : List.of("hotfix", "\u7dca\u6025".repeat(100))) {
             try (ScriptedServer old = new ScriptedServer(
                             ScriptedServer.first(ReturnCode.INVALID_RESOURCE_NAME.code()), new ScriptedServer.Close());
@@ -112,7 +112,7 @@ class RequestOptionsTest extends ClientFixture {
     }
 
     @Test
-    void holderDescriptionKeepsProcessDespiteLongReason() throws Exception {
+    void keepsProcessInHolderDescriptionWhenReasonIsLong() throws Exception {
         client(false).acquire(DEPLOY.withReason("\u7dca\u6025".repeat(100)));
         assertThat(client(false).holder(DEPLOY).orElseThrow()).contains("@");
     }

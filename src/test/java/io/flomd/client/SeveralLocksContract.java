@@ -30,7 +30,7 @@ abstract class SeveralLocksContract extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aRequestGetsAllLocksAndReleasesAll(boolean hasLease) throws Exception {
+    void acquiresAndReleasesAllLocksTogether(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         try (HeldLock lock = client.acquire(B.and(A.and(LockRequest.of("red.green"))))) {
             assertThat(held()).containsExactlyInAnyOrder("a", "b", "red.green");
@@ -44,7 +44,7 @@ abstract class SeveralLocksContract extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void holdsNoLockAfterFailingOnOneBusyLock(boolean hasLease) throws Exception {
+    void holdsNoLockAfterRequestFailsBecauseOneLockIsBusy(boolean hasLease) throws Exception {
         HeldLock busy = client(false).acquire(B);
         FlomClient client = client(hasLease);
         assertThat(client.tryAcquire(A.and(B).notWaiting())).isEmpty();
@@ -60,7 +60,7 @@ abstract class SeveralLocksContract extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void oppositeLockOrdersDoNotDeadlock(boolean hasLease) throws Exception {
+    void avoidsDeadlockWhenLocksAreRequestedInOppositeOrder(boolean hasLease) throws Exception {
         List<CompletableFuture<Void>> all = new ArrayList<>();
         for (LockRequest request : List.of(A.and(B), B.and(A), A.and(B), B.and(A))) {
             FlomClient client = client(hasLease);
@@ -76,7 +76,7 @@ abstract class SeveralLocksContract extends ClientFixture {
     /** A waiter for the whole tree is blocked by the request's first lock, and is queued ahead of its third. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void completesWhenWaiterForWholeTreeQueuesBetweenItsLocks(boolean hasLease) throws Exception {
+    void acquiresAllLocksWhenAnotherClientQueuesForParentPath(boolean hasLease) throws Exception {
         HeldLock second = client(false).acquire(LockRequest.ofText("/t/b"));
         CompletableFuture<HeldLock> both = client(hasLease)
                 .acquireAsync(LockRequest.ofText("/t/a").and(LockRequest.ofText("/t/b"), LockRequest.ofText("/t/c")));
@@ -95,7 +95,7 @@ abstract class SeveralLocksContract extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void completesWhenHigherPriorityRequestWaitsForWholeTree(boolean hasLease) throws Exception {
+    void acquiresAllLocksWhenHigherPriorityRequestWaitsForParentPath(boolean hasLease) throws Exception {
         HeldLock second = client(false).acquire(LockRequest.ofText("/t/b"));
         CompletableFuture<HeldLock> both =
                 client(hasLease).acquireAsync(LockRequest.ofText("/t/a").and(LockRequest.ofText("/t/b")));
@@ -111,7 +111,7 @@ abstract class SeveralLocksContract extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void losingOneLockReportsLossOfWholeRequest(boolean hasLease) throws Exception {
+    void reportsWholeRequestAsLostWhenOneLockIsLost(boolean hasLease) throws Exception {
         HeldLock lock = client(hasLease).acquire(A.and(B));
         List<LockLoss> losses = new CopyOnWriteArrayList<>();
         lock.onLost(losses::add);
@@ -127,7 +127,7 @@ abstract class SeveralLocksContract extends ClientFixture {
     }
 
     @Test
-    void closeNotifiesHolderOnlyOnce() throws Exception {
+    void notifiesHolderOnlyOnceWhenClientCloses() throws Exception {
         FlomClient client = client(false);
         HeldLock lock = client.acquire(A.and(B));
         List<LockLoss.Kind> losses = new ArrayList<>();
@@ -142,7 +142,7 @@ abstract class SeveralLocksContract extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aPartThatIsReleasedEarlyIsFreeWhileTheOtherStaysLocked(boolean hasLease) throws Exception {
+    void keepsOtherLockWhenOneLockIsReleasedEarly(boolean hasLease) throws Exception {
         HeldLock both = client(hasLease).acquire(A.and(B));
 
         both.parts().get(0).release();
@@ -155,7 +155,7 @@ abstract class SeveralLocksContract extends ClientFixture {
     }
 
     @Test
-    void leaveWithdrawsRequestThatStillWaits() throws Exception {
+    void withdrawsWaitingRequestWhenClientLeaves() throws Exception {
         client(false).acquire(B);
         FlomClient client = client(true);
         client.acquire(LockRequest.ofText("mine"));
@@ -171,7 +171,7 @@ abstract class SeveralLocksContract extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void refusalAndHolderQueryNameHolderOfBusyLock(boolean hasLease) throws Exception {
+    void reportsHolderWhenOneRequestedLockIsBusy(boolean hasLease) throws Exception {
         client(false).acquire(B.withReason("has b"));
         FlomClient client = client(hasLease);
 
@@ -184,7 +184,7 @@ abstract class SeveralLocksContract extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aRequestMayHaveMoreLocksThanFitInOneMessage(boolean hasLease) throws Exception {
+    void acquiresMoreLocksThanFitInOneMessage(boolean hasLease) throws Exception {
         LockRequest many = A;
         for (int i = 0; i < 16; i++) {
             many = many.and(LockRequest.ofText("/many/" + i));

@@ -30,7 +30,7 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aLockThatIsLostDuringTheWaitForTheNextOneIsAcquiredAgain(boolean hasLease) throws Exception {
+    void reacquiresLockLostWhileWaitingForNextLock(boolean hasLease) throws Exception {
         HeldLock busy = client(false).acquire(B);
         CompletableFuture<HeldLock> both = client(hasLease).acquireAsync(A.and(B));
         await().atMost(LIMIT).until(() -> waiters() == 1);
@@ -91,7 +91,7 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
     }
 
     @Test
-    void underKeyIfHeldAcquiresOnlyFreeLocks() throws Exception {
+    void refusesOptionalParentKeyUnlessLockIsFree() throws Exception {
         FlomClient owner = client(true);
         owner.acquire(A);
         String key = owner.key().orElseThrow();
@@ -103,7 +103,7 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
     }
 
     @Test
-    void refusesToShortenDetachedLocks() throws Exception {
+    void refusesToShortenRemainingTimeOfDetachedLocks() throws Exception {
         FlomClient client = client(true);
         client.acquire(A);
         String key = client.leave(Duration.ofHours(1));

@@ -63,7 +63,7 @@ class SeveralLocksOfNodesIT {
     }
 
     @Test
-    void allCallersProgressAndNoLockLeaksWhileNodesAreKilled() throws InterruptedException {
+    void servesAllCallersWithoutLeakingLocksWhileNodesAreKilled() throws InterruptedException {
         List<Thread> callers = new ArrayList<>();
         for (int i = 0; i < CALLERS; i++) {
             int number = i;

@@ -25,7 +25,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void holdTimesApplyToAllLocks() throws Exception {
+    void appliesHoldTimesToAllLocks() throws Exception {
         FlomClient client = client(true);
         HeldLock lock = client.acquire(A.and(B).holdFor(Duration.ofMinutes(1)).keepFor(Duration.ofSeconds(30)));
         assertThat(lock.tryExtend(Duration.ofMinutes(2))).isTrue();
@@ -45,7 +45,7 @@ class SeveralLocksTest extends SeveralLocksContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void revokingOnePartFailsWaitingRequest(boolean hasLease) throws Exception {
+    void failsWaitingRequestWhenOneOfItsLocksIsRevoked(boolean hasLease) throws Exception {
         client(false).acquire(B);
         CompletableFuture<HeldLock> both = client(hasLease).acquireAsync(A.and(B));
         await().atMost(LIMIT).until(() -> waiters() == 1);
@@ -58,7 +58,7 @@ class SeveralLocksTest extends SeveralLocksContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aNewerRequestOfTheGroupReplacesOneThatSharesAName(boolean hasLease) throws Exception {
+    void replacesRequestWhenNewerRequestInGroupSharesLockName(boolean hasLease) throws Exception {
         HeldLock busy = client(false).acquire(B);
         CompletableFuture<HeldLock> older =
                 client(hasLease).acquireAsync(A.and(B).withGroup("main"));
@@ -73,7 +73,7 @@ class SeveralLocksTest extends SeveralLocksContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aWaitingRequestReportsTheHolderOfTheLockThatItWaitsFor(boolean hasLease) throws Exception {
+    void reportsHolderOfBlockingLockWhileWaiting(boolean hasLease) throws Exception {
         HeldLock busy = client(false).acquire(B.withReason("has b"));
         List<String> reports = new CopyOnWriteArrayList<>();
         ClientObserver observer = new ClientObserver() {
@@ -104,7 +104,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void receivesGrantWithLongElementsOfAllParts() throws Exception {
+    void receivesElementsForAllLocksEvenWhenElementNamesAreLong() throws Exception {
         LockRequest sets = LockRequest.of("a" + "x".repeat(399) + ".y");
         for (String first : List.of("b", "c")) {
             sets = sets.and(LockRequest.of(first + "x".repeat(399) + ".y"));
@@ -114,7 +114,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void modeAppliesToOneLockAndOtherOptionsToAll() {
+    void appliesModeToOneLockButOtherOptionsToAllLocks() {
         LockRequest both = A.and(B.withPriority(3).withReason("second"))
                 .withMode(LockMode.PR)
                 .withGroup("main");
@@ -162,7 +162,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void downgradingOnePartLeavesOtherPartExclusive() throws Exception {
+    void keepsOtherLockExclusiveWhenOneLockIsDowngraded() throws Exception {
         HeldLock both = client(true).acquire(A.and(B));
         both.parts().get(0).downgrade(LockMode.PR);
         FlomClient reader = client(false);
@@ -171,7 +171,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void holdTimesSetThroughOnePartApplyToAllLocks() throws Exception {
+    void appliesHoldTimesToAllLocksWhenSetOnOneLock() throws Exception {
         FlomClient client = client(true);
         HeldLock both = client.acquire(A.and(B).holdFor(Duration.ofMinutes(1)));
         HeldLock first = both.parts().get(0);
@@ -183,7 +183,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void downgradeAndKeepForApplyToEachLockOfOversizedRequest() throws Exception {
+    void appliesDowngradeAndMinimumHoldTimeToAllLocksOfOversizedRequest() throws Exception {
         LockRequest many = A;
         for (int i = 0; i < SeveralLocks.MAX_PARTS; i++) {
             many = many.and(LockRequest.ofText("/many/" + i));

@@ -56,7 +56,7 @@ class SleepDetectorTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void lockIsNotHeldAfterSleepUntilServerConfirmsIt(boolean hasLease) throws Exception {
+    void reportsNotHeldAfterSystemSleepUntilServerConfirmsLock(boolean hasLease) throws Exception {
         try (FlomClient client = client(hasLease)) {
             HeldLock lock = client.acquire(REQUEST);
             place.freeze();
@@ -72,7 +72,7 @@ class SleepDetectorTest extends ClientFixture {
     }
 
     @Test
-    void lockLostDuringSleepIsNotHeld() throws Exception {
+    void reportsNotHeldWhenLockWasLostDuringSystemSleep() throws Exception {
         try (FlomClient client = client(false)) {
             HeldLock lock = client.acquire(REQUEST);
             place.freeze();
@@ -85,7 +85,7 @@ class SleepDetectorTest extends ClientFixture {
 
     /** The thread gets a new lock, and the old one must not stay held at the server. */
     @Test
-    void relockingAfterSleepReleasesUnconfirmedLock() throws Exception {
+    void releasesUnconfirmedLockWhenRelockingAfterSystemSleep() throws Exception {
         try (FlomClient client = client(false);
                 FlomClient other = new FlomClient(ClientSettings.of(
                         new ServerAddress.Tcp("127.0.0.1", server.address().getPort())))) {
@@ -104,7 +104,7 @@ class SleepDetectorTest extends ClientFixture {
     }
 
     @Test
-    void renewsLeasePromptlyAfterSleep() throws Exception {
+    void renewsLeasePromptlyAfterSystemSleep() throws Exception {
         try (FlomClient client = client(true)) {
             client.acquire(REQUEST);
             place.freeze();

@@ -97,14 +97,14 @@ class TextNameTest {
     }
 
     @Test
-    void anEmptyTextIsRefused() {
+    void rejectsEmptyText() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> LockRequest.ofText(""))
                 .withMessage("the name of a lock is empty, and must have at least one character");
     }
 
     @Test
-    void invalidResourceNameErrorSuggestsOfText() {
+    void suggestsOfTextMethodWhenResourceNameIsInvalid() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> LockRequest.of("order-42"))
                 .withMessageStartingWith("'order-42' is not a resource name")
@@ -132,7 +132,7 @@ class TextNameTest {
     }
 
     @Test
-    void longestTextFitsMessageLimitOfOriginalServer() {
+    void keepsLongestNameWithinMessageLimitOfOriginalServer() {
         FlomMessage.LockRequest longest = new FlomMessage.LockRequest(
                 "5f0c1e2d3b4a59687766554433221100",
                 TextName.of("-".repeat(TextName.MAX_BYTES)).bytesAsText(),

@@ -116,7 +116,7 @@ class TlsUnderLoadTest {
     }
 
     @Test
-    void replacedCertificatesDisconnectNoClient() throws Exception {
+    void keepsClientsConnectedWhenCertificatesAreReplaced() throws Exception {
         try (FlomClient holder = client(CLIENTS);
                 FlomClient busy = client(0)) {
             List<HeldLock> held = new ArrayList<>();
@@ -135,7 +135,7 @@ class TlsUnderLoadTest {
     }
 
     @Test
-    void abandonedHandshakesBlockNoClient() throws Exception {
+    void keepsServingClientsWhenHandshakesAreAbandoned() throws Exception {
         byte[] hello = clientHello();
         try (FlomClient client = client(CLIENTS)) {
             List<Future<?>> work = load(client);

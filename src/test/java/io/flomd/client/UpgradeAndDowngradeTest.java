@@ -19,7 +19,7 @@ class UpgradeAndDowngradeTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aDowngradeAdmitsReadersButNoWriter(boolean hasLease) throws Exception {
+    void admitsReadersButNoWriterAfterDowngrade(boolean hasLease) throws Exception {
         HeldLock lock = client(hasLease).acquire(WRITE);
         long token = lock.token().orElseThrow();
         CompletableFuture<HeldLock> writer = client(false).acquireAsync(WRITE);
@@ -37,7 +37,7 @@ class UpgradeAndDowngradeTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aDowngradeChangesAllPartsThatHaveModes(boolean hasLease) throws Exception {
+    void downgradesEveryLockThatSupportsModes(boolean hasLease) throws Exception {
         HeldLock lock = client(hasLease).acquire(WRITE.and(LockRequest.of("a"), LockRequest.of("n[1]")));
 
         lock.downgrade(LockMode.CR);
@@ -50,7 +50,7 @@ class UpgradeAndDowngradeTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void refusesDowngradeBelowModeOfChild(boolean hasLease) throws Exception {
+    void refusesDowngradeWhenChildLockHoldsStrongerMode(boolean hasLease) throws Exception {
         HeldLock parent = client(hasLease).acquire(WRITE);
         HeldLock child = client(hasLease).acquire(WRITE.under(parent));
 

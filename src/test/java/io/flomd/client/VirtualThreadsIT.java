@@ -98,7 +98,7 @@ class VirtualThreadsIT {
     }
 
     @Test
-    void interruptingVirtualThreadDuringWriteKeepsConnectionOpen() throws Exception {
+    void keepsConnectionOpenWhenVirtualThreadIsInterruptedDuringWrite() throws Exception {
         assertThat(run(InterruptedWriter.class)).endsWith("written, interrupted true");
     }
 

@@ -33,7 +33,7 @@ class FlomConfTest {
     }
 
     @Test
-    void mergesRepeatedSectionsAndTakesTheLastOfRepeatedKeys() throws FlomConfException {
+    void mergesRepeatedSectionsAndUsesLastValueOfRepeatedKey() throws FlomConfException {
         FlomConf conf = parse("[Daemon]\nUnicastPort=1\n[Trace]\n[Daemon]\nUnicastPort=2\nLifespan=3\n");
         assertThat(conf.integer(FlomConfKey.UNICAST_PORT)).isEqualTo(2);
         assertThat(conf.integer(FlomConfKey.DAEMON_LIFESPAN)).isEqualTo(3);
@@ -52,7 +52,7 @@ class FlomConfTest {
                 "[Monitor]\nShowUrl http://ops:secret@locks/",
                 "[Monitor]\nShowUrl=http://ops:secret\\q@locks/"
             })
-    void neverQuotesUrlPasswordInError(String text) {
+    void omitsUrlPasswordFromErrorMessage(String text) {
         assertThatThrownBy(() -> parse(text))
                 .hasMessageContaining("http://locks/")
                 .hasMessageNotContaining("secret");
@@ -65,7 +65,7 @@ class FlomConfTest {
     }
 
     @Test
-    void replacesEscapes() throws FlomConfException {
+    void decodesEscapeSequences() throws FlomConfException {
         assertThat(parse("[Resource]\nName=\\sa\\tb\\nc\\rd\\\\e").text(FlomConfKey.RESOURCE_NAME))
                 .isEqualTo(" a\tb\nc\rd\\e");
     }
@@ -161,7 +161,7 @@ class FlomConfTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"maybe", "any", "on", "true", "1", "yesno", ""})
-    void aWordThatMerelyContainsYesOrNoIsRefused(String word) {
+    void rejectsWordThatMerelyContainsYesOrNo(String word) {
         assertThatThrownBy(() -> parse("[Resource]\nCreate=" + word).yesNo(FlomConfKey.RESOURCE_CREATE))
                 .hasMessageContaining("must be yes, y, no or n");
     }
@@ -182,7 +182,7 @@ class FlomConfTest {
 
     @ParameterizedTest
     @EnumSource(FlomConfKey.class)
-    void everyKeyIsFoundByItsSectionAndName(FlomConfKey key) throws FlomConfException {
+    void findsEveryKeyBySectionAndName(FlomConfKey key) throws FlomConfException {
         FlomConf conf = parse("[" + key.section() + "]\n" + key.key() + "=1\n");
         assertThat(conf.text(key)).isEqualTo("1");
         assertThat(conf.unknownEntries()).isEmpty();
@@ -190,7 +190,7 @@ class FlomConfTest {
     }
 
     @Test
-    void readsFilesUpToTheLimit(@TempDir Path dir) throws Exception {
+    void readsFilesUpToSizeLimit(@TempDir Path dir) throws Exception {
         Path file = dir.resolve("flom.conf");
         String head = "[Resource]\nName=foo\n#";
         Files.writeString(file, head + "x".repeat(FlomConf.MAX_FILE_BYTES - head.length()));

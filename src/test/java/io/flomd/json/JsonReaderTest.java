@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class JsonReaderTest {
     @Test
-    void readsMembersInAnyOrderAndIgnoresThoseOfOtherTypes() throws IOException {
+    void readsMembersInAnyOrderAndIgnoresUnexpectedTypes() throws IOException {
         JsonObject object = JsonReader.parseObject("""
                 { "list": [{"n": 1}, null, {"n": -2e1}], "token": 9223372036854775807,
                   "inner": {"text": "a"}, "flag": true, "empty": {} }""");
@@ -54,7 +54,7 @@ class JsonReaderTest {
     }
 
     @Test
-    void limitsTheDepth() throws IOException {
+    void limitsNestingDepth() throws IOException {
         assertThat(JsonReader.parseObject(nested(JsonReader.MAX_DEPTH)).members())
                 .hasSize(1);
         assertThatIOException()
@@ -67,7 +67,7 @@ class JsonReaderTest {
     }
 
     @Test
-    void limitsEachValueButNotTheDocument() throws IOException {
+    void limitsValueSizeButNotDocumentSize() throws IOException {
         String longest = '"' + "x".repeat(JsonReader.MAX_VALUE_LENGTH - 2) + '"';
         JsonReader reader = new JsonReader(new StringReader("[" + longest + ",\"next\"," + longest + "]"));
         reader.beginArray();

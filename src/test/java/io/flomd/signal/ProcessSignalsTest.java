@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ProcessSignalsTest {
     @Test
-    void theReceiverGetsEachSignalOnANewThread() throws Exception {
+    void deliversEachSignalOnNewThread() throws Exception {
         BlockingQueue<String> received = new LinkedBlockingQueue<>();
         BlockingQueue<Thread> receivers = new LinkedBlockingQueue<>();
         // By default this signal is ignored, so nothing else in this JVM is disturbed.

@@ -36,7 +36,7 @@ class TlsIdentityTest {
     }
 
     @Test
-    void readsTheCertificateOfThePeerAndItsAuthorities() throws Exception {
+    void readsPeerAndCaCertificates() throws Exception {
         TlsIdentity identity = TlsIdentity.load(authority.files(certificate -> certificate
                 .subject("O=Works, CN=4711")
                 .addSanDnsName("host.example")
@@ -82,7 +82,7 @@ class TlsIdentityTest {
     }
 
     @Test
-    void readsPkcs1AmongOtherText() throws Exception {
+    void readsPkcs1KeySurroundedByOtherText() throws Exception {
         TlsFiles files = authority.files(certificate -> certificate.keyPair(RSA));
         byte[] pkcs8 = RSA.getPrivate().getEncoded();
         byte[] pkcs1 = Arrays.copyOfRange(pkcs8, PKCS8_BEFORE_RSA_2048, pkcs8.length);
@@ -92,7 +92,7 @@ class TlsIdentityTest {
     }
 
     @Test
-    void readsSec1() throws Exception {
+    void readsKeyInSec1Format() throws Exception {
         TlsFiles files = authority.files(CertificateBuilder::ecp256);
         // Created with openssl ecparam -genkey -name prime256v1.
         Files.writeString(files.privateKey(), Sec1Sample.PEM);
@@ -133,7 +133,7 @@ class TlsIdentityTest {
     }
 
     @Test
-    void aKeyOfAnotherCertificateIsRefused() {
+    void rejectsKeyThatDoesNotMatchCertificate() {
         TlsFiles one = authority.files("one");
         TlsFiles two = authority.files(certificate -> certificate.keyPair(RSA));
         assertThatThrownBy(
@@ -143,7 +143,7 @@ class TlsIdentityTest {
     }
 
     @Test
-    void aFileThatIsStillBeingWrittenIsRefused() throws Exception {
+    void rejectsPartiallyWrittenFile() throws Exception {
         TlsFiles files = authority.files("4711");
         String one = Files.readString(files.caCertificate()).strip();
         String two = one + "\n" + one;
@@ -160,7 +160,7 @@ class TlsIdentityTest {
 
     /** PowerShell writes the output of OpenSSL in this encoding. */
     @Test
-    void filesMayBeUtf16WithAByteOrderMark() throws Exception {
+    void readsUtf16FilesWithByteOrderMark() throws Exception {
         TlsFiles files = authority.files("4711");
         for (Path file : List.of(files.certificate(), files.privateKey(), files.caCertificate())) {
             Files.writeString(file, "\uFEFF" + Files.readString(file), StandardCharsets.UTF_16LE);
@@ -182,7 +182,7 @@ class TlsIdentityTest {
     }
 
     @Test
-    void corruptKeysCauseOnlyTlsFileException() throws Exception {
+    void throwsOnlyTlsFileExceptionWhenKeyIsCorrupt() throws Exception {
         TlsFiles files = authority.files(certificate -> certificate.keyPair(RSA));
         byte[] good = Base64.getMimeDecoder().decode(Sec1Sample.BASE64);
         Random random = new Random(1);
