@@ -43,7 +43,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-202")
-    void theFirstAnswerToARequestIsStep16WithTheServersPeerId() {
+    void sendsFirstAnswerAtStep16WithServerPeerId() {
         Peer peer = peer();
         for (String name : new String[] {"first", "second"}) {
             peer.client.send(Peer.request(name, Peer.EX));
@@ -69,7 +69,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-204")
-    void everyAnswerAfterWaitForCreationHasStep24() {
+    void answersAtStep24AfterAwaitedResourceIsCreated() {
         Peer waiter = peer();
         Peer creator = peer();
         assertThat(waiter.ask("made", "mode=5 wait=1 create=0")).isEqualTo(WAITING_FOR_CREATION);
@@ -81,7 +81,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-205")
-    void refusalOfWaitingRequestHasStep32() {
+    void refusesWaitingRequestAtStep32() {
         Peer waiter = peer();
         assertThat(waiter.ask("late[3]", "wait=1 quantity=4 create=0")).isEqualTo(WAITING_FOR_CREATION);
         assertThat(peer().ask("late[3]", "wait=1 quantity=1 create=1")).isEqualTo(GRANTED);
@@ -90,7 +90,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-206")
-    void anUnlockHasNoAnswerAndLeavesTheConnectionOpen() {
+    void sendsNoAnswerAndKeepsConnectionOpenAfterUnlock() {
         Peer peer = peer();
         peer.lock("u");
         peer.release("u");
@@ -100,7 +100,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-207")
-    void halfCloseDisconnectsClientAndReleasesItsLocks() {
+    void disconnectsClientAndReleasesItsLocksAfterHalfClose() {
         Peer holder = peer();
         Peer waiter = peer();
         holder.lock("half");
@@ -112,7 +112,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-208")
-    void connectionResetReleasesLocks() {
+    void releasesLocksWhenConnectionIsReset() {
         Peer holder = peer();
         Peer waiter = peer();
         holder.lock("reset");
@@ -123,7 +123,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-209")
-    void locksAreReleasedBeforeClientSeesConnectionClose() {
+    void releasesLocksBeforeClosingConnection() {
         Peer other = peer();
         for (int round = 0; round < 50; round++) {
             Peer holder = peer();
@@ -140,7 +140,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-210")
-    void firstRequestForInvalidOrMissingResourceClosesConnection() {
+    void closesConnectionWhenFirstRequestIsForInvalidOrMissingResource() {
         for (String request : new String[] {
             Peer.request("no-name", Peer.EX), Peer.request("missing", "mode=5"), Peer.request("_t_%d[1]", Peer.EX)
         }) {
@@ -156,7 +156,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-211")
-    void refusalOfBusyLockOrOfLaterRequestLeavesConnectionOpen() {
+    void keepsConnectionOpenWhenLockIsBusyOrLaterRequestIsRefused() {
         Peer holder = peer();
         holder.lock("open");
         Peer peer = peer();
@@ -170,7 +170,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-212")
-    void unlockOfResourceThatWasNeverRequestedClosesConnection() {
+    void closesConnectionWhenClientUnlocksResourceItNeverRequested() {
         assertThat(peer().say(Peer.unlock("x", false))).isEqualTo(Peer.END);
         for (String name : new String[] {"other", "no-name"}) {
             Peer peer = peer();
@@ -185,7 +185,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-213")
-    void unlockCancelsWaitingRequest() {
+    void cancelsWaitingRequestOnUnlock() {
         Peer holder = peer();
         Peer waiter = peer();
         holder.lock("w213");
@@ -198,7 +198,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-214")
-    void aSecondUnlockIsIgnored() {
+    void ignoresSecondUnlock() {
         Peer peer = peer();
         peer.lock("twice");
         peer.release("twice");
@@ -212,7 +212,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-215")
-    void unlockCancelsWaitForCreation() {
+    void cancelsRequestAwaitingCreationOnUnlock() {
         Peer waiter = peer();
         assertThat(waiter.ask("never", "mode=5 wait=1")).isEqualTo(WAITING_FOR_CREATION);
         waiter.release("never");
@@ -222,7 +222,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-216")
-    void aSecondRequestReplacesAWaitForTheCreationOfTheSameName() {
+    void replacesRequestAwaitingCreationWhenSameNameIsRequestedAgain() {
         Peer waiter = peer();
         assertThat(waiter.ask("replaced", "mode=5 wait=1")).isEqualTo(WAITING_FOR_CREATION);
         assertThat(waiter.ask("replaced", "mode=0 wait=1")).isEqualTo(WAITING_FOR_CREATION);
@@ -233,7 +233,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-217")
-    void serverMessageOrPingFromClientClosesConnection() {
+    void closesConnectionWhenClientSendsServerMessageOrPing() {
         String[] messages = {
             Peer.message(1, 16, "<answer rc=\"0\"/>"),
             Peer.message(1, 24, "<answer rc=\"0\"/>"),
@@ -253,7 +253,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-218")
-    void discoveryIsAnsweredOnlyBeforeFirstLockRequest() {
+    void answersDiscoveryOnlyBeforeFirstLockRequest() {
         Peer peer = peer();
         String answer = Peer.message(
                 4, 16, "<network address=\"\" port=\"" + server().address().getPort() + "\"/>");
@@ -267,7 +267,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-219")
-    void gracefulShutdownIsAcceptedAsFirstMessageAndClosesConnection() {
+    void acceptsGracefulShutdownAsFirstMessageAndClosesConnection() {
         TestServer server = ownServer(LockLimits.INITIAL);
         assertThat(peer(server).say(QUIESCE)).isEqualTo(Peer.END);
         await().atMost(PATIENCE).until(() -> server.seen.contains("shut down in order"));
@@ -287,7 +287,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-221")
-    void aShutdownIsIgnoredFromPeersThatAreNotAllowed() throws Exception {
+    void ignoresShutdownFromUnauthorizedPeer() throws Exception {
         try (Socket socket = new Socket()) {
             socket.bind(new InetSocketAddress("127.0.0.2", 0));
             socket.connect(server().address());
@@ -299,7 +299,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-222")
-    void shutdownMessageAfterLockRequestOnlyClosesConnection() {
+    void closesOnlyConnectionWhenShutdownMessageFollowsLockRequest() {
         Peer holder = peer();
         holder.lock("s222");
         assertThat(holder.say(QUIESCE)).isEqualTo(Peer.END);

@@ -21,7 +21,7 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-701")
-    void pathsWithTheSameFirstLevelAreOneResource() {
+    void treatsPathsWithSameFirstLevelAsOneResource() {
         Peer peer = peer();
         assertThat(peer.lock("/a701/x")).isEqualTo(GRANTED);
         assertThat(peer.ask("/a701/y", "mode=5 create=0")).isEqualTo(GRANTED);
@@ -30,7 +30,7 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-702")
-    void aLockConflictsOnItsPathItsAncestorsAndItsDescendants() {
+    void pathLockBlocksSamePathAncestorsAndDescendants() {
         peer().ask("/h/b/c", "mode=5 create=1");
         for (String path : new String[] {"/h", "/h/b", "/h/b/c", "/h/b/c/d", "/h/b/c/d/e"}) {
             assertThat(peer().ask(path, "mode=1")).as(path).isEqualTo(BUSY);
@@ -53,7 +53,7 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-704")
-    void anUnlockReleasesExactlyItsPath() {
+    void releasesOnlyGivenPathOnUnlock() {
         Peer holder = peer();
         holder.lock("/u/b");
         for (String other : new String[] {"/u", "/u/b/c", "/u/x"}) {
@@ -67,7 +67,7 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-705")
-    void disconnectReleasesAllPathsOfConnection() {
+    void releasesAllPathsWhenClientDisconnects() {
         Peer creator = peer();
         Peer holder = peer();
         creator.lock("/e/a");
@@ -80,7 +80,7 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-706")
-    void aRequestWaitsForTheCreationOfItsFirstLevel() {
+    void queuesPathRequestUntilTopLevelResourceIsCreated() {
         Peer waiter = peer();
         Peer blocked = peer();
         assertThat(waiter.ask("/w/x", "mode=5 wait=1")).isEqualTo(WAITING_FOR_CREATION);
@@ -105,7 +105,7 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-708")
-    void onlyGrantsOnRelatedPathsCountAsOvertaking() {
+    void countsOvertakesOnlyOnRelatedPaths() {
         peer().ask("/o/a", PR);
         Peer writer = peer();
         assertThat(writer.lock("/o/a")).isEqualTo(ENQUEUED);
@@ -121,7 +121,7 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-709")
-    void aPathHasAtMost64Levels() {
+    void limitsPathTo64Levels() {
         assertThat(peer().lock("/l709".repeat(64))).isEqualTo(GRANTED);
         Peer peer = peer();
         assertThat(peer.lock("other")).isEqualTo(GRANTED);

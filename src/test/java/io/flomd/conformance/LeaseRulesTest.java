@@ -86,7 +86,7 @@ class LeaseRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-352")
-    void waitingLeaseRequestIsNotifiedOfGrantOrRefusal() {
+    void notifiesClientWhenWaitingRequestIsGrantedOrRefused() {
         Peer holder = peer();
         holder.lock("a352");
         Peer peer = leased("a352");
@@ -104,7 +104,7 @@ class LeaseRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-353")
-    void leaseLockIsReleasedByRequestNumber() {
+    void releasesLockByRequestNumber() {
         Peer peer = leased("a353");
         peer.say(lock(1, "a353", SHARED));
         peer.say(lock(2, "a353", SHARED));
@@ -118,7 +118,7 @@ class LeaseRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-354")
-    void lockExpiresAfterHoldTimeAndStaysForKeepTime() {
+    void enforcesMaximumAndMinimumHoldTimes() {
         Peer peer = leased("a354");
         assertThat(peer.say(lock(1, "a354", Peer.EX + " hold=60000 keep=50000")))
                 .isEqualTo(GRANTED + " held 1");
@@ -133,7 +133,7 @@ class LeaseRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-355")
-    void clientIsNotifiedOfRevokedLockAndExpiredLease() {
+    void notifiesClientWhenLockIsRevokedOrLeaseExpires() {
         Peer peer = leased("a355");
         peer.say(lock(1, "a355", Peer.EX));
         server().engine.revoke(LeaseSecret.keyOf(secret("a355")).session(), ResourceName.of("a355"), 1, "make room");
@@ -177,7 +177,7 @@ class LeaseRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-358")
-    void invalidLeaseValueIsRefusedWithoutClosingConnection() {
+    void refusesInvalidLeaseValueWithoutClosingConnection() {
         Peer peer = peer();
         assertThat(peer.say(lock(1, "a358", Peer.EX))).isEqualTo(INVALID_OPTION + " bad-value 1");
         assertThat(peer.say(Peer.lease("short", TTL))).isEqualTo(INVALID_OPTION + " bad-value");
@@ -193,7 +193,7 @@ class LeaseRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-360")
-    void delayedRequestWithUnusedLowerNumberIsStillGranted() {
+    void grantsDelayedRequestWhenItsLowerNumberIsUnused() {
         Peer peer = leased("a360");
         for (int number = 2; number <= 66; number++) {
             assertThat(peer.say(Peer.unlock(number, "a360"))).isEqualTo(OK + " released " + number);

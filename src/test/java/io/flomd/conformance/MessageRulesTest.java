@@ -44,7 +44,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-103")
-    void whiteSpaceBetweenMessagesIsIgnored() {
+    void ignoresWhiteSpaceBetweenMessages() {
         Peer peer = peer();
         assertThat(peer.say(" \r\n\t" + Peer.request("a", "mode=0 create=1") + "\n \t\r\n"))
                 .isEqualTo(GRANTED);
@@ -53,7 +53,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-104")
-    void answersMatchFlomByteForByte() {
+    void sendsSameAnswersAsFlomByteForByte() {
         Peer first = peer();
         Peer second = peer();
         first.client.send(Peer.request("red.blue", Peer.EX));
@@ -101,14 +101,14 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-108")
-    void unknownAttributesAreIgnored() {
+    void ignoresUnknownAttributes() {
         accepted("<msg level=\"3\" verb=\"1\" step=\"8\" more=\"1\"><session peerid=\"x\" more=\"1\"/>"
                 + "<resource name=\"YQ==\" mode=\"0\" create=\"1\" more=\"1\"/></msg>");
     }
 
     @Test
     @Rule("LK-109")
-    void anUnknownElementIsIgnoredOnlyWithoutAttributes() {
+    void ignoresUnknownElementOnlyIfItHasNoAttributes() {
         accepted(START + "<more/>" + BODY + "</msg>");
         malformed(START + "<more a=\"1\"/>" + BODY + "</msg>", "unexpected_content");
     }
@@ -141,7 +141,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-113")
-    void aNumberOfMoreThan32BitsIsMalformed() {
+    void rejectsNumberLargerThan32Bits() {
         accepted(START + "<resource name=\"YQ==\" mode=\"0\" create=\"1\" lifespan=\"2147483647\"/></msg>");
         malformed(
                 START + "<resource name=\"YQ==\" mode=\"0\" create=\"1\" lifespan=\"2147483648\"/></msg>",
@@ -189,7 +189,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-118")
-    void aFlagIsTrueUnlessItIsZero() {
+    void treatsAnyNonZeroFlagAsTrue() {
         assertThat(peer().ask("flag", "mode=5 create=7")).isEqualTo(GRANTED);
         Peer holder = peer();
         assertThat(holder.ask("flagWait", "mode=5 create=-1")).isEqualTo(GRANTED);
@@ -231,7 +231,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-122")
-    void thePeerIdIsPlainTextAndMayBeAbsent() {
+    void treatsPeerIdAsOptionalPlainText() {
         accepted(START + "<resource name=\"YQ==\" mode=\"0\" create=\"1\"/></msg>");
         accepted(START + "<session/><resource name=\"YQ==\" mode=\"0\" create=\"1\"/></msg>");
         Peer peer = peer();

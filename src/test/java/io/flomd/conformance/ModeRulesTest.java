@@ -16,7 +16,7 @@ class ModeRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-401")
-    void grantsFollowModeCompatibilityMatrix() {
+    void grantsLocksAccordingToModeCompatibilityMatrix() {
         for (int held = 0; held < 6; held++) {
             for (int asked = 0; asked < 6; asked++) {
                 String name = "m" + held + "x" + asked;
@@ -34,7 +34,7 @@ class ModeRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-402")
-    void aRequestMustBeCompatibleWithEveryHolder() {
+    void grantsRequestOnlyIfCompatibleWithEveryHolder() {
         peer().ask("every", "mode=1 create=1");
         Peer writer = peer();
         assertThat(writer.ask("every", "mode=2")).isEqualTo(GRANTED);
@@ -66,7 +66,7 @@ class ModeRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-405")
-    void grantOfSimpleResourceHasNoElement() {
+    void sendsNoElementWhenGrantingSimpleResource() {
         Peer peer = peer();
         peer.client.send(Peer.request("plain", Peer.EX));
         assertThat(peer.client.receive()).doesNotContain("element");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class NameRulesTest extends ServerUnderTest {
     @Test
     @Rule("LK-301")
-    void nameSyntaxDeterminesResourceType() {
+    void derivesResourceTypeFromName() {
         Map<String, ResourceType> types = Map.of(
                 "a1", ResourceType.SIMPLE,
                 "_RESOURCE", ResourceType.SIMPLE,
@@ -64,7 +64,7 @@ class NameRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-302")
-    void namesAreComparedByteByByte() {
+    void comparesNamesByteByByte() {
         String[] different = {"x[5]", "x[05]", "X[5]", "x", "x.y", "y.x", "_s_x[1]", "_S_x[1]", "/x", "/X"};
         Peer holder = peer();
         for (String name : different) {
@@ -75,7 +75,7 @@ class NameRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-303")
-    void rejectsNameWithNewlineAroundValidPart() {
+    void rejectsNameThatContainsNewline() {
         for (String name : new String[] {"a\nb", "a\n!!", "/a\n", "a\n", "\na"}) {
             assertThat(peer().lock(name)).as(name).isEqualTo(INVALID_NAME);
         }

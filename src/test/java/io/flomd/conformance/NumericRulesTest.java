@@ -23,7 +23,7 @@ class NumericRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-502")
-    void requestForMoreThanTotalIsRefusedButCreatesResource() {
+    void refusesRequestButCreatesResourceWhenQuantityExceedsTotal() {
         assertThat(peer().ask("b[5]", "wait=1 create=1 quantity=6")).isEqualTo(IMPOSSIBLE);
         assertThat(peer().ask("b[5]", "quantity=5")).isEqualTo(GRANTED);
         assertThat(peer().ask("zero[0]", "wait=1 create=1 quantity=1")).isEqualTo(IMPOSSIBLE);
@@ -31,7 +31,7 @@ class NumericRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-503")
-    void quantityOfZeroIsGrantedWithoutUsingUnits() {
+    void grantsZeroQuantityWithoutUsingUnits() {
         assertThat(peer().ask("c[1]", "create=1 quantity=1")).isEqualTo(GRANTED);
         assertThat(peer().ask("c[1]", "quantity=0")).isEqualTo(GRANTED);
         assertThat(peer().ask("c[1]", "")).isEqualTo(GRANTED);
@@ -62,7 +62,7 @@ class NumericRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-506")
-    void unlockReleasesWholeQuantity() {
+    void releasesWholeQuantityOnUnlock() {
         Peer holder = peer();
         holder.ask("f[5]", "create=1 quantity=4");
         holder.release("f[5]");

@@ -22,20 +22,20 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-311")
-    void requestWithCreateFlagCreatesResource() {
+    void createsResourceWhenCreateFlagIsSet() {
         assertThat(peer().ask("c311", "mode=0 create=1")).isEqualTo(GRANTED);
         assertThat(peer().ask("c311", "mode=5 create=0")).isEqualTo(GRANTED);
     }
 
     @Test
     @Rule("LK-312")
-    void requestForMissingResourceIsRefusedIfItMayNeitherCreateNorWait() {
+    void refusesRequestForMissingResourceWithoutCreateOrWaitFlag() {
         assertThat(peer().ask("c312", "mode=5 create=0 wait=0")).isEqualTo(CANNOT_WAIT);
     }
 
     @Test
     @Rule("LK-313")
-    void requestsWaitingForCreationAreServedInOrderAfterCreator() {
+    void servesCreatorFirstAndThenRequestsThatAwaitedCreation() {
         List<Peer> waiters = List.of(peer(), peer(), peer(), peer());
         for (Peer waiter : waiters) {
             assertThat(waiter.ask("_s_c313[9]", "wait=1")).isEqualTo(WAITING_FOR_CREATION);
@@ -80,7 +80,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-316")
-    void onlyCreatingRequestSetsLifespan() {
+    void setsLifespanOnlyWhenResourceIsCreated() {
         Peer creator = peer();
         creator.ask("l316", "mode=1 create=1 lifespan=0");
         Peer later = peer();
@@ -93,7 +93,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-317")
-    void connectionKeepsHeldAndLastRequestedResourcesFromExpiring() {
+    void keepsResourceWhileConnectionHoldsItOrRequestedItLast() {
         Peer peer = peer();
         Peer other = peer();
         peer.lock("held317");
@@ -130,7 +130,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-320")
-    void releaseGrantsWaitersInOrderAndSkipsConflictingOnes() {
+    void grantsCompatibleWaitersInOrderAfterRelease() {
         Peer holder = peer();
         Peer reader = peer();
         Peer writer = peer();
@@ -182,7 +182,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-324")
-    void deadlockIsNotDetectedWithoutTaskIds() {
+    void doesNotDetectDeadlockWithoutTaskIds() {
         Peer one = peer();
         Peer two = peer();
         one.lock("d324");

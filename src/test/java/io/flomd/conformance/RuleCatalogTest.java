@@ -30,14 +30,14 @@ class RuleCatalogTest {
     private static final String DIFFERS = "*Differs:*";
 
     @Test
-    void everyRuleHasOneTestAndEveryTestARule() throws Exception {
+    void documentedRulesMatchTestsOneToOne() throws Exception {
         List<String> tested = testedIds();
         assertThat(tested).doesNotHaveDuplicates();
         assertThat(new TreeSet<>(tested)).isEqualTo(new TreeSet<>(rules().keySet()));
     }
 
     @Test
-    void rulesMarkedAsDifferingMatchDifferencesPage() throws IOException {
+    void differencesPageListsExactlyTheRulesThatDifferFromFlom() throws IOException {
         Set<String> marked = new TreeSet<>();
         rules().forEach((id, text) -> {
             if (text.contains(DIFFERS)) {

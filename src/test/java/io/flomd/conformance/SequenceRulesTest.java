@@ -23,7 +23,7 @@ class SequenceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-802")
-    void valueIsAssignedAtGrantNotWhenQueued() {
+    void assignsValueWhenRequestIsGrantedRatherThanQueued() {
         Peer holder = peer();
         Peer gone = peer();
         Peer waiter = peer();
@@ -65,7 +65,7 @@ class SequenceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-805")
-    void unlockOfSequenceByNonHolderClosesConnection() {
+    void closesConnectionWhenNonHolderUnlocksSequence() {
         Peer holder = peer();
         assertThat(holder.lock("_s_e[1]")).isEqualTo(GRANTED + " 1");
         Peer waiter = peer();

@@ -22,7 +22,7 @@ class SetRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-602")
-    void searchForFreeElementStartsOnePositionLaterAfterEachGrant() {
+    void rotatesSearchStartByOneElementAfterEachGrant() {
         Peer kept = peer();
         Peer peer = peer();
         assertThat(kept.lock("a.b.c")).isEqualTo(GRANTED + " a");
@@ -43,7 +43,7 @@ class SetRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-604")
-    void theFirstWaiterGetsTheElementThatIsReleased() {
+    void grantsReleasedElementToFirstWaiter() {
         Peer red = peer();
         Peer green = peer();
         Peer first = peer();

@@ -48,7 +48,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-901")
-    void elementIsLocalGrantTimeFormattedLikeStrftime() {
+    void returnsLocalTimeOfGrantInStrftimeFormat() {
         TestServer rome = ownServer("Europe/Rome");
         nowMicros.set(micros("2026-07-05T06:07:08.000009Z"));
         assertThat(peer(rome).lock("_t_%Y%m%dT%H:%M:%S.%b.%Z[1]")).isEqualTo(GRANTED + " 20260705T08:07:08.Jul.CEST");
@@ -57,7 +57,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-902")
-    void fractionCodeYieldsDotAndLeadingDigitsOfMicroseconds() {
+    void formatsFractionAsDotAndTruncatedMicroseconds() {
         nowMicros.set(micros("2026-07-05T06:07:08.129999Z"));
         assertThat(peer().lock("_t_#f[1]")).isEqualTo(GRANTED + " .1");
         assertThat(peer().lock("_t_%S#fff[1]")).isEqualTo(GRANTED + " 08.129");
@@ -131,7 +131,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-907")
-    void aFormatThatChangesLessThanHourlyIsRefused() {
+    void refusesFormatThatChangesLessOftenThanHourly() {
         for (String name : new String[] {"_t_%d[1]", "_t_S[1]", "_t_%Y%m%d[1]", "_t_#[1]"}) {
             Peer peer = peer();
             assertThat(peer.lock(name)).as(name).isEqualTo(INVALID_NAME);
@@ -170,7 +170,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-909")
-    void waiterIsRefusedAtStep32WhenElementsAreExhausted() {
+    void refusesWaiterAtStep32WhenTimestampsAreExhausted() {
         TestServer server = closeAfterTest(new TestServer(
                 TestServer.settings("127.0.0.1"),
                 nowMicros::get,
@@ -223,7 +223,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-912")
-    void clockJumpsCauseNeitherDuplicatesNorDelays() {
+    void causesNeitherDuplicatesNorDelaysWhenClockJumps() {
         AtomicLong monotonicMicros = new AtomicLong();
         SlewingClock steady =
                 new SlewingClock(nowMicros::get, () -> TimeUnit.MICROSECONDS.toNanos(monotonicMicros.get()));

@@ -62,7 +62,7 @@ class DeadlineTimerTest {
 
     /** Assumes a clock that runs as fast as slewing allows, compared with the JDK's timers. */
     @Test
-    void neverOversleepsFastClockAndWakesOnlyFewTimes() {
+    void wakesUpOnTimeWhenClockRunsFast() {
         for (long left = 1; left < 10_000_000_000L; left = left * 3 + 1) {
             int naps = 0;
             long now = 0;

@@ -135,7 +135,7 @@ class DeadlockCandidatesTest implements DeadlockDetector.Listener {
     /** Three requests remain candidates until the grant forms the cycle. */
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void detectsDeadlockFormedByGrantToWaitingConnection(int maxPossible) {
+    void detectsDeadlockWhenWaitingConnectionIsGrantedAnotherLock(int maxPossible) {
         candidates = new DeadlockCandidates(watch, engine, DeadlockDetector.Action.END, this, maxPossible);
         ask("before", null, "x", LockMode.EX);
         ask("two", null, "y", LockMode.EX);

@@ -31,7 +31,7 @@ class DeadlockDetectorTest {
 
     /** Use {@code -Dseeds=10000} for a longer run. */
     @Test
-    void threadsThatLockInTheSameOrderAreNotRefused() {
+    void refusesNoRequestWhenThreadsLockInSameOrder() {
         Seeds.checkEach(RUNS, random -> {
             boolean areTasksTold = random.nextInt(4) > 0;
             LockingThreads threads = new LockingThreads(
@@ -59,7 +59,7 @@ class DeadlockDetectorTest {
 
     /** Without known tasks a cycle may resolve without help. */
     @Test
-    void reportsCycleWithUnknownTasksOnceWithoutBreakingIt() {
+    void reportsCycleOnceWithoutResolvingItWhenTasksAreUnknown() {
         LockingThreads threads = new LockingThreads(new Random(1), 8, 1, false, (process, thread) -> null);
         threads.run(Duration.ofSeconds(30));
         assertThat(threads.ended).isEmpty();

@@ -37,7 +37,7 @@ class SlewingClockTest {
     }
 
     @Test
-    void advancesToLaterTimeThatClientsHaveSeen() {
+    void advancesToGivenTimeOnlyIfThatTimeIsLater() {
         long before = clock.nowMicros();
         clock.advanceTo(before - 1);
         assertThat(clock.nowMicros()).isEqualTo(before);
@@ -86,7 +86,7 @@ class SlewingClockTest {
     }
 
     @Test
-    void slowsDownButKeepsRunningAfterWrongJump() {
+    void slowsDownWhenWallClockIsCorrectedAfterForwardJump() {
         wallErrorMicros = 24 * HOUR;
         for (int i = 0; i < 61; i++) {
             pass(SECOND);

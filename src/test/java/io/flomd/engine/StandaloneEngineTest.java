@@ -44,7 +44,7 @@ class StandaloneEngineTest {
     }
 
     @Test
-    void effectsAreDeliveredInOrderBeforeTheCallReturns() {
+    void deliversEffectsInOrderBeforeCallReturns() {
         LockSession holder = open("holder");
         LockSession reader = open("reader");
         LockSession other = open("other");
@@ -58,7 +58,7 @@ class StandaloneEngineTest {
     }
 
     @Test
-    void appliesCommandSubmittedDuringDeliveryAfterThatDelivery() {
+    void defersCommandThatIsSubmittedWhileEffectsAreDelivered() {
         AtomicReference<LockSession> self = new AtomicReference<>();
         LockSession holder = open("holder");
         holder.acquire(request(R, LockMode.EX));
@@ -159,7 +159,7 @@ class StandaloneEngineTest {
     }
 
     @Test
-    void closeStopsDeadlinesAndDeliveries() {
+    void stopsDeadlinesAndDeliveriesWhenClosed() {
         AtomicLong nowMicros = new AtomicLong(1_000_000);
         engine.close();
         commands.clear();
@@ -179,7 +179,7 @@ class StandaloneEngineTest {
     }
 
     @Test
-    void sessionsAreNumberedByNodeAndCommandsBySession() {
+    void assignsSessionNumbersPerNodeAndCommandNumbersPerSession() {
         LockSession first = open("first");
         LockSession second = open("second");
         assertThat(first.id()).isEqualTo(new SessionId(NODE, 1));

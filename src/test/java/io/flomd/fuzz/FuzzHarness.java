@@ -66,7 +66,7 @@ public abstract class FuzzHarness {
 
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
-    void handlesIntactTruncatedAndCorruptedCorpus() throws Exception {
+    void handlesCorpusInputsWhetherIntactTruncatedOrCorrupted() throws Exception {
         Random random = new Random(4711);
         for (byte[] input : corpus()) {
             run(input);

@@ -144,7 +144,7 @@ class ResourceNameTest {
     }
 
     @Test
-    void namesAreComparedByteByByte() {
+    void comparesNamesByteByByte() {
         assertThat(ResourceName.of("x[5]")).isNotEqualTo(ResourceName.of("x[05]"));
         assertThat(ResourceName.of("a.b")).isNotEqualTo(ResourceName.of("b.a"));
         assertThat(ResourceName.of("_s_x[1]")).isNotEqualTo(ResourceName.of("_S_x[1]"));
@@ -153,7 +153,7 @@ class ResourceNameTest {
     }
 
     @Test
-    void onlyACapitalSMakesASequenceTransactional() {
+    void treatsSequenceAsTransactionalOnlyWithUppercasePrefix() {
         assertThat(ResourceName.of("_S_x[1]").isTransactional()).isTrue();
         assertThat(ResourceName.of("_s_x[1]").isTransactional()).isFalse();
         assertThat(ResourceName.of("xS").isTransactional()).isFalse();
@@ -161,7 +161,7 @@ class ResourceNameTest {
 
     /** Otherwise, a caller that locks /t/a and /t/a-x could deadlock with one that locks /t/a-x and /t/a/b. */
     @Test
-    void acquisitionOrderPutsDescendantsDirectlyAfterTheirAncestor() {
+    void sortsDescendantsDirectlyAfterTheirAncestorForAcquisition() {
         assertThat(Stream.of("b", "/t/a/b", "/t/a-x", "/t/a", "/t-x", "/t", "a[1]")
                         .map(ResourceName::of)
                         .sorted(ResourceName.ACQUISITION_ORDER)

@@ -43,7 +43,7 @@ class SemaphoreNameTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"etl_pool", "teams/red", "db.example.com", "licences"})
-    void userInputWithANumberInBracketsIsASemaphoreUnlessItIsAPath(String text) {
+    void treatsNameWithBracketedNumberAsSemaphoreUnlessItIsPath(String text) {
         String input = text + "[2]";
         assertThat(UserInputName.mistake(input)).isNull();
         assertThat(UserInputName.of(input)).isEqualTo(ResourceName.ofSemaphore(text, 2));
@@ -54,7 +54,7 @@ class SemaphoreNameTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"[2]", "a [2]", "a[2][3]", "a]b[2]", "a-b[0]", "a-b[-1]", "a-b[2147483648]", "_s_a-b[1]"})
-    void inputThatOnlyResemblesASemaphoreIsRefused(String input) {
+    void rejectsMalformedSemaphoreName(String input) {
         assertThat(UserInputName.mistake(input)).isNotNull();
         assertThat(UserInputName.semaphoreInsteadOf("/" + input)).isNull();
     }

@@ -35,7 +35,7 @@ class DeferredWorkTest {
     }
 
     @Test
-    void grantableWaiterIsEitherGrantedOrScheduledWhenWorkIsDeferred() throws ReflectiveOperationException {
+    void overlooksNoGrantableWaiterWhenWorkIsDeferred() throws ReflectiveOperationException {
         ((Runnable) small.loadClass("io.flomd.table.SlicedTraces")
                         .getConstructor()
                         .newInstance())

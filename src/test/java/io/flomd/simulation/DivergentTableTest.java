@@ -19,7 +19,7 @@ class DivergentTableTest {
                     | $""";
 
     @Test
-    void onlyNodeWithDivergentTableStops() throws ReflectiveOperationException {
+    void stopsOnlyTheNodeWhoseTableHasDiverged() throws ReflectiveOperationException {
         LongFunction<String> simulation =
                 SeededCluster.WITH_FAULTS.of(new ChangedSource(List.of(new Change(ENGINE, "apply", "apply", PLANTED))));
         int stopped = 0;

@@ -26,7 +26,7 @@ class QuiescenceTest implements LogWitness {
     private long entries;
 
     @Test
-    void writesAFewEntriesPerMinuteAndStaysReadyWhenIdle() {
+    void writesFewLogEntriesAndStaysReadyWhenIdle() {
         start(LockTable.NEWEST_LEVEL);
         long before = entries;
 
@@ -36,7 +36,7 @@ class QuiescenceTest implements LogWitness {
     }
 
     @Test
-    void keepsSendingHeartbeatsWhileAnEarlierReleaseMayBeAMember() {
+    void keepsSendingHeartbeatsWhileAnyMemberMayRunOlderRelease() {
         start(3);
         long before = entries;
 
@@ -47,7 +47,7 @@ class QuiescenceTest implements LogWitness {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void reportsAPartitionedNodeAsNotReadyAndTakesItBackAfterwards(int victim) {
+    void reportsNodeAsNotReadyUntilPartitionHeals(int victim) {
         start(LockTable.NEWEST_LEVEL);
         ClusterNode other = nodes[(victim + 1) % NODES];
         for (int node = 0; node < NODES; node++) {

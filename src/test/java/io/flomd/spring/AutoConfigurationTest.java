@@ -316,7 +316,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void createsNoClientWhenNothingLocks() {
+    void createsNoClientWhenApplicationUsesNoLocks() {
         runner.withClassLoader(new FilteredClassLoader(LockProvider.class))
                 .withPropertyValues("flom.client.server=")
                 .run(context -> {

@@ -45,7 +45,7 @@ class BugsOfOtherProvidersTest {
      * it.
      */
     @Test
-    void aLockThatExpiredIsFreeForOtherThreadsOfTheProcess() throws Exception {
+    void letsAnotherThreadAcquireLockAfterItExpires() throws Exception {
         DistributedLock lock = registry.obtain("user 7");
         lock.lock(SHORT);
         assertThat(one.is(() -> lock.tryLock(60, TimeUnit.SECONDS))).isTrue();
@@ -53,7 +53,7 @@ class BugsOfOtherProvidersTest {
 
     /** Spring Integration 11049: a lock was not released if its thread was interrupted when it unlocked. */
     @Test
-    void unlockReleasesLockWhenThreadIsInterrupted() throws Exception {
+    void releasesLockWhenInterruptedThreadUnlocks() throws Exception {
         DistributedLock lock = registry.obtain("user 7");
         lock.lock();
         Thread.currentThread().interrupt();

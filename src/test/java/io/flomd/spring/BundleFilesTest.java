@@ -63,7 +63,7 @@ class BundleFilesTest {
     }
 
     @Test
-    void locksWithTrustedCertificate() {
+    void acquiresLockWhenCertificateIsTrusted() {
         application(authority.files("billing")).run(context -> {
             assertThat(context.getBean(FlomLockRegistry.class).obtain("order").tryLock())
                     .isTrue();

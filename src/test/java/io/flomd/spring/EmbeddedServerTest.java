@@ -62,7 +62,7 @@ class EmbeddedServerTest {
     }
 
     @Test
-    void eachContextHasLocksOfItsOwn() {
+    void isolatesLocksBetweenApplicationContexts() {
         LockRequest request = LockRequest.of("/job").keepFor(Duration.ofHours(1));
         for (int i = 0; i < 2; i++) {
             runner.run(context -> context.getBean(FlomClient.class)
@@ -73,7 +73,7 @@ class EmbeddedServerTest {
     }
 
     @Test
-    void theTlsSettingsOfTheApplicationAreIgnored() {
+    void ignoresApplicationTlsSettings() {
         runner.withPropertyValues("flom.client.tls-bundle=locks")
                 .withBean(Job.class)
                 .run(context -> assertThat(context.getBean(Job.class).run()).isPresent());
@@ -99,7 +99,7 @@ class EmbeddedServerTest {
     }
 
     @Test
-    void serverStopsAfterBeansAndClient() {
+    void stopsServerOnlyAfterBeansAndClientAreClosed() {
         AtomicReference<FlomClient> client = new AtomicReference<>();
         CompletableFuture<LockLoss> loss = new CompletableFuture<>();
         DisposableBean worker =
@@ -136,7 +136,7 @@ class EmbeddedServerTest {
     }
 
     @Test
-    void propertyDisablesEmbeddedServer() {
+    void startsNoEmbeddedServerWhenDisabledByProperty() {
         runner.withPropertyValues("flom.test.embedded=false")
                 .run(context -> assertThat(context).doesNotHaveBean(FlomConnectionDetails.class));
     }

@@ -86,7 +86,7 @@ class FlomLockProviderTest {
     }
 
     @Test
-    void aLockExcludesOtherProcesses() {
+    void excludesOtherProcessesWhileLockIsHeld() {
         SimpleLock lock = lock(LONG);
         assertThat(isFree()).isFalse();
         lock.unlock();
@@ -101,7 +101,7 @@ class FlomLockProviderTest {
     }
 
     @Test
-    void locksWithDifferentNamesAreIndependent() {
+    void treatsDifferentlyNamedLocksAsIndependent() {
         SimpleLock lock = lock(LONG);
         SimpleLock second =
                 provider.lock(job("nightly report/2", LONG, Duration.ZERO)).orElseThrow();
@@ -111,14 +111,14 @@ class FlomLockProviderTest {
     }
 
     @Test
-    void aProcessLocksAgainRightAfterItsUnlock() {
+    void reacquiresLockImmediatelyAfterUnlock() {
         for (int i = 0; i < 100; i++) {
             lock(LONG).unlock();
         }
     }
 
     @Test
-    void lockExpiresAfterLockAtMostFor() {
+    void expiresLockWhenLockAtMostForDurationHasPassed() {
         SimpleLock lock = lock(SHORT);
         assertThat(isFree()).isFalse();
         awaitFree();
@@ -126,13 +126,13 @@ class FlomLockProviderTest {
     }
 
     @Test
-    void acceptsZeroLockAtMostFor() {
+    void acceptsZeroAsLockAtMostForDuration() {
         lock(Duration.ZERO).unlock();
         awaitFree();
     }
 
     @Test
-    void lockStaysBlockedForLockAtLeastFor() {
+    void keepsLockUntilLockAtLeastForDurationHasPassed() {
         long before = System.nanoTime();
         lock(LONG, Duration.ofSeconds(1)).unlock();
         assertThat(isFree()).isFalse();
@@ -141,7 +141,7 @@ class FlomLockProviderTest {
     }
 
     @Test
-    void unlockReleasesImmediatelyAfterLockAtLeastForHasPassed() {
+    void releasesImmediatelyWhenLockAtLeastForDurationHasPassed() {
         SimpleLock lock = lock(LONG, SHORT);
         await().pollDelay(SHORT.multipliedBy(2)).atMost(Instance.LIMIT).until(() -> !isFree());
         lock.unlock();
@@ -149,7 +149,7 @@ class FlomLockProviderTest {
     }
 
     @Test
-    void rejectsUnlockAndExtendAfterUnlock() {
+    void rejectsUnlockAndExtendCallsWhenAlreadyUnlocked() {
         SimpleLock lock = lock(LONG);
         lock.unlock();
         assertThatIllegalStateException().isThrownBy(lock::unlock);
@@ -157,7 +157,7 @@ class FlomLockProviderTest {
     }
 
     @Test
-    void extendReturnsLongerLockAndInvalidatesOldOne() {
+    void returnsNewLockAndInvalidatesOldOneWhenExtended() {
         SimpleLock lock = lock(Duration.ofSeconds(2));
         SimpleLock extended = lock.extend(LONG, Duration.ZERO).orElseThrow();
         assertThatIllegalStateException().isThrownBy(lock::unlock);
@@ -177,7 +177,7 @@ class FlomLockProviderTest {
     }
 
     @Test
-    void extendAppliesNewLockAtLeastFor() {
+    void appliesNewLockAtLeastForDurationWhenLockIsExtended() {
         long before = System.nanoTime();
         lock(LONG).extend(LONG, Duration.ofSeconds(1)).orElseThrow().unlock();
         assertThat(isFree()).isFalse();
@@ -226,7 +226,7 @@ class FlomLockProviderTest {
     }
 
     @Test
-    void lockPreservesInterruptStatus() {
+    void preservesInterruptStatusWhenLocking() {
         Thread.currentThread().interrupt();
         SimpleLock lock = lock(LONG);
         assertThat(Thread.interrupted()).isTrue();
@@ -234,7 +234,7 @@ class FlomLockProviderTest {
     }
 
     @Test
-    void ignoresLockAtMostForInLeaseMode() {
+    void ignoresLockAtMostForDurationInLeaseMode() {
         SimpleLock lock =
                 new FlomLockProvider(one.client, JobEnd.LEASE).lock(job(SHORT)).orElseThrow();
         await().pollDelay(SHORT.multipliedBy(2)).atMost(Instance.LIMIT).until(() -> !isFree());

@@ -87,7 +87,7 @@ class FlomLockRegistryTest {
     }
 
     @Test
-    void obtainReturnsSeparateLockForEachKey() throws Exception {
+    void returnsSeparateLockForEachKey() throws Exception {
         lock.lock();
         assertThat(isFree()).isFalse();
         assertThat(isFree("orders/7")).isTrue();
@@ -101,7 +101,7 @@ class FlomLockRegistryTest {
     }
 
     @Test
-    void obtainRejectsEmptyAndNonStringKeys() {
+    void rejectsEmptyAndNonStringKeys() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> registry.obtain(7))
                 .withMessage("the key of a lock is a String, and not a java.lang.Integer");
@@ -109,7 +109,7 @@ class FlomLockRegistryTest {
     }
 
     @Test
-    void lockWaitsAndIsReentrant() throws Exception {
+    void blocksWaiterUntilReentrantLockIsFullyReleased() throws Exception {
         lock.lock();
         lock.lock();
         assertThat(registry.obtain(KEY).tryLock()).isTrue();
@@ -136,7 +136,7 @@ class FlomLockRegistryTest {
     }
 
     @Test
-    void lockWaitsDuringOutageWhileTryLockThrows() throws Exception {
+    void lockMethodWaitsButTryLockThrowsDuringOutage() throws Exception {
         place.end();
         assertThatExceptionOfType(FlomException.class).isThrownBy(lock::tryLock);
         assertThatExceptionOfType(FlomException.class).isThrownBy(() -> lock.tryLock(1, TimeUnit.SECONDS));
@@ -171,7 +171,7 @@ class FlomLockRegistryTest {
     }
 
     @Test
-    void lockPreservesInterruptStatus() throws Exception {
+    void preservesInterruptStatusWhenLocking() throws Exception {
         lock.lock();
         Thread waiter = new Thread(() -> {
             otherLock.lock();
@@ -234,7 +234,7 @@ class FlomLockRegistryTest {
     }
 
     @Test
-    void reportsLossOnceWhenThreadLocksAgain() throws Exception {
+    void reportsLostLockOnceWhenThreadTriesToReacquireIt() throws Exception {
         lock.lock();
         Instance.revokeAll(server);
         await().atMost(Instance.LIMIT).until(this::isFree);
@@ -255,7 +255,7 @@ class FlomLockRegistryTest {
 
     /** This happens to a leader that steps down because no server answered just after its host woke from sleep. */
     @Test
-    void unlockReleasesLockThatWasUnconfirmedAfterSleep() throws Exception {
+    void releasesLockOnUnlockAfterHostSleptThroughOutage() throws Exception {
         SleepingHost host = new SleepingHost();
         ClientSettings settings = ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", place.port()))
                 .lease(LONG)
@@ -278,7 +278,7 @@ class FlomLockRegistryTest {
     }
 
     @Test
-    void aThreadIsInterruptedByALossOnlyWhileItHoldsTheLock() throws Exception {
+    void interruptsThreadOnLockLossOnlyWhileItIsHolder() throws Exception {
         DistributedLock strict = new FlomLockRegistry(one.client, "test", true).obtain(KEY);
         CompletableFuture<Boolean> holder = one.begin(() -> {
             strict.lock();
@@ -296,7 +296,7 @@ class FlomLockRegistryTest {
     }
 
     @Test
-    void renewLockExtendsTimeToLive() throws Exception {
+    void extendsTimeToLiveWhenLockIsRenewed() throws Exception {
         lock.lock(Duration.ofSeconds(2));
         registry.renewLock(KEY, LONG);
         await().pollDelay(Duration.ofMillis(2500)).atMost(Instance.LIMIT).until(() -> !isFree());
@@ -306,7 +306,7 @@ class FlomLockRegistryTest {
     }
 
     @Test
-    void renewLockThrowsWhenThreadIsNotHolder() throws Exception {
+    void rejectsRenewalWhenThreadIsNotHolder() throws Exception {
         assertThatIllegalStateException().isThrownBy(() -> registry.renewLock(KEY));
         lock.lock(SHORT);
         awaitFree();
@@ -315,7 +315,7 @@ class FlomLockRegistryTest {
     }
 
     @Test
-    void aLockWithoutATimeToLiveNeedsNoRenewal() throws Exception {
+    void ignoresRenewalWhenLockHasNoTimeToLive() throws Exception {
         try (SimpleAsyncTaskScheduler scheduler = new SimpleAsyncTaskScheduler()) {
             registry.setRenewalTaskScheduler(scheduler);
         }
@@ -328,12 +328,12 @@ class FlomLockRegistryTest {
     }
 
     @Test
-    void newConditionIsUnsupported() {
+    void doesNotSupportConditions() {
         assertThatExceptionOfType(UnsupportedOperationException.class).isThrownBy(lock::newCondition);
     }
 
     @Test
-    void executeLockedRunsUnderTheLock() throws Exception {
+    void holdsLockWhileExecuteLockedCallbackRuns() throws Exception {
         registry.executeLocked(KEY, () -> {
             assertThat(isFree()).isFalse();
         });

@@ -44,7 +44,7 @@ class GracefulShutdownTest {
      */
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false"})
-    void aJobKeepsItsLockAsLongAsTheShutdownWaitsForIt(boolean hasOwnThread, boolean awaitsTermination)
+    void keepsLockWhileShutdownWaitsForRunningJob(boolean hasOwnThread, boolean awaitsTermination)
             throws Exception {
         Job job = new Job();
         try (TestServer server = new TestServer(Instance.LEASES);
@@ -91,7 +91,7 @@ class GracefulShutdownTest {
     /** The job either waits for its lock when the shutdown begins, or requests it while Spring destroys beans. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aJobThatStartsDuringTheShutdownFinishes(boolean waitsBefore) {
+    void letsJobFinishWhenItStartsDuringShutdown(boolean waitsBefore) {
         CountDownLatch started = new CountDownLatch(1);
         CountDownLatch mayEnd = new CountDownLatch(1);
         CompletableFuture<Void> destroying = new CompletableFuture<>();
@@ -139,7 +139,7 @@ class GracefulShutdownTest {
     }
 
     @Test
-    void noJobStartsWhenTheClientsAreAboutToClose() throws Exception {
+    void cancelsLockRequestsWhenClientsAreAboutToClose() throws Exception {
         RunningJobs jobs = new RunningJobs(() -> Instance.LIMIT);
         LockRequest request = LockRequest.of("/task");
         try (TestServer server = new TestServer(Instance.LEASES);

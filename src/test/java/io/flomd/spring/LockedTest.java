@@ -187,7 +187,7 @@ class LockedTest {
     }
 
     @Test
-    void scopeReturnsTokenOfInnermostMethod() throws Exception {
+    void exposesTokenOfInnermostLockedMethod() throws Exception {
         nested.a(() -> {
             OptionalLong ofA = LockedScope.token();
             nested.b(() -> {
@@ -204,7 +204,7 @@ class LockedTest {
     }
 
     @Test
-    void appliesKeepForOfNestedCallToSharedLock() throws Exception {
+    void appliesKeepForAttributeWhenNestedCallReusesLock() throws Exception {
         long begin = System.nanoTime();
         nested.a(() -> {
             nested.kept();
@@ -238,7 +238,7 @@ class LockedTest {
     }
 
     @Test
-    void acceptsGroupAndItsDeprecatedAlias() {
+    void acceptsGroupAttributeAndItsDeprecatedAlias() {
         assertThat(Groups.class.getDeclaredMethods())
                 .extracting(method -> new LockedMethods(beans)
                         .find(method, Groups.class)
@@ -248,7 +248,7 @@ class LockedTest {
     }
 
     @Test
-    void skippedMethodReturnsEmptyOptional() throws Exception {
+    void returnsEmptyOptionalWhenMethodIsSkipped() throws Exception {
         HeldLock held = other.call(() -> other.client.acquire(LockRequest.of("/nested/a")));
         assertThat(nested.find()).isEmpty();
         held.release();
@@ -264,7 +264,7 @@ class LockedTest {
     }
 
     @Test
-    void locksNameDerivedFromArguments() throws Exception {
+    void derivesLockNameFromMethodArguments() throws Exception {
         String result = orders.change("7", () -> {
             assertThat(isFree("/orders/7")).isFalse();
             assertThat(isFree("/orders/8")).isTrue();
@@ -376,7 +376,7 @@ class LockedTest {
     }
 
     @Test
-    void interruptDoesNotReleaseLockOfRunningAsyncWork() throws Exception {
+    void keepsLockAfterInterruptWhileAsyncWorkIsRunning() throws Exception {
         Later later = proxy(new Later());
         CompletableFuture<String> work = new CompletableFuture<>();
         CompletableFuture<Boolean> isInterrupted = new CompletableFuture<>();
@@ -395,7 +395,7 @@ class LockedTest {
     }
 
     @Test
-    void nameCanReferToRootAndBeans() throws Exception {
+    void resolvesRootObjectAndBeansInLockName() throws Exception {
         beans.registerSingleton("tenants", "north");
         Named named = proxy(new Named());
         named.root(7, () -> {
@@ -455,7 +455,7 @@ class LockedTest {
     }
 
     @Test
-    void exceptionOfMethodTakesPrecedenceOverLockLoss() {
+    void rethrowsMethodExceptionEvenWhenLockWasLost() {
         assertThatExceptionOfType(IOException.class)
                 .isThrownBy(() -> orders.endure(() -> {
                     Instance.revokeAll(server);

@@ -151,7 +151,7 @@ class LockedTransactionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aTransactionThatHasLostTheLockIsRolledBack(boolean isManagerABean) {
+    void rollsBackWhenLockIsLostAfterLockedMethodReturns(boolean isManagerABean) {
         Store manager = isManagerABean ? store : new Store();
         runner.withUserConfiguration(Transactions.class)
                 .run(context -> assertThatExceptionOfType(LockLostException.class)
@@ -164,7 +164,7 @@ class LockedTransactionTest {
     }
 
     @Test
-    void theTransactionOfAMethodThatHasLostItsLockIsRolledBack() {
+    void rollsBackWhenLockIsLostWhileLockedMethodRuns() {
         runner.withUserConfiguration(Transactions.class)
                 .run(context -> assertThatExceptionOfType(LockLostException.class)
                         .isThrownBy(() -> context.getBean(Stock.class)
@@ -175,7 +175,7 @@ class LockedTransactionTest {
     /** After a sleep, another client may have held the lock in the meantime. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aTransactionWhoseLockNoServerConfirmsIsRolledBack(boolean isOfCaller) {
+    void rollsBackWhenNoServerConfirmsLock(boolean isOfCaller) {
         SleepingHost host = new SleepingHost();
         ServerPlace place = new ServerPlace(server.address().getPort());
         ClientSettings settings = ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", place.port()))

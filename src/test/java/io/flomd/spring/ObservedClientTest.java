@@ -85,7 +85,7 @@ class ObservedClientTest {
 
     /** Schedulers log the exception of each job, so repeated stack traces would flood the log. */
     @Test
-    void onlyTheFirstExceptionOfAnOutageHasAStackTrace() {
+    void includesStackTraceOnlyInFirstExceptionDuringOutage() {
         server.close();
         assertThat(failure().getStackTrace()).isNotEmpty();
         FlomException second = failure();

@@ -47,7 +47,7 @@ class PropertyMetadataTest {
 
     @Test
     @SuppressWarnings("deprecation")
-    void theConstructorWithoutTimeoutsUsesTheirDefaults() {
+    void usesDefaultTimeoutsWhenConstructorOmitsThem() {
         FlomClientProperties bound = new Binder().bindOrCreate("flom.client", FlomClientProperties.class);
         assertThat(new FlomClientProperties(
                         "localhost", bound.lease(), "", "default", false, bound.leader(), bound.shedlock()))

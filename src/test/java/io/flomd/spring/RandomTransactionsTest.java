@@ -71,7 +71,7 @@ class RandomTransactionsTest {
     }
 
     @Test
-    void committedWritesAreAlwaysLockedAndNoThreadWaitsForItself() throws SQLException {
+    void commitsWritesOnlyWhileLockIsHeld() throws SQLException {
         try (TestServer server = new TestServer(Instance.LEASES);
                 Connection other = pool.getConnection()) {
             database.execute("create table writes(id int)");

@@ -212,7 +212,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void aNewTransactionThatSharesALostLockIsRolledBack() {
+    void rollsBackNewTransactionThatSharesLostLock() {
         run(shop -> assertRolledBack(() -> {
             shop.take(() -> {});
             assertRolledBack(() -> {
@@ -223,7 +223,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void aNewTransactionWithoutTheLostLockCommits() {
+    void commitsNewTransactionThatDoesNotUseLostLock() {
         run(shop -> assertThatExceptionOfType(LockLostException.class)
                 .isThrownBy(() -> inTransaction(manager, () -> {
                     shop.take(this::write);
@@ -234,7 +234,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void rollsBackWhenLockAcquiredInBeforeCommitIsLost() {
+    void rollsBackAfterLosingLockAcquiredByBeforeCommitCallback() {
         run(shop -> assertRolledBack(
                 () -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                     @Override
@@ -247,7 +247,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void aTransactionOfAnotherManagerHoldsTheLockToo() {
+    void holdsLockForOuterTransactionWhenInnerOneUsesAnotherManager() {
         DataSource source = new DelegatingDataSource(pool);
         PlatformTransactionManager second = new DataSourceTransactionManager(source);
         runner = runner.withBean("second", PlatformTransactionManager.class, () -> second);
@@ -277,7 +277,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void rejectsUpgradePastTooManyOwnLocks() {
+    void rejectsUpgradeWhenThreadHoldsTooManyConflictingLocks() {
         run(shop -> {
             inTransaction(manager, () -> {
                 IntStream.range(0, LockSelection.MAX_BESIDE).forEach(shop::order);
@@ -293,7 +293,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void upgradeThrowsDeadlockOnOldServerEvenWithSkip() {
+    void throwsDeadlockExceptionWhenServerIsTooOldForLockUpgrades() {
         tableLevel = 3;
         run(shop -> inTransaction(manager, () -> {
             shop.count();
@@ -306,7 +306,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void aMethodWithItsOwnTransactionReleasesItsLock() {
+    void releasesLockOnReturnWhenMethodHasItsOwnTransaction() {
         run(shop -> inTransaction(manager, () -> {
             shop.item();
             awaitFree("/items");
@@ -314,7 +314,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void keepForBlocksLaterCallsInSameTransaction() {
+    void keepForAttributeBlocksLaterCallsInSameTransaction() {
         run(shop -> inTransaction(manager, () -> {
             assertThat(shop.mail()).isPresent();
             assertThat(shop.mail()).isEmpty();
@@ -329,7 +329,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void keepForAppliesInsideMethodThatReusesWiderLock() {
+    void appliesKeepForAttributeInsideMethodThatReusesWiderLock() {
         run(shop -> inTransaction(manager, () -> {
             shop.allOrders(() -> {});
             shop.withOrder(
@@ -340,13 +340,13 @@ class ThreadLocksTest {
     }
 
     @Test
-    void keepForOfRunningMethodDoesNotBlockNestedCalls() {
+    void allowsNestedCallsWhileMethodWithKeepForAttributeRuns() {
         run(shop -> shop.countOnce(() -> shop.take(this::write)));
         assertThat(database.queryForList("select id from writes")).hasSize(1);
     }
 
     @Test
-    void keepForOfNestedCallBlocksOnlyItsOwnName() {
+    void keepsOnlyInnerNameLockedWhenNestedCallHasKeepForAttribute() {
         run(shop -> {
             shop.allOrders(() -> assertThat(List.of(shop.mail(), shop.mail())).allMatch(Optional::isPresent));
             awaitFree("/orders/7");
@@ -380,7 +380,7 @@ class ThreadLocksTest {
 
     /** The server keeps the second account locked for the transaction, so the next call could wait for itself. */
     @Test
-    void releasesRemainderOfPartlyLostLockBeforeLockingItAgain() {
+    void releasesRemainingPartsBeforeReacquiringPartlyLostLock() {
         run(shop -> assertRolledBack(() -> {
             shop.transfer(1, 2);
             LockView.Holder first = server.view().resources().stream()

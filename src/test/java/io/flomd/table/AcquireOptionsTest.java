@@ -70,7 +70,7 @@ class AcquireOptionsTest {
 
     /** Grants on sibling paths do not block the waiter, so they must not count towards its promotion. */
     @Test
-    void priorityGrantsOnUnrelatedPathsDoNotPromoteWaiter() {
+    void doesNotPromoteWaiterAfterPriorityGrantsOnUnrelatedPaths() {
         long holder = acquire("/deploy/shop", priority(0));
         long job = acquire("/deploy/shop", priority(0));
         long hotfix = acquire("/deploy/shop", priority(1));
@@ -85,7 +85,7 @@ class AcquireOptionsTest {
 
     /** Otherwise, the maintenance request would wait for a job that is queued after it. */
     @Test
-    void holderGetsFurtherLocksAheadOfPriorityWaiter() {
+    void grantsMoreLocksToHolderAheadOfPriorityWaiter() {
         long job = acquire("/jobs/a", priority(0));
         long other = acquire("/jobs/c", priority(0));
         SessionId session = new SessionId(0, job);
@@ -100,7 +100,7 @@ class AcquireOptionsTest {
 
     /** Otherwise, the promoted waiter would wait for a job that is queued after it. */
     @Test
-    void holderGetsFurtherLocksAheadOfPromotedWaiter() {
+    void grantsMoreLocksToHolderAheadOfPromotedWaiter() {
         long job = acquire("/jobs/a", priority(0));
         long other = acquire("/jobs/b", priority(0));
         long patient = acquire("/jobs", priority(0));
@@ -160,7 +160,7 @@ class AcquireOptionsTest {
 
     /** After a server failure, the newer request may reach the next server before the older one. */
     @Test
-    void timeWaitedOnAnotherServerCountsTowardsAgeInGroup() {
+    void keepsNewerWaiterWhenOlderRequestOfSameGroupArrivesLate() {
         long holder = acquire("a", priority(0));
         long newest = acquire("a", new AcquireOptions(0, "deploy", null, "version 8", false, 10));
         log.clear();
@@ -225,7 +225,7 @@ class AcquireOptionsTest {
     }
 
     @Test
-    void takeoverRevokesOnlyNewestHoldersThatItNeeds() {
+    void takeoverRevokesNewestHoldersAndNoMoreThanNeeded() {
         long old = acquire("n[3]", LockMode.EX, 2, priority(0));
         long young = acquire("n[3]", LockMode.EX, 1, priority(0));
         acquire("n[3]", LockMode.EX, 1, new AcquireOptions(0, null, null, "urgent", true));
@@ -234,7 +234,7 @@ class AcquireOptionsTest {
 
     /** The newest lock has too few units to make a difference, so it is not revoked. */
     @Test
-    void takeoverSparesHoldersWhoseUnitsItDoesNotNeed() {
+    void takeoverDoesNotRevokeHoldersWhoseUnitsAreNotNeeded() {
         long old = acquire("n[3]", LockMode.EX, 2, priority(0));
         acquire("n[3]", LockMode.EX, 1, priority(0));
         log.clear();

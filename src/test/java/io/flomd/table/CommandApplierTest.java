@@ -36,7 +36,7 @@ class CommandApplierTest {
     private long now = 1_000_000;
 
     @Test
-    void aRepeatedCommandHasNoEffect() {
+    void ignoresRepeatedCommand() {
         apply(open(A));
         assertThat(apply(acquire(A, 1, R))).containsExactly("created r", "granted 1.1 token 1 now");
         assertIgnored(acquire(A, 1, R));
@@ -47,7 +47,7 @@ class CommandApplierTest {
     }
 
     @Test
-    void ignoresOutOfOrderCommandUntilItIsNext() {
+    void ignoresCommandThatArrivesBeforeItsPredecessor() {
         apply(open(A));
         now += 5_000_000;
         assertIgnored(release(A, 2, R));
@@ -108,7 +108,7 @@ class CommandApplierTest {
     }
 
     @Test
-    void revokesQueuedRequestAndWaitForCreation() {
+    void revokesRequestThatIsQueuedOrAwaitsResourceCreation() {
         apply(open(A));
         apply(open(B));
         apply(acquire(A, 1, R));
@@ -122,7 +122,7 @@ class CommandApplierTest {
     }
 
     @Test
-    void lateDuplicateDoesNotRevertNewerSettings() {
+    void keepsNewerSettingsWhenOlderCommandIsRepeated() {
         apply(open(A));
         apply(open(B));
         apply(acquire(A, 1, R, LockMode.PR));
@@ -144,7 +144,7 @@ class CommandApplierTest {
     }
 
     @Test
-    void lowerLimitAppliesOnlyToNewRequests() {
+    void appliesLoweredLimitOnlyToNewRequests() {
         apply(open(A));
         apply(acquire(A, 1, R));
         apply(acquire(A, 2, ResourceName.of("s")));
@@ -153,7 +153,7 @@ class CommandApplierTest {
     }
 
     @Test
-    void timestampWaitsForLaterLocalTimeAfterZoneChange() {
+    void delaysTimestampGrantWhenZoneChangeSetsLocalTimeBack() {
         ResourceName name = ResourceName.of("_t_%H:%M:%S[9]");
         apply(open(A));
         apply(new Configure(1, now, LIMITS, ZoneTables.of(ZoneOffset.ofHours(1))));
@@ -166,7 +166,7 @@ class CommandApplierTest {
     }
 
     @Test
-    void replicaKnowsIdentityOfSession() {
+    void keepsClientIdentityOfSessionAfterSnapshotIsRestored() {
         apply(open(A));
         assertThat(apply(new Identify(A, 1, now, "machine 7", "anna@web1 job[7]")))
                 .isEmpty();

@@ -23,12 +23,12 @@ class CompoundPropertiesTest {
     private static final int TRACES = 300;
 
     @Test
-    void invariantsHoldAndARestoredTableBehavesLikeTheOriginal() {
+    void keepsInvariantsAndMatchesRestoredTableOnRandomTraces() {
         Seeds.check(TRACES, CompoundTraces::withDeadlocks, CompoundPropertiesTest::checkWithReplica);
     }
 
     @Test
-    void invariantsHoldWhenTheTableLevelRisesWhileRequestsWait() {
+    void keepsInvariantsWhenTableLevelRisesWhileRequestsWait() {
         Seeds.check(TRACES / 3, CompoundTraces::withDeadlocks, trace -> {
             List<LockCommand> steps = new ArrayList<>(trace.steps());
             steps.add(steps.size() / 2, new LockCommand.RaiseLevel(LockTable.LEVEL_4, 0));
@@ -40,7 +40,7 @@ class CompoundPropertiesTest {
 
     /** The other tests would prove little if their traces never reached these cases. */
     @Test
-    void theTracesReachTheRareCases() {
+    void generatedTracesCoverRareCases() {
         Set<String> cases = new TreeSet<>();
         for (int seed = 0; seed < TRACES; seed++) {
             Trace trace = CompoundTraces.withDeadlocks(new Random(7_919L * seed));
@@ -111,7 +111,7 @@ class CompoundPropertiesTest {
      * locks.
      */
     @Test
-    void onlyRequestsThatCannotBeGrantedAreRefusedAsDeadlocks() {
+    void refusesRequestAsDeadlockOnlyIfItCannotBeGranted() {
         Seeds.check(TRACES, CompoundTraces::withDeadlocks, trace -> {
             LockTable table = trace.newTable();
             CompoundInvariants invariants = new CompoundInvariants();

@@ -20,7 +20,7 @@ class CompoundRequestsTest {
 
     @Test
     @Rule("LK-368")
-    void grantsAllLocksInOneAnswerWithTheirModesQuantitiesAndElements() {
+    void grantsAllRequestedLocksInOneAnswer() {
         Client client = clients.connect(Wish.of("r.g.b g", "a PR", "n[3] 2"));
 
         assertThat(client.effects())
@@ -53,14 +53,14 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void aTableBelowLevel4RefusesACompoundRequest() {
+    void refusesCompoundRequestBelowTableLevel4() {
         assertThat(new Clients(LockTable.LEVEL_3).connect(Wish.of("a", "b")).state())
                 .isEqualTo("refused IMPOSSIBLE");
     }
 
     @Test
     @Rule("LK-369")
-    void failedRequestLeavesNoLockHeldOrKept() {
+    void leavesNothingLockedWhenRequestFails() {
         clients.connect(Wish.of("z"));
         LockTimes kept = new LockTimes(0, 0, 60 * SECOND);
         Client busy = clients.lease(Wish.of("a", "z").withoutWaiting(), kept);
@@ -90,7 +90,7 @@ class CompoundRequestsTest {
 
     @Test
     @Rule("LK-370")
-    void holdTimesStartAtLastGrantAndApplyToAllParts() {
+    void startsHoldTimeOfAllLocksWhenLastLockIsGranted() {
         Client blocker = clients.connect(Wish.of("b", "d"));
         Client limited = clients.lease(Wish.of("a", "b"), new LockTimes(0, 10 * SECOND, 0));
         Client kept = clients.lease(Wish.of("c", "d"), new LockTimes(0, 0, 10 * SECOND));
@@ -109,7 +109,7 @@ class CompoundRequestsTest {
 
     @Test
     @Rule("LK-371")
-    void aClientThatLosesOnePartIsNotifiedAndKeepsTheOthersUntilItReleasesThem() {
+    void notifiesClientAndKeepsOtherLocksWhenOneLockIsLost() {
         Client job = clients.lease(Wish.of("a", "b"));
         Client next = clients.connect(Wish.of("b"));
 
@@ -126,7 +126,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void revokingAProvisionalPartRefusesTheRequest() {
+    void refusesRequestWhenItsProvisionalLockIsRevoked() {
         clients.connect(Wish.of("b"));
         Client job = clients.connect(Wish.of("a", "b"));
 
@@ -138,7 +138,7 @@ class CompoundRequestsTest {
 
     /** LK-365: the shared name need not be the one that either request waits for. */
     @Test
-    void aRequestReplacesWaitersOfItsGroupThatShareAnyName() {
+    void replacesWaiterOfSameGroupWhenAnyResourceNameMatches() {
         clients.connect(Wish.of("a", "b"));
         Client sharing = clients.connect(Wish.of("a", "z").group("deploy"));
         Client other = clients.connect(Wish.of("a", "y").group("deploy"));
@@ -217,7 +217,7 @@ class CompoundRequestsTest {
 
     /** Rule LK-363: a lock on an unrelated path does not cause priority inheritance. */
     @Test
-    void inheritsPriorityOnlyFromWaiterThatItsTaskBlocks() {
+    void requestInheritsPriorityOnlyIfItsTaskBlocksPriorityWaiter() {
         clients.connect(Wish.of("/t/a/1").task("blocking"));
         clients.connect(Wish.of("/t/b").task("elsewhere"));
         clients.connect(Wish.of("/t/a").priority(5));
@@ -257,7 +257,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void takeoverOfProvisionalLockLeavesItsRequestWaiting() {
+    void keepsRequestWaitingWhenItsProvisionalLockIsTakenOver() {
         Client blocker = clients.connect(Wish.of("b"));
         Client job = clients.connect(Wish.of("a", "b"));
 
@@ -268,7 +268,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void laterCommandsCompleteRequestsBeyondWorkLimit() {
+    void defersGrantsToLaterCommandsWhenWorkLimitIsReached() {
         Client writer = clients.lease(Wish.of("a"));
         int readers = 2 * LockTable.MAX_SERVED_PER_COMMAND;
         for (int i = 0; i < readers; i++) {
@@ -320,7 +320,7 @@ class CompoundRequestsTest {
 
     @ParameterizedTest
     @CsvSource({"4, true, 0", "4, false, 1", "3, true, 1"})
-    void reopeningShortensLeaseOnlyWhenRequested(int level, boolean shortens, int locksLeft) {
+    void shortensReopenedLeaseOnlyWhenRequested(int level, boolean shortens, int locksLeft) {
         Clients own = new Clients(level);
         Client client = own.lease(Wish.of("a"));
 

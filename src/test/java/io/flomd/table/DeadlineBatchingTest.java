@@ -41,7 +41,7 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void leavesNoOverdueWorkAfterExactlyOneBatch() {
+    void leavesNoOverdueWorkWhenWorkFillsExactlyOneBatch() {
         unused(SLICE);
         assertThat(tick(10 * SECOND)).hasSize(SLICE);
         assertThat(table.hasOverdueWork()).isFalse();
@@ -76,7 +76,7 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void removesExpiredResourceBeforeRequestForIt() {
+    void removesExpiredResourceBeforeHandlingNewRequest() {
         unused(2 * SLICE);
         String last = "r" + (2 * SLICE - 1);
         AcquireRequest request = new AcquireRequest(ResourceName.of(last), LockMode.EX, 0, true, false, 0);
@@ -103,7 +103,7 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void grantsOverdueTimestampWaiterBeforeItsCancellation() {
+    void grantsOverdueTimestampWaiterBeforeApplyingCancellation() {
         waitForTime();
         ResourceName name = ResourceName.of("_t_%M[9]");
         assertThat(texts(table.apply(commands.release(A, 60 * SECOND, name, false))))
@@ -112,7 +112,7 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void grantsOverdueTimestampWaiterBeforeItsRevocation() {
+    void grantsOverdueTimestampWaiterBeforeApplyingRevocation() {
         waitForTime();
         ResourceName name = ResourceName.of("_t_%M[9]");
         assertThat(texts(table.apply(new LockCommand.RevokeLock(A, name, 2, 60 * SECOND, "x"))))

@@ -101,7 +101,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void ignoresCommandThatNamesOlderRequestOfCycle() {
+    void doesNotRefuseOlderRequestToResolveDeadlock() {
         ask("one", "a", "x", LockMode.EX);
         ask("two", "b", "y", LockMode.EX);
         ask("one", "a", "y", LockMode.EX);
@@ -137,7 +137,7 @@ class DeadlockSearchTest {
 
     /** The task may have abandoned its first request because that connection broke. */
     @Test
-    void ignoresEarlierRequestsOfSameTask() {
+    void findsNoDeadlockWhenTaskHasMadeNewerRequest() {
         ask("cut", "a", "x", LockMode.EX);
         ask("holder", "b", "y", LockMode.EX);
         ask("cut too", "a", "y", LockMode.EX);
@@ -152,7 +152,7 @@ class DeadlockSearchTest {
     /** A command that makes another request does not wait for tasks that it started before. */
     @ParameterizedTest
     @CsvSource({"2, true", "3, false"})
-    void ignoresEarlierRequestsOfNestedTasks(int level, boolean isDeadlock) {
+    void ignoresEarlierRequestsOfNestedTasksFromTableLevel3(int level, boolean isDeadlock) {
         table = new LockTable(level, LockLimits.INITIAL, TableZone.UTC, 1);
         ask("outer", "a", "x", LockMode.EX);
         ask("other", "b", "y", LockMode.EX);
@@ -188,7 +188,7 @@ class DeadlockSearchTest {
 
     /** A waiter in a tree may have to wait for several others. */
     @Test
-    void followsEveryEarlierWaiterAtOvertakingLimit() {
+    void findsDeadlockWhenSeveralEarlierWaitersBlockRequest() {
         table = newTable(0);
         ask("late", "a", "z", LockMode.EX);
         ask("works", "b", "/t/a/q", LockMode.PR);
@@ -202,7 +202,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void findsNoDeadlockThroughWaitForUnits() {
+    void findsNoDeadlockWhenCycleIncludesNumericResource() {
         ask("one", "a", "n[1]", LockMode.EX);
         ask("two", "b", "y", LockMode.EX);
         ask("one", "a", "y", LockMode.EX);

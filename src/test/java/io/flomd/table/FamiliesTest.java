@@ -19,7 +19,7 @@ class FamiliesTest {
 
     @Test
     @Rule("LK-373")
-    void aChildWaitsOnlyForConflictingSiblings() {
+    void childLockWaitsOnlyForConflictingSiblings() {
         Client parent = clients.lease(Wish.of("/prod"));
         Client outsider = clients.connect(Wish.of("/prod/db").priority(9));
         Client database = clients.connect(Wish.of("/prod/db").under(parent.token()));
@@ -45,7 +45,7 @@ class FamiliesTest {
         "r.g.b g, r.g.b r, refused NOT_COVERED",
         "r.g.b g, r.g.b 2, refused NOT_COVERED"
     })
-    void theParentMustCoverNameModeQuantityAndElement(String parent, String child, String state) {
+    void refusesChildLockThatParentLockDoesNotCover(String parent, String child, String state) {
         long token = clients.connect(Wish.of(parent)).token();
 
         assertThat(clients.connect(Wish.of(child).under(token)).state()).isEqualTo(state);
@@ -62,7 +62,7 @@ class FamiliesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/a~1 NL", "/a~1/x"})
-    void refusesRequestThatAlsoNamesInternalPathOfItsChild(String filed) {
+    void refusesRequestForBothChildLockAndItsInternalPath(String filed) {
         long token = clients.connect(Wish.of("a")).token();
 
         Client client = clients.connect(Wish.of("a", filed).under(new Parent(token, null, true)));
@@ -72,7 +72,7 @@ class FamiliesTest {
     }
 
     @Test
-    void childrenOfPoolLockRunOneAtATimeAndInheritItsElement() {
+    void grantsParentsPoolElementToOneChildAtATime() {
         long token = clients.connect(Wish.of("r.g.b g")).token();
         Client first = clients.connect(Wish.of("r.g.b").under(token));
         Client second = clients.connect(Wish.of("r.g.b").under(token));
@@ -85,7 +85,7 @@ class FamiliesTest {
 
     @Test
     @Rule("LK-374")
-    void releasedParentBlocksOthersUntilItsChildrenFinish() {
+    void keepsReleasedParentLockedUntilItsChildrenFinish() {
         Client parent = clients.lease(Wish.of("a"));
         Client running = clients.connect(Wish.of("a").under(parent.token()));
         Client waiting = clients.connect(Wish.of("a").under(parent.token()));
@@ -103,7 +103,7 @@ class FamiliesTest {
     }
 
     @Test
-    void keptChildMovesToRequestedNameWhenParentIsReleased() {
+    void keepsChildLockedForMinimumHoldTimeAfterParentIsReleased() {
         Client parent = clients.connect(Wish.of("/prod"));
         clients.lease(Wish.of("/prod/db").under(parent.token()), new LockTimes(0, 0, 10 * SECOND))
                 .release();
@@ -117,7 +117,7 @@ class FamiliesTest {
 
     /** Tests rule LK-376 of the protocol. */
     @Test
-    void revokingAParentRevokesItsChildrenAtOnce() {
+    void revokesChildLocksImmediatelyWhenParentIsRevoked() {
         Client parent = clients.connect(Wish.of("a"));
         Client running = clients.connect(Wish.of("a").under(parent.token()));
         Client waiting = clients.connect(Wish.of("a").under(parent.token()));
@@ -130,7 +130,7 @@ class FamiliesTest {
     }
 
     @Test
-    void aCommittedValueIsNotIssuedAgainIfItsKeptParentIsRevoked() {
+    void doesNotReissueCommittedValueWhenReleasedParentIsTakenOver() {
         Client parent = clients.connect(Wish.of("_S_x[1]"));
         clients.connect(Wish.of("_S_x[1]").under(parent.token()));
         parent.release();
@@ -141,7 +141,7 @@ class FamiliesTest {
     }
 
     @Test
-    void revokingASessionWithAParentAndItsChildLeavesNoResource() {
+    void leavesNoResourceWhenSessionHoldingParentAndChildIsRevoked() {
         Client client = clients.connect(Wish.of("a"));
         client.ask(Wish.of("a").under(client.token()));
 
@@ -152,7 +152,7 @@ class FamiliesTest {
     }
 
     @Test
-    void parentAtLimitOfChildrenCanStillBeTakenOver() {
+    void allowsTakeoverWhenParentHasMaximumNumberOfChildren() {
         long token = clients.connect(Wish.of("/t")).token();
         for (int i = 1; i < LockTable.MAX_CHILDREN; i++) {
             clients.connect(Wish.of("/t/" + i).under(token));
@@ -167,7 +167,7 @@ class FamiliesTest {
 
     /** The takeover finds the children twice: through their parent, and as holders in the same tree. */
     @Test
-    void aPathAboveAParentWithAThousandChildrenCanBeTakenOver() {
+    void allowsTakeoverOfAncestorPathWhenParentHasThousandChildren() {
         long token = clients.connect(Wish.of("/t/a")).token();
         for (int i = 0; i < LockTable.MAX_CHILDREN; i++) {
             clients.connect(Wish.of("/t/a/" + i).under(token));

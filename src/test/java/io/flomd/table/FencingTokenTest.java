@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 /** Tests how the fencing tokens of a table are raised after a restore from a backup. */
 class FencingTokenTest {
     @Test
-    void nextGrantUsesRaisedToken() {
+    void grantsHigherTokenAfterTokenCounterIsRaised() {
         Clients clients = new Clients();
         clients.table().raiseToken(1_000);
 
@@ -16,7 +16,7 @@ class FencingTokenTest {
     }
 
     @Test
-    void neverLowersNextToken() {
+    void neverLowersTokenCounter() {
         Clients clients = new Clients();
         clients.table().raiseToken(1_000);
         clients.table().raiseToken(10);

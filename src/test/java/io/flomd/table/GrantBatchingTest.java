@@ -52,7 +52,7 @@ class GrantBatchingTest {
     }
 
     @Test
-    void leavesNoOverdueWorkAfterExactlyOneBatch() {
+    void leavesNoOverdueWorkWhenWorkFillsExactlyOneBatch() {
         acquire(A, "x", LockMode.EX, true);
         for (int i = 0; i < SLICE; i++) {
             acquire(B, "x", LockMode.PR, true);
@@ -77,7 +77,7 @@ class GrantBatchingTest {
     }
 
     @Test
-    void decidesWaitsForCreationInBatches() {
+    void grantsWaitersInBatchesAfterResourceIsCreated() {
         awaitCreation();
         assertThat(granted(acquire(A, "/x/own", LockMode.EX, true)).size()).isEqualTo(1 + SLICE);
         assertThat(table.hasOverdueWork()).isTrue();
@@ -104,7 +104,7 @@ class GrantBatchingTest {
     }
 
     @Test
-    void aResourceIsRemovedAfterAllItsWaitersHaveLeft() {
+    void removesResourceAfterAllItsWaitersHaveLeft() {
         awaitCreation();
         acquire(A, "/x/own", LockMode.EX, true);
         table.apply(commands.close(B, 0));

@@ -55,7 +55,7 @@ class HierarchicalResourceCostTest {
     }
 
     @Test
-    void manyGrantsVisitOnlyEarlierWaiters() {
+    void takesFewStepsWhenManyWaitersAreGrantedAheadOfManyOthers() {
         LockTable table = table(16);
         acquire(table, HOLDER, "/a", LockMode.EX);
         for (int i = 0; i < MANY; i++) {
@@ -69,7 +69,7 @@ class HierarchicalResourceCostTest {
     }
 
     @Test
-    void cancellingManyBarriersVisitsLaterWaitersOnce() {
+    void takesFewStepsWhenManyBarriersAreRemovedAtOnce() {
         LockTable table = table(0);
         acquire(table, HOLDER, "/a", LockMode.EX);
         for (int i = 0; i < MANY; i++) {
@@ -97,7 +97,7 @@ class HierarchicalResourceCostTest {
     }
 
     @Test
-    void grantVisitsFewOfManyDescendants() {
+    void visitsFewDescendantsWhenGrantingPathThatHasMany() {
         LockTable table = table(16);
         for (int i = 0; i < MANY; i++) {
             acquire(table, HOLDER, "/a/b/" + i, LockMode.PR);

@@ -43,7 +43,7 @@ class LeaseOrderTest {
     }
 
     @Test
-    void immediateDuplicateChangesNothing() {
+    void changesNothingWhenCommandIsRepeatedImmediately() {
         LockTable table = new LockTable(LIMITS, TableZone.UTC, 1);
         for (LockCommand command : conversation()) {
             List<LockEffect> first = table.apply(command);
@@ -59,7 +59,7 @@ class LeaseOrderTest {
 
     /** Repeats each command after each later one. */
     @Test
-    void lateDuplicateAcquiresNothing() {
+    void acquiresNoLockWhenCommandIsRepeatedLater() {
         List<LockCommand> commands = conversation();
         List<String> expected = otherEffects(new LockTable(LIMITS, TableZone.UTC, 1), commands);
         for (int repeated = 0; repeated < commands.size(); repeated++) {

@@ -40,7 +40,7 @@ class LeasesTest {
     }
 
     @Test
-    void requestAcquiresNothingIfItsReleaseArrivedFirst() {
+    void grantsNothingWhenReleaseArrivesBeforeRequest() {
         open(ANNA, 30);
         assertThat(release(ANNA, 7)).containsExactly("stands 7 RELEASED");
         assertThat(acquire(ANNA, 7, "a", LockTimes.NONE)).containsExactly("stands 7 RELEASED");
@@ -83,7 +83,7 @@ class LeasesTest {
     }
 
     @Test
-    void lockStaysForMinimumHoldTimeAfterReleaseOrLeaseEnd() {
+    void keepsLockForMinimumHoldTimeAfterReleaseOrLeaseEnd() {
         open(ANNA, 30);
         open(BEN, 3600);
         LockTimes kept = new LockTimes(0, 0, 60 * SECOND);
@@ -115,7 +115,7 @@ class LeasesTest {
     }
 
     @Test
-    void grantsDelayedRequestOnceAfterNewerOutcomesWereEvicted() {
+    void grantsDelayedRequestExactlyOnceWhenNewerOutcomesWereEvicted() {
         open(ANNA, 30);
         releaseAll(2, 100);
         assertThat(acquire(ANNA, 1, "a", LockTimes.NONE)).contains("stands 1 HELD token 1");
@@ -145,7 +145,7 @@ class LeasesTest {
     }
 
     @Test
-    void remembersHighestSkippedRangesAtLimit() {
+    void forgetsLowestSkippedRequestNumbersWhenLimitIsReached() {
         open(ANNA, 30);
         // Numbers 1, 3, 5 … are never used.
         for (int even = 2; even <= 2 * (SkippedNumbers.MAX_RANGES + 1); even += 2) {
@@ -223,7 +223,7 @@ class LeasesTest {
     }
 
     @Test
-    void operatorCanRevokeKeptLockEarly() {
+    void operatorCanRevokeLockDuringItsMinimumHoldTime() {
         open(ANNA, 30);
         acquire(ANNA, 1, "a", new LockTimes(0, 0, 60 * SECOND));
         release(ANNA, 1);
@@ -236,7 +236,7 @@ class LeasesTest {
 
     /** Otherwise, a new leader would send ticks in a busy loop until it is allowed to expire leases. */
     @Test
-    void reportsNoOverdueWorkWhileLeasesMayNotExpire() {
+    void reportsNoOverdueWorkWhileLeaseExpiryIsSuspended() {
         open(ANNA, 30);
         open(BEN, 30);
         for (int number = 1; number <= LockTable.MAX_DEADLINES_PER_COMMAND; number++) {

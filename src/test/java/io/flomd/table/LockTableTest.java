@@ -43,7 +43,7 @@ class LockTableTest {
     }
 
     @Test
-    void closingSessionReleasesItsLocksBeforeSessionEndedEffect() {
+    void releasesLocksBeforeReportingThatSessionHasEnded() {
         open(A, B);
         acquire(A, "r", LockMode.PR);
         acquire(A, "r", LockMode.PR);
@@ -53,7 +53,7 @@ class LockTableTest {
     }
 
     @Test
-    void doesNotGrantTreeWaitersThatWereCancelledTogether() {
+    void grantsNoWaitingPathRequestOfClosedSession() {
         open(A, B, C);
         acquire(A, "/t", LockMode.EX);
         acquire(B, "/t/x/1", LockMode.PR);
@@ -64,14 +64,14 @@ class LockTableTest {
     }
 
     @Test
-    void refusesARequestThatCouldOnlyWaitForItself() {
+    void refusesRequestThatIsBlockedByItsOwnSession() {
         open(A);
         acquire(A, "r", LockMode.EX);
         assertThat(acquire(A, "r", LockMode.EX)).containsExactly("refused 1.2 WAITS_FOR_ITSELF now");
     }
 
     @Test
-    void refusesHolderInsteadOfQueueingItAfterWaiterThatItBlocks() {
+    void refusesRequestThatWouldQueueBehindWaiterBlockedBySameSession() {
         for (String name : List.of("r", "/r/x")) {
             LockTable strict = new LockTable(TestLimits.of(10, 10, 10, 0, 10), TableZone.UTC, 1);
             SessionCommands session = new SessionCommands();
@@ -102,7 +102,7 @@ class LockTableTest {
     }
 
     @Test
-    void aPathConflictsWithItsAncestorsAndDescendantsOnly() {
+    void pathConflictsOnlyWithItsAncestorsAndDescendants() {
         open(A, B, C);
         acquire(A, "/a/b", LockMode.EX);
         assertThat(acquire(B, "/a", LockMode.EX)).containsExactly("enqueued 2.1 now");
@@ -139,7 +139,7 @@ class LockTableTest {
     }
 
     @Test
-    void aSnapshotRestoresToTheSameSnapshot() {
+    void writesIdenticalSnapshotAfterRestore() {
         open(A, B, C);
         acquire(A, "/a/b", LockMode.EX);
         acquire(B, "/a", LockMode.EX);
@@ -152,7 +152,7 @@ class LockTableTest {
     }
 
     @Test
-    void reportsWhetherItHasGivenSettings() {
+    void reportsWhetherSettingsMatchGivenLimitsAndZone() {
         configure(1, 5);
         LockLimits limits = TestLimits.of(10, 10, 10, 5, 10);
         assertThat(table.hasSettings(limits, TableZone.UTC)).isTrue();

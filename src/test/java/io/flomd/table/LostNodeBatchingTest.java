@@ -52,7 +52,7 @@ class LostNodeBatchingTest {
     }
 
     @Test
-    void commandsOfLostSessionsAreIgnored() {
+    void ignoresCommandsOfLostSessions() {
         hold(FIRST, SLICE);
         hold(SECOND, 1);
         lose(2);
@@ -72,7 +72,7 @@ class LostNodeBatchingTest {
     }
 
     @Test
-    void operatorCanRevokeLostSessionBeforeItsBatch() {
+    void operatorCanRevokeLostSessionBeforeItIsCleanedUp() {
         hold(FIRST, SLICE);
         hold(SECOND, 1);
         lose(2);

@@ -125,7 +125,7 @@ class MemoryAccountTest {
     }
 
     @Test
-    void countsMemoryForEveryTextOfRequest() {
+    void countsMemoryForEveryStringInRequest() {
         long none = bytes(null, null, null);
         assertThat(List.of(bytes("text", null, null), bytes(null, "text", null), bytes(null, null, "text")))
                 .allMatch(one -> one > none);

@@ -68,7 +68,7 @@ class OverdueWorkTest {
     }
 
     @Test
-    void grantsTimestampOnTimeWhenManyRequestsAwaitedItsCreation() {
+    void grantsTimestampOnTimeWhenManyRequestsAwaitedResourceCreation() {
         apply(new LockCommand.Configure(1, 0, TestLimits.of(100, 10 * SLICE, 10 * SLICE, 0, 9), TableZone.UTC));
         for (int i = 0; i < MANY; i++) {
             acquire(session(), "_t_%Y%m%d%H[9]", LockMode.EX, false);
@@ -81,7 +81,7 @@ class OverdueWorkTest {
     }
 
     @Test
-    void grantsRemainingTreeWaitersWhenOneIsSelfBlocked() {
+    void grantsOtherPathWaitersWhenOneIsBlockedByItsOwnSession() {
         SessionId top = session();
         acquire(top, "/t", LockMode.PR, true);
         SessionId twice = session();

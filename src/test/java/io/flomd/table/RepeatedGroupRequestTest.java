@@ -34,7 +34,7 @@ class RepeatedGroupRequestTest {
         "deploy[1], deploy[2], , 0, true",
         ", , , 1, false",
     })
-    void resentRequestIsNotReplacedByItsOwnCopy(
+    void replacesQueuedRequestWhenClientSendsItAgain(
             @Nullable String waiter, @Nullable String arriving, @Nullable String reason, int millis, boolean stays) {
         open(HOLDER, null);
         open(WAITER, waiter);

@@ -25,7 +25,7 @@ class ResourcesPerSourceTest {
     private long nowMicros;
 
     @Test
-    void refusesResourceBeyondLimitOfOneAddress() {
+    void refusesNewResourceWhenAddressHasReachedItsLimit() {
         SessionId first = open("tcp", HOST);
         SessionId second = open("tcp", "192.0.2.7:2");
         assertThat(ask(first, "a")).isEqualTo("granted");
@@ -36,7 +36,7 @@ class ResourcesPerSourceTest {
     }
 
     @Test
-    void allAddressesOfAnIpv6NetworkAreOneSource() {
+    void countsAllAddressesInIpv6NetworkAsOneSource() {
         assertThat(ask(open("tcp", "[2001:db8:0:1:0:0:0:1]:9"), "a")).isEqualTo("granted");
         assertThat(ask(open("tcp", "[2001:db8:0:1:ffff:0:0:1]:9"), "b")).isEqualTo("granted");
         assertThat(ask(open("tcp", "[2001:db8:0:1:1:2:3:4]:9"), "c")).isEqualTo("TOO_MANY_RESOURCES_OF_SOURCE");
@@ -45,14 +45,14 @@ class ResourcesPerSourceTest {
 
     @ParameterizedTest
     @CsvSource({"unix, local", "unix, 192.0.2.7:1", "tcp, unknown", "tcp, [fe80]:1"})
-    void clientsWithoutAnAddressAreNotCounted(String transport, String peer) {
+    void doesNotCountClientsWithoutAddress(String transport, String peer) {
         for (String name : List.of("a", "b", "c")) {
             assertThat(ask(open(transport, peer), name)).isEqualTo("granted");
         }
     }
 
     @Test
-    void resourceCountsAgainstItsCreatorUntilRemoved() {
+    void countsResourceAgainstItsCreatorUntilItIsRemoved() {
         SessionId count = open("tcp", HOST);
         SessionId other = open("tcp", "192.0.2.8:1");
         ask(count, "a");

@@ -48,7 +48,7 @@ class SelfBlockedWaitsTest {
     }
 
     @Test
-    void refusesWaiterWhenItsSessionIsGrantedLockThatEarlierWaiterNeeds() {
+    void refusesWaiterThatBecomesSelfBlockedAfterGrantToItsSession() {
         acquire(C, "r", LockMode.EX);
         acquire(A, "r", LockMode.PR);
         acquire(B, "r", LockMode.EX);

@@ -30,7 +30,7 @@ class SequenceAndTimestampTest {
     private final SessionCommands commands = new SessionCommands();
 
     @Test
-    void aSequenceSkipsZeroWhenItWraps() {
+    void skipsZeroWhenSequenceWrapsAround() {
         ResourceName name = ResourceName.of("_s_x[3]");
         SequenceResource sequence = new SequenceResource(name, 0, 0);
         SnapshotWriter state = new SnapshotWriter();
@@ -131,7 +131,7 @@ class SequenceAndTimestampTest {
     }
 
     @Test
-    void grantsWaiterWithOneTickAfterRepeatedHour() {
+    void delaysGrantUntilRepeatedDaylightSavingHourEnds() {
         LockTable table = table(LockLimits.INITIAL, "Europe/Rome");
         ResourceName name = ResourceName.of("_t_%Y%m%d%H%M%S#ffffff[9]");
         // A microsecond before clocks go back from 03:00 to 02:00.
@@ -185,7 +185,7 @@ class SequenceAndTimestampTest {
     }
 
     @Test
-    void grantsWaiterWithOneTickWhenOffsetChangesButAbbreviationDoesNot() {
+    void delaysGrantWhenClocksGoBackWithoutNewZoneAbbreviation() {
         long change = Instant.parse("2014-10-25T22:00:00Z").getEpochSecond();
         LockTable table = new LockTable(
                 LockLimits.INITIAL,
@@ -235,7 +235,7 @@ class SequenceAndTimestampTest {
     }
 
     @Test
-    void formatWithConstantOutputIsExhaustedByOneGrant() {
+    void grantsOnlyOnceWhenFormatHasConstantOutput() {
         LockTable table = table(LockLimits.INITIAL, "UTC");
         for (String format : new String[] {"%%H%C", "%%S", "%%H%Y", "%%S%B"}) {
             String name = "_t_" + format + "[9]";
@@ -248,7 +248,7 @@ class SequenceAndTimestampTest {
     }
 
     @Test
-    void aFormatThatIsTooLongIsRefused() {
+    void refusesFormatThatIsTooLong() {
         LockTable table = table(LockLimits.INITIAL, "UTC");
         for (String format :
                 new String[] {"%%S" + "%Z".repeat(1400), "%S" + "%A".repeat(1300), "%S" + "x".repeat(3000)}) {

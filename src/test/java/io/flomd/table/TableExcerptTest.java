@@ -56,7 +56,7 @@ class TableExcerptTest {
     }
 
     @Test
-    void copyHasAsLittleRoomForResourcesAsOriginal() {
+    void copyReachesResourceLimitWhenOriginalDoes() {
         Client holder = clients.connect(Wish.of("a"));
         clients.connect(Wish.of("unrelated"));
         Client waiter = clients.connect(Wish.of("a", "b"));

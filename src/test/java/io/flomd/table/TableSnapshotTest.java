@@ -63,7 +63,7 @@ class TableSnapshotTest {
     }
 
     @Test
-    void aSnapshotWithAnyChangedBitIsRefused() {
+    void rejectsSnapshotWhenAnyBitIsFlipped() {
         fill(3);
         byte[] snapshot = WholeTable.snapshot(table);
         for (int bit = 0; bit < 8 * snapshot.length; bit++) {

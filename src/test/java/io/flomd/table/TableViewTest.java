@@ -72,7 +72,7 @@ class TableViewTest {
     }
 
     @Test
-    void sessionQueryReturnsItsLocksWaitsAndClient() {
+    void returnsLocksWaitersAndClientWhenQueriedBySession() {
         fill();
         LockPage page = table.view(ViewQuery.ofSession(B, 10));
         assertThat(page.view().resources())

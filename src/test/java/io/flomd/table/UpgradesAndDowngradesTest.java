@@ -20,7 +20,7 @@ class UpgradesAndDowngradesTest {
 
     @Test
     @Rule("LK-375")
-    void upgradeIgnoresOwnLocksAndSecondConcurrentUpgradeDeadlocks() {
+    void refusesLaterUpgradeAsDeadlockWhenTwoReadersUpgrade() {
         Client anna = clients.connect(Wish.of("a PR").task("anna"));
         Client ben = clients.connect(Wish.of("a PR").task("ben"));
         Client earlier = clients.connect(Wish.of("a").task("anna").beside(anna.token()));
@@ -36,7 +36,7 @@ class UpgradesAndDowngradesTest {
     }
 
     @Test
-    void anUpgradePassesAWaiterThatItsOwnLockBlocks() {
+    void upgradeOvertakesWaiterThatIsBlockedByUpgradingClient() {
         Client order = clients.connect(Wish.of("/orders/7").task("anna"));
         clients.connect(Wish.of("/orders").priority(9));
 
@@ -46,7 +46,7 @@ class UpgradesAndDowngradesTest {
     }
 
     @Test
-    void aRequestCannotNameTheLockOfAnotherTask() {
+    void refusesUpgradeWhenLockBelongsToAnotherTask() {
         Client anna = clients.connect(Wish.of("a PR").task("anna"));
 
         assertThat(clients.connect(Wish.of("a").task("ben").beside(anna.token()))
@@ -55,7 +55,7 @@ class UpgradesAndDowngradesTest {
     }
 
     @Test
-    void upgradeMayNameAtMost64HeldLocks() {
+    void limitsUpgradeTo64HeldLocks() {
         for (int i = 0; i < Compound.MAX_BESIDE; i++) {
             clients.connect(Wish.of("/t/" + i).task("anna"));
         }
@@ -104,7 +104,7 @@ class UpgradesAndDowngradesTest {
     }
 
     @Test
-    void aDowngradeChangesAllModesOrNone() {
+    void downgradesAllLocksOrNone() {
         Client owner = clients.connect(Wish.of("a", "b PR"));
 
         owner.ask(Wish.of("a PR", "b CW").downgrading());
@@ -114,7 +114,7 @@ class UpgradesAndDowngradesTest {
     }
 
     @Test
-    void aParentCannotBecomeWeakerThanItsChildren() {
+    void refusesParentDowngradeWhileChildHoldsStrongerMode() {
         Client parent = clients.connect(Wish.of("a"));
         Client child = clients.connect(Wish.of("a").under(parent.token()));
 

@@ -38,7 +38,7 @@ class WaitQueueTest {
     }
 
     @Test
-    void findsWaiterWhenEnoughUnitsAreOffered() {
+    void findsWaiterWhenEnoughUnitsAreAvailable() {
         WaitQueue queue = new WaitQueue(Demand.UNITS);
         add(queue, claim(1), 5);
         add(queue, claim(2), 3);
@@ -52,7 +52,7 @@ class WaitQueueTest {
     }
 
     @Test
-    void findsWaiterWhenItsModeIsOffered() {
+    void findsWaiterWhenItsModeIsAvailable() {
         WaitQueue queue = new WaitQueue(Demand.MODES);
         add(queue, claim(1), LockMode.EX.bit());
         add(queue, claim(2), LockMode.PR.bit());

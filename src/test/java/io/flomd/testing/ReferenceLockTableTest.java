@@ -25,7 +25,7 @@ class ReferenceLockTableTest {
     private long nowMicros = START_MICROS;
 
     @Test
-    void aCompatibleRequestOvertakesAWaiter() {
+    void letsCompatibleRequestOvertakeWaiter() {
         assertThat(acquire(1, "a", LockMode.PR)).containsExactly("created a", "granted 1 null");
         assertThat(acquire(2, "a", LockMode.EX)).containsExactly("enqueued 2");
         assertThat(acquire(3, "a", LockMode.PR)).containsExactly("granted 3 null");

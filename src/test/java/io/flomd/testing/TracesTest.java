@@ -27,7 +27,7 @@ class TracesTest {
     private final Set<ResourceType> grantedLate = EnumSet.noneOf(ResourceType.class);
 
     @Test
-    void tracesCoverEveryEffectRefusalCloseReasonAndDelayedGrant() {
+    void tracesCoverEveryKindOfOutcome() {
         for (int seed = 0; seed < TRACES; seed++) {
             Trace trace = Traces.mixed(new Random(seed));
             ReferenceLockTable table = trace.newReference();

@@ -202,7 +202,7 @@ class MessageContentTest {
     }
 
     @Test
-    void errorMessageSanitizesInputOfPeer() {
+    void sanitizesPeerInputInErrorMessage() {
         String name = "\u001b[31m\u007f" + "a".repeat(100);
         assertThatThrownBy(() -> read("<msg verb='4' step='16'><network " + "a".repeat(100) + "='1'/></msg>"))
                 .hasMessage("attribute '" + "a".repeat(Bytes.MAX_QUOTED_BYTES)

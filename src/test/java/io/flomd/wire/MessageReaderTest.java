@@ -27,7 +27,7 @@ class MessageReaderTest {
     private static final int LENGTH = UNLOCK.length();
 
     @Test
-    void aMessageOfExactlyTheLimitIsRead() throws MalformedMessageException {
+    void acceptsMessageExactlyAtSizeLimit() throws MalformedMessageException {
         MessageReader reader = new MessageReader(LENGTH);
         feed(reader, "\n" + UNLOCK + " \r\n\t" + UNLOCK);
         assertThat(drain(reader)).hasSize(2);
@@ -45,7 +45,7 @@ class MessageReaderTest {
     }
 
     @Test
-    void anUnfinishedMessageIsRefusedOneByteAfterTheLimit() throws MalformedMessageException {
+    void rejectsIncompleteMessageAsSoonAsItExceedsSizeLimit() throws MalformedMessageException {
         for (int piece : new int[] {1, 7, LENGTH}) {
             MessageReader reader = new MessageReader(LENGTH);
             byte[] endless = bytes("<".repeat(LENGTH));
@@ -59,7 +59,7 @@ class MessageReaderTest {
     }
 
     @Test
-    void messagesBeforeAMalformedOneAreReturnedAndNoneAfterIt() throws MalformedMessageException {
+    void stopsReturningMessagesAtFirstMalformedOne() throws MalformedMessageException {
         MessageReader reader = new MessageReader(512);
         feed(reader, UNLOCK + UNLOCK + "hello</msg>" + UNLOCK);
         assertThat(reader.next()).isNotNull();
@@ -89,7 +89,7 @@ class MessageReaderTest {
     }
 
     @Test
-    void theCallerMayReuseTheArray() throws MalformedMessageException {
+    void readsMessagesCorrectlyWhenCallerOverwritesInputArray() throws MalformedMessageException {
         MessageReader reader = new MessageReader(512);
         byte[] bytes = bytes(UNLOCK + UNLOCK.substring(0, 20));
         reader.feed(bytes, 0, bytes.length);
@@ -99,7 +99,7 @@ class MessageReaderTest {
     }
 
     @Test
-    void theLimitMustBePositive() {
+    void rejectsNonPositiveSizeLimit() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new MessageReader(0))
                 .withMessage("maxMessageBytes 0 is not 1 or more");
@@ -135,7 +135,7 @@ class MessageReaderTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"2147483648", "-2147483649", "4294967297", "9223372036854775808", "99999999999999999999999"})
-    void numbersOfMoreThan32BitsAreRefused(String number) {
+    void rejectsNumbersLargerThan32Bits(String number) {
         for (String attribute : List.of("mode", "quantity", "lifespan", "wait", "create", "token")) {
             assertThat(reasonOfLock(attribute + "=\"" + number + "\"")).isEqualTo(Reason.BAD_NUMBER);
         }
@@ -198,7 +198,7 @@ class MessageReaderTest {
     }
 
     @Test
-    void entitiesInTextsAreReplaced() throws MalformedMessageException {
+    void decodesXmlEntitiesInText() throws MalformedMessageException {
         assertThat(answer("element=\"a&amp;b&lt;c&gt;&quot;&apos;\"").element()).isEqualTo("a&b<c>\"'");
         assertThat(answer("element=\"&#65;&#x42;&#xe9;&#x1F512;&#10;\"").element())
                 .isEqualTo("AB\u00e9\ud83d\udd12\n");
@@ -253,7 +253,7 @@ class MessageReaderTest {
     }
 
     @Test
-    void aNulInANameIsKept() throws MalformedMessageException {
+    void preservesNulByteInName() throws MalformedMessageException {
         LockRequest request = (LockRequest) read("<msg verb='1' step='8'><resource name='YQBi'/></msg>");
         assertThat(request.name()).isEqualTo("a\0b");
     }

@@ -82,7 +82,7 @@ class MessageWriterTest {
     }
 
     @Test
-    void theTokenComesLastInAnAnswer() {
+    void writesTokenLastInAnswer() {
         assertThat(encode(new LockAnswer(24, null, 0, "red", Long.MAX_VALUE)))
                 .isEqualTo(HEADER + "<msg level=\"3\" verb=\"1\" step=\"24\">"
                         + "<answer rc=\"0\" element=\"red\" token=\"9223372036854775807\"/></msg>");
@@ -122,7 +122,7 @@ class MessageWriterTest {
     }
 
     @Test
-    void aNulInATextDoesNotMakeTheMessageUnreadable() throws MalformedMessageException {
+    void writesReadableMessageWhenTextContainsNul() throws MalformedMessageException {
         LockAnswer answer = new LockAnswer(16, "p", 1, null, null, "a\0b", null, 0, null);
         LockAnswer read = (LockAnswer) RecordedMessages.read(encode(answer));
         assertThat(read.holder()).isEqualTo("a?b");

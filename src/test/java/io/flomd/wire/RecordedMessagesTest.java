@@ -40,7 +40,7 @@ class RecordedMessagesTest {
     }
 
     @Test
-    void eachMessageIsWrittenBackToTheSameBytes() throws MalformedMessageException {
+    void writesEachParsedMessageBackToIdenticalBytes() throws MalformedMessageException {
         List<String> namesOfNoType = new ArrayList<>();
         for (String message : MESSAGES) {
             FlomMessage read = RecordedMessages.read(message);
@@ -57,7 +57,7 @@ class RecordedMessagesTest {
     }
 
     @Test
-    void aMessageCanBeSplitAnywhere() throws MalformedMessageException {
+    void parsesMessageThatIsSplitAtAnyByte() throws MalformedMessageException {
         for (String message : MESSAGES) {
             byte[] bytes = bytes(message);
             FlomMessage whole = RecordedMessages.read(message);

@@ -17,7 +17,7 @@ class AppendListTest {
     private final AppendList<Numbered> list = new AppendList<>();
 
     @Test
-    void agreesWithASortedMap() {
+    void behavesLikeSortedMap() {
         Random random = new Random(7);
         TreeMap<Long, Numbered> expected = new TreeMap<>();
         long number = 0;

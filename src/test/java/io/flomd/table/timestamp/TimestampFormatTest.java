@@ -100,7 +100,7 @@ class TimestampFormatTest {
         "#f, 100000", "%S#ff, 10000", "#fff, 1000", "#ffff, 100", "#fffff, 10", "%Y#ffffff, 1",
         "%d, 0", "S, 0", "%Y%m%d, 0", "%%S, 1000000"
     })
-    void theResolutionFollowsFromTheFinestCode(String format, long resolutionMicros) {
+    void derivesResolutionFromSmallestTimeUnitInFormat(String format, long resolutionMicros) {
         assertThat(parse(format).resolutionMicros()).isEqualTo(resolutionMicros);
     }
 
@@ -150,7 +150,7 @@ class TimestampFormatTest {
     }
 
     @Test
-    void formatIsTooLongAboveCodeOrLengthLimit() {
+    void formatIsTooLongWhenItExceedsCodeCountOrLengthLimit() {
         assertThat(isTooLong("%S".repeat(TimestampFormat.MAX_CODES))).isFalse();
         assertThat(isTooLong("%S".repeat(TimestampFormat.MAX_CODES + 1))).isTrue();
         assertThat(isTooLong("#f".repeat(TimestampFormat.MAX_CODES + 1))).isTrue();
