@@ -97,12 +97,15 @@ public final class ClusterComparison implements AutoCloseable {
         ways.put("etcd, a transaction", clients -> etcd.run(clients, EtcdClients.Way.TRANSACTION, seconds));
     }
 
-    /** A way to acquire and release locks, which is measured with many concurrent clients. */
+    /**
+     * One way to acquire and release locks, such as through the leader or through a follower. Each is measured with
+     * many concurrent clients.
+     */
     private interface Way {
         Figures measure(int clients) throws Exception;
     }
 
-    /** @param reference the way with which all others are compared */
+    /** @param reference the name of the measurement that serves as the baseline for all others */
     private void print(int rounds, String reference, String heading) throws Exception {
         System.out.println("| clients | through | locks/s | median | of " + heading + " |");
         System.out.println("|---|---|---|---|---|");

@@ -110,8 +110,8 @@ final class CompoundPauses {
     }
 
     /**
-     * Requests that provisionally hold one of their locks wait ahead of many others, give that lock up to a higher
-     * priority, and are then queued ahead of the others again.
+     * Measures a scenario in which partly granted compound requests wait ahead of many other requests. They lose their
+     * provisional lock to a request with a higher priority, and are then queued ahead of the others again.
      */
     private void priorities(String crowded) {
         acquire(Wish.of(crowded));
@@ -191,7 +191,7 @@ final class CompoundPauses {
         apply(new LeaseCommand.End(key, 0));
     }
 
-    /** Applies and times a command, and the ticks that complete its remaining work. */
+    /** Applies a command, followed by any ticks that are needed to finish its work, and measures the time of each. */
     private void apply(LockCommand first) {
         LockCommand command = first;
         do {

@@ -39,7 +39,10 @@ record InstalledRelease(Path jar, Path home) {
         return startService(List.of("java", "-jar", jar.toString()), lockPort, httpPort);
     }
 
-    /** Starts a {@code flom} that finds no server on the port, and so starts one. Its command prints a line. */
+    /**
+     * Starts {@code flom} with an unused port, so that it has to start a server itself. The command that flom runs
+     * prints one line.
+     */
     Process startFlom(int lockPort) throws IOException {
         String flom = jar.resolveSibling("flom.jar").toString();
         return new ProcessBuilder(

@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Repeatedly kills a server with SIGKILL under load and restarts it, each time after at least LOCKS grants. Every lock
- * request must be granted or fail within five seconds, and fencing tokens must increase across restarts. With the
- * settings of a single-node cluster, this also tests the log on disk.
+ * request must be granted or fail within five seconds, and fencing tokens must increase across restarts. If the
+ * settings configure a single-node cluster, the run also tests the Raft log on disk.
  *
  * <p>Usage: {@code KilledServer flomd.jar KILLS LOCKS [SETTING…]}
  */
@@ -102,7 +102,7 @@ public final class KilledServer {
                     HeldLock lock = client.acquire(LockRequest.of("own"))) {
                 return lock.token().orElseThrow();
             } catch (FlomException e) {
-                // A cluster node rejects clients until it has become the leader.
+                // Retry for a while, because a cluster node rejects clients until it has become the leader.
                 if (System.nanoTime() - startNanos > TimeUnit.MILLISECONDS.toNanos(MAX_RESPONSE_MILLIS)) {
                     throw e;
                 }

@@ -23,7 +23,10 @@ final class LoadClient implements AutoCloseable {
 
     private final List<Connection> connections = new ArrayList<>();
 
-    /** Searches for a word in a stream of bytes. The first letter of the word must not occur in it again. */
+    /**
+     * Searches for a word in a stream of bytes. The search works only if the word's first letter occurs just once in
+     * the word.
+     */
     private static final class Finder {
         private final String word;
         private int found;
@@ -59,7 +62,7 @@ final class LoadClient implements AutoCloseable {
             socket.getOutputStream().write(message);
         }
 
-        /** Reads one response. The caller must not have more than one outstanding. */
+        /** Reads one response. The caller must not have more than one unanswered request. */
         void awaitAnswer() throws IOException {
             InputStream in = socket.getInputStream();
             int length = 0;

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Compiles and runs the load generators in {@code src/test/c}. They use so little CPU time that the server is the
- * bottleneck.
+ * Compiles and runs the load generators in {@code src/test/c}. The generators use so little CPU time that the server is
+ * the bottleneck.
  */
 final class LoadPrograms {
     private final Path folder;

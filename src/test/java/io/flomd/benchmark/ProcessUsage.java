@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What Linux reports of some processes, as the mean per process.
+ * The resource usage that Linux reports for a group of processes, averaged per process.
  *
- * @param processorSeconds since the start
- * @param writtenBytes sent to the disk since the start
+ * @param processorSeconds the CPU time used since the process started
+ * @param writtenBytes the bytes written to disk since the process started
  * @param memoryBytes proportional set size (PSS), which divides shared pages among the processes that use them
  */
 record ProcessUsage(double processorSeconds, double writtenBytes, double memoryBytes) {

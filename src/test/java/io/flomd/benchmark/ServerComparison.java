@@ -9,11 +9,11 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Compares the throughput of two builds of the server: {@code ServerComparison old.jar new.jar [rounds [argument of the
- * old one]...]}.
+ * Compares the throughput of two builds of the server. Two processes of the same jar can differ by several percent,
+ * because the JIT compiler optimizes them differently. The comparison is therefore repeated with new pairs of processes
+ * ({@code -Dpairs=5}), and the result is the median of the ratios.
  *
- * <p>Two processes of the same jar can differ by several percent, because their code is compiled differently. So the
- * comparison is repeated with new processes ({@code -Dpairs=5}), and the result is the median of their ratios.
+ * <p>Usage: {@code ServerComparison old.jar new.jar [rounds [argument for the old server]...]}
  */
 public final class ServerComparison {
     private static final int PAIRS = Integer.getInteger("pairs", 5);
@@ -45,7 +45,8 @@ public final class ServerComparison {
     }
 
     private void compare(int oldPort, int newPort) throws Exception {
-        // The heavier load comes first, so that both servers are compiled when a single connection is measured.
+        // Run the heavier load first, so that the JIT compiler has warmed up both servers before a single connection is
+        // measured.
         for (int connections : new int[] {64, 1}) {
             try (LoadClient old = new LoadClient(oldPort, connections, null);
                     LoadClient now = new LoadClient(newPort, connections, null)) {

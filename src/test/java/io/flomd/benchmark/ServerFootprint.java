@@ -20,12 +20,16 @@ import java.util.stream.Stream;
 record ServerFootprint(long heapBytes, List<String> threads, List<String> descriptors) {
     private static final Pattern TOTAL = Pattern.compile("Total +\\d+ +(\\d+)");
     private static final Pattern JAVA_THREAD = Pattern.compile("\"(.*)\" #\\d+ .*");
-    /** Allows for internal tables of the JDK and of libraries, which grow to their peak size and never shrink. */
+    /**
+     * The factor by which the heap may grow. Some growth is normal, because internal tables of the JDK and of libraries
+     * never shrink.
+     */
     private static final double HEAP_TOLERANCE = 1.03;
 
     /** Inspects a process of the current user with the JDK's tools. */
     static ServerFootprint of(long pid) throws IOException {
-        // Run jcmd first, because attaching adds a thread and a socket to the process, which every count must include.
+        // Run jcmd first. Attaching it adds a thread and a socket to the process, and every measurement must include
+        // them to be comparable.
         long heapBytes = heap(pid);
         return new ServerFootprint(heapBytes, threads(pid), descriptors(pid));
     }

@@ -68,8 +68,8 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /**
-     * Returns whether the options select a garbage collector. As in the flomd script, that choice overrides the
-     * default.
+     * Returns whether the JVM options select a garbage collector. If they do, that collector replaces the default one,
+     * just as it does in the flomd script.
      */
     private static boolean hasCollector(String options) {
         return options != null && options.matches(".*-XX:\\+Use\\w+GC\\b.*");

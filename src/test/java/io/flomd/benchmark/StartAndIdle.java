@@ -14,11 +14,14 @@ import java.util.concurrent.locks.LockSupport;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Compares the start and the idle cost of two builds and of etcd: {@code StartAndIdle old.jar new.jar [rounds]} prints
- * the table in {@code src/docs/performance.md}. Each jar is the {@code target/flomd.jar} of a packaged build. Needs
- * Linux, a C compiler, etcd and etcdctl.
+ * Compares the startup time and the idle resource usage of two flomd builds and of etcd, and prints the table for
+ * {@code src/docs/performance.md}. Requires Linux, a C compiler, etcd and etcdctl.
  *
- * <p>Starts and load are measured for one build at a time, in alternating order. The three clusters idle side by side.
+ * <p>Startup and load are measured for one build at a time, in alternating order. Idle usage is measured for all three
+ * clusters at the same time.
+ *
+ * <p>Usage: {@code StartAndIdle old.jar new.jar [rounds]}, where each jar is the {@code target/flomd.jar} of a packaged
+ * build.
  */
 public final class StartAndIdle {
     private static final Duration SETTLE_TIME = Duration.ofSeconds(45);
@@ -108,7 +111,8 @@ public final class StartAndIdle {
             throw new IOException("flom got no lock");
         }
         column.add(Row.START_BY_FLOM, secondsSince(start));
-        // The server exits by itself. It must not disturb the next measurement.
+        // The server that flom started would exit eventually. Kill it as soon as flom has exited, so that it does not
+        // disturb the next measurement.
         List<ProcessHandle> started = flom.descendants().toList();
         flom.waitFor();
         started.forEach(ProcessHandle::destroyForcibly);
@@ -121,7 +125,10 @@ public final class StartAndIdle {
         installed.destroyForcibly().waitFor();
     }
 
-    /** Full speed is the median of the last slices. */
+    /**
+     * Measures how long a new server takes to reach full speed. The load runs in short slices, and full speed is the
+     * median throughput of the last slices.
+     */
     private void measureWarmUp(LoadTarget server, Column column) throws IOException {
         List<LoadPrograms.Figures> slices = new ArrayList<>();
         List<Double> startSeconds = new ArrayList<>();

@@ -103,7 +103,7 @@ final class TableGrowth {
                 "%,.0f | %.1f µs | %s",
                 CYCLES / seconds,
                 nanos[CYCLES * 99 / 100] / 1e3,
-                // For smaller tables, the noise in the heap size is as large as the value being measured.
+                // Omit the heap figure for small tables, where the measurement noise is as large as the figure itself.
                 size < MIN_SIZE_FOR_HEAP_FIGURE ? "" : bytes);
     }
 
@@ -139,7 +139,8 @@ final class TableGrowth {
     }
 
     /**
-     * Returns the used heap. It collects twice, because some unreachable objects are freed only by a second collection.
+     * Returns the used heap. It runs the garbage collector twice, because some unreachable objects are freed only by a
+     * second collection.
      */
     private static long usedBytes() {
         System.gc();

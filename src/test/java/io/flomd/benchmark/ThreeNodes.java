@@ -53,7 +53,10 @@ abstract class ThreeNodes implements AutoCloseable {
         }
     }
 
-    /** Returns the members as both programs list them. */
+    /**
+     * Returns the comma-separated list of {@code name=address} pairs that both flomd and etcd accept as their member
+     * list.
+     */
     String members(String scheme) {
         return IntStream.range(0, NODES)
                 .mapToObj(node -> "n" + node + "=" + scheme + "127.0.0.1:" + peerPort(node))

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks that a waiting flom withdraws its request when it is terminated, although its lease would keep the request
+ * Checks that a waiting flom withdraws its request when it is terminated. Otherwise its lease would keep the request
  * queued.
  */
 class CancelOnShutdownIT {
@@ -43,7 +43,7 @@ class CancelOnShutdownIT {
                 .sum();
     }
 
-    /** Terminates flom once it is queued, and checks that its request disappears. */
+    /** Waits until flom's request is queued, terminates flom, and checks that the request disappears. */
     private void assertThatItIsWithdrawn(Process flom) throws Exception {
         try {
             await().atMost(LIMIT).until(() -> waiters() == 1);

@@ -5,8 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Fuzzes the parser with zero-separated words. Each input must either be parsed or cause a {@link CommandFailure}.
- * After parsing, the command must be an unchanged suffix of the input, and every option must be readable.
+ * Fuzzes the command-line parser with arguments that are separated by NUL bytes. Each input must either be parsed or
+ * cause a {@link CommandFailure}. After parsing, the command to run must equal the last arguments of the input, and
+ * every option must be readable.
  */
 class CommandLineFuzzTest extends FuzzHarness {
     @Override

@@ -22,8 +22,8 @@ public record CommandRun(int exitStatus, String out, String err) {
     }
 
     /**
-     * Runs the command with this environment and this home directory. The directory contains {@code .flom} and, in
-     * place of the system's file, {@code flom.conf}.
+     * Runs flom with the given environment and home directory. Both configuration files are read from that directory:
+     * the user's {@code .flom} and the system-wide {@code flom.conf}.
      */
     public static CommandRun in(Path home, Map<String, String> environment, String... args) {
         return in(home, environment, new ByteArrayOutputStream(), args);

@@ -60,7 +60,7 @@ class CommandStartTest {
         assertThat(run.asTheOriginal().err())
                 .isEqualTo(
                         "flom_client_connect: ret_cod=-105 (ERROR: 'connect' function returned an error condition)\n");
-        // flom must not start a server on an invalid port either.
+        // If the port is invalid, flom must also not try to start a server on it.
         Map<String, String> noJar = Map.of("FLOMD_JAR", dir.resolve("none.jar").toString());
         CommandRun start = CommandRun.in(dir, noJar, "-o", "0", address, host, port, number, "--", "true");
         assertThat(start.exitStatus()).isEqualTo(99);

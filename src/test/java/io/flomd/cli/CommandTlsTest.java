@@ -143,7 +143,10 @@ class CommandTlsTest {
         }
     }
 
-    /** The configuration lacks one of the three files, or has a misspelled key. */
+    /**
+     * Each configuration either omits one of the three TLS files (certificate, key and CA certificate) or misspells a
+     * setting.
+     */
     @ParameterizedTest
     @ValueSource(
             strings = {

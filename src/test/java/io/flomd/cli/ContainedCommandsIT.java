@@ -39,7 +39,10 @@ class ContainedCommandsIT {
 
     private TestServer server;
 
-    /** The shell and the disturbances of one run. */
+    /**
+     * The random plan of one run: the shell to use, the numbers of orphans and suspensions, and which signal is sent
+     * when.
+     */
     private record Course(String shell, int orphans, int suspensions, String signal, int signalMillis) {
         static Course of(Random random) {
             return new Course(
@@ -131,7 +134,7 @@ class ContainedCommandsIT {
 
     private static String mistakeIn(int status, String said, Course course) {
         boolean isDone = status == 0 && said.equals("begun\ndone\n");
-        // The command ignores USR1, but the signal terminates flom if it arrives before the command has started.
+        // The command ignores USR1. However, if USR1 arrives before the command has started, it terminates flom.
         boolean mayEnd = !course.signal.isEmpty() && (!course.signal.equals("USR1") || said.isEmpty());
         boolean isEnded = mayEnd && status > 128 && !said.contains("done");
         return isDone || isEnded ? "" : "exit status " + status;

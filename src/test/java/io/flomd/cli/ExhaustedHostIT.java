@@ -32,7 +32,10 @@ class ExhaustedHostIT extends FlomScriptFixture {
         return " -a 127.0.0.1 -p " + script.port() + " -d 0 " + words;
     }
 
-    /** Containers often have a read-only file system, and Bash before 5.1 writes here-documents to temporary files. */
+    /**
+     * Containers often have a read-only file system. That could break the script, because Bash before 5.1 writes
+     * here-documents to temporary files.
+     */
     @Test
     void runsWithOldBashOnReadOnlyFileSystem() throws Exception {
         String readOnly = "for folder in / /tmp; do mount -o remount,bind,ro $folder 2>/dev/null; done; cd /";
@@ -41,7 +44,7 @@ class ExhaustedHostIT extends FlomScriptFixture {
                 .isEqualTo(new CommandRun(0, "ran\n", ""));
     }
 
-    /** Starts flom with a command that forks until the user's process limit is reached, and waits for that. */
+    /** Starts flom with a command that keeps forking, and waits until the user's process limit is reached. */
     private Process startAllProcesses() throws IOException {
         Files.writeString(dir.resolve("fill.py"), """
                 import os, time
@@ -60,8 +63,8 @@ class ExhaustedHostIT extends FlomScriptFixture {
                 "export FLOM_JAR=$PWD/flom.jar HOME=$PWD",
                 "exec prlimit --nproc=60 setpriv --reuid " + NEXT_USER.getAndIncrement() + " --clear-groups ./flom"
                         + flom("-- python3 fill.py"));
-        // The script starts three processes: the JVM, the command, and the guard that terminates it if the JVM is
-        // killed.
+        // The script starts three processes: the JVM, the command, and a guard that terminates the command if the JVM
+        // is killed.
         await().atMost(LIMIT).until(() -> flom.children().count() == 3);
         Files.createFile(dir.resolve("go"));
         await().atMost(LIMIT).until(() -> Files.exists(dir.resolve("full")));

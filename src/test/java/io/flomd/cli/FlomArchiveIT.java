@@ -16,10 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Checks that the {@code flom} script uses its class data sharing archive if it is valid, and silently ignores it
- * otherwise.
- */
+/** Checks that the {@code flom} script uses a valid class data sharing archive, and silently ignores an invalid one. */
 @Tag("slow")
 class FlomArchiveIT extends FlomScriptFixture {
     private static final CommandRun RAN = new CommandRun(0, "ran\n", "");
@@ -69,13 +66,14 @@ class FlomArchiveIT extends FlomScriptFixture {
     void usesValidArchive() throws Exception {
         assertThat(run()).isEqualTo(RAN);
         assertThat(usedTheArchive()).isTrue();
-        // Without the JIT compiler, a TLS handshake takes seconds.
+        // The script must not disable the JIT compiler with -Xint here, because a TLS handshake would then take
+        // seconds.
         assertThat(dir.resolve("options")).content().doesNotContain("-Xint");
     }
 
     /**
-     * The first call of a record's equals, hashCode or toString generates dozens of classes, which the archive cannot
-     * contain.
+     * Record methods would slow down the start: the first call of a record's equals, hashCode or toString generates
+     * dozens of classes, and the class data sharing archive cannot contain them.
      */
     @Test
     void loadsNoRecordMethodsOrRegularExpressionsInSimpleRun() throws Exception {
@@ -135,7 +133,8 @@ class FlomArchiveIT extends FlomScriptFixture {
 
     @Test
     void runsWhenJvmCannotReadArchive() throws Exception {
-        // The script cannot detect this case. It occurs if "java" is a wrapper that now starts another JVM.
+        // Create an archive that the script considers valid but the JVM cannot read. This happens if "java" is a
+        // wrapper that now starts a different JVM.
         Files.delete(archive());
         Path other = Files.writeString(dir.resolve("flom.aot"), "no archive");
         Files.setLastModifiedTime(other, FileTime.fromMillis(0));

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the {@code flom} script as process 1 of a container, which receives only the signals that it traps. */
+/**
+ * Runs the {@code flom} script as process 1 of a container. Process 1 receives only the signals for which it has
+ * installed a handler.
+ */
 @Tag("system")
 @Tag("together")
 class FlomInContainerIT extends FlomScriptFixture {

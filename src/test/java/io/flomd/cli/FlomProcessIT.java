@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests what needs a real flom process: streams, signals, exit statuses and locales. */
+/** Tests the behavior that can be observed only in a real flom process: streams, signals, exit statuses and locales. */
 class FlomProcessIT {
     @TempDir
     Path dir;

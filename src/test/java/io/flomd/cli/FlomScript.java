@@ -17,8 +17,8 @@ record FlomScript(Path folder, int port) {
     private static final int LIMIT_SECONDS = 60;
 
     /**
-     * Returns the first lines of each test script. They define a function {@code flom} that uses {@code exec}, so that
-     * the test can signal the flom script directly.
+     * Returns the first lines of each test script. They define a shell function {@code flom} that replaces the shell
+     * with the flom script, so that the test can signal that script directly.
      */
     private String preamble() {
         return "export HOME='" + folder + "' FLOM_JAR='"
@@ -35,7 +35,8 @@ record FlomScript(Path folder, int port) {
 
     /** Starts a shell with these lines. Its output goes to the files {@code out} and {@code err}. */
     Process start(String... lines) throws IOException {
-        // Reset the signal handling, because the JVM blocks QUIT for its children and a background build ignores INT.
+        // Restore the default signal handling. Child processes of a JVM have QUIT blocked, and they ignore INT if the
+        // build runs in the background.
         return new ProcessBuilder(
                         "env", "--default-signal", "sh", write("test.sh", lines).toString())
                 .directory(folder.toFile())

@@ -283,7 +283,8 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     /**
-     * The wrapper forwards TERM to its tool but not to its helper. Each of them must receive the signal exactly once.
+     * The command is a wrapper script with two children. It forwards TERM to tool.sh but not to helper.sh. Each child
+     * must receive the signal exactly once.
      */
     @ParameterizedTest
     @ValueSource(strings = {"signal", "lost lock", "killed JVM"})
@@ -323,7 +324,10 @@ class FlomScriptIT extends FlomScriptFixture {
         }
     }
 
-    /** The signal interrupts the shell's {@code wait}, and the command exits before the shell waits again. */
+    /**
+     * The signal interrupts the {@code wait} in the flom script, and the command exits before the script calls
+     * {@code wait} again.
+     */
     @ParameterizedTest
     @CsvSource({"exit 6, 6", "exit 0, 0", "exit 127, 127", "kill -KILL $$, 137"})
     void returnsStatusOfCommandThatExitsWhileSignalIsForwarded(String end, int status) throws Exception {
@@ -344,7 +348,7 @@ class FlomScriptIT extends FlomScriptFixture {
         }
     }
 
-    /** Process 1 of a container gets such a storm of signals when many orphans exit. */
+    /** When flom is process 1 of a container and many orphans exit, it receives a similar burst of signals. */
     @Test
     void survivesBurstOfSigchldAndSigpipe() throws Exception {
         Path restless = script.write(
@@ -420,7 +424,8 @@ class FlomScriptIT extends FlomScriptFixture {
     @ValueSource(strings = {"dash", "bash", "busybox sh"})
     void deliversProcessGroupSignalToCommandOnlyOnce(String shell) throws Exception {
         SystemRequirements.requirePrograms(shell.split(" ")[0]);
-        // This process is outside the group, so only flom signals it. That shows when flom has forwarded the signal.
+        // apart.sh runs outside the process group, so only flom signals it. The file "apart" therefore appears once
+        // flom has forwarded the signal.
         Path apart = script.write(
                 "apart.sh", "trap 'echo > apart; exit' TERM", "echo > ready", "while :; do sleep 0.05; done");
         Path command = script.write(

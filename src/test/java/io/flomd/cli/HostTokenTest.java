@@ -30,7 +30,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Tests the commands that use the operator token file on the service's own host. */
+/** Tests the commands that run on the same host as the service, and authenticate with its operator token file. */
 @ExtendWith(OutputCaptureExtension.class)
 class HostTokenTest {
     private static final Pattern LINK = Pattern.compile("(http://127\\.0\\.0\\.1:\\d+/)#token=([A-Za-z0-9_-]{43})\n");
@@ -80,7 +80,10 @@ class HostTokenTest {
         assertThat(output).doesNotContain(link.group(2));
     }
 
-    /** A request through a container's published port looks like this: it does not come from the service's host. */
+    /**
+     * Simulates a request that does not come from the service's host, such as one that arrives through a container's
+     * published port.
+     */
     @Test
     void tellsRemoteClientHowToGetToken() throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/locks"))
@@ -135,7 +138,7 @@ class HostTokenTest {
         assertNeedsAToken();
     }
 
-    /** No process listens on the port here, so the file must belong to the calling user. */
+    /** If no process listens on the port, flom uses the token file only if the calling user owns that file. */
     @Test
     void usesStaleTokenFileOnlyIfCallerOwnsIt() throws Exception {
         Files.createLink(home.resolve("run").resolve("token-1"), file);

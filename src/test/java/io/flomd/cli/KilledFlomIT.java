@@ -165,7 +165,7 @@ class KilledFlomIT {
     @Test
     void terminatesCommandWhenJvmIsKilledRightAfterStart() throws Exception {
         FlomScript flomScript = new FlomScript(dir, server.address().getPort());
-        // The command's first action is to kill the JVM that holds its lock, which is the script's first child.
+        // The command first kills the JVM that holds its lock. That JVM is the first child of the flom script.
         String killer = script(
                 "killer.sh",
                 "read -r holder rest </proc/$PPID/task/$PPID/children",

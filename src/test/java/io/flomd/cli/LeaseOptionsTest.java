@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the options that need a lease, and the error messages for invalid ones. */
+/** Tests the options that need a lease, and the error messages when they are used incorrectly. */
 class LeaseOptionsTest {
     @TempDir
     Path dir;

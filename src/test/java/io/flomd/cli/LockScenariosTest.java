@@ -281,7 +281,7 @@ class LockScenariosTest {
         assertThat(ran).doesNotExist();
     }
 
-    /** Otherwise a nested command would wait forever for the command that started it. */
+    /** If the nested command could not use the outer lock, it would wait forever for the command that started it. */
     @Test
     void letsNestedCommandUseOuterLockAfterTakeover() throws Exception {
         Job urgent = job("-r", "/within", "--take-over", "--reason=test", "--keep=1h");
@@ -370,7 +370,10 @@ class LockScenariosTest {
                 .endsWith("; running the command without a lock\n");
     }
 
-    /** The command may keep writing until it exits, so its remaining locks must stay held. */
+    /**
+     * After one of its locks is revoked, the command may keep writing until it exits. Its other locks must stay held
+     * until then.
+     */
     @Test
     void holdsRemainingLocksUntilCommandExitsAfterOneIsRevoked() throws Exception {
         Path begun = dir.resolve("begun");
@@ -562,7 +565,7 @@ class LockScenariosTest {
         }
     }
 
-    /** The service may have granted the lock without answering, so the client must release it. */
+    /** If a takeover gets no answer, the service may still have granted the lock, so the client must release it. */
     @Test
     void releasesLockWhenTakeoverGetsNoAnswer() throws Exception {
         List<String> requests = new CopyOnWriteArrayList<>();

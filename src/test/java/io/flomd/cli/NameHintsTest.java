@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests how flom interprets resource names, and its hints about them. */
+/** Tests how flom interprets resource names, and the hints that it prints about them. */
 class NameHintsTest {
     @TempDir
     Path home;

@@ -25,11 +25,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs flom with every pair of options. It must either refuse the pair with a reason, or give both options the effect
+ * Runs flom with every pair of options. flom must either refuse the pair with a reason, or give both options the effect
  * that {@link OptionProbes} describes.
  *
- * <p>The refused pairs are listed in a golden file, so that a change shows up in review. A pair is also listed if flom
- * refuses the additional arguments that its two probes need.
+ * <p>The refused pairs are listed in a golden file, so that a change shows up in review. Some options are tested
+ * together with additional arguments. If flom refuses those arguments, the pair is listed too.
  */
 class OptionPairsTest {
     private static final Path REFUSED = Path.of("src/test/resources/cli/refused-pairs.txt");
@@ -40,14 +40,15 @@ class OptionPairsTest {
 
     /** Maps an option to the options that it makes irrelevant. */
     private static final Map<Option, Set<Option>> PREVENTED_BY = Map.of(
-            // A take-over neither waits nor finds the lock busy.
+            // A takeover never waits and never finds the lock busy, so the options for those cases have no effect.
             TAKE_OVER, Set.of(QUIET, BUSY_STATUS, PRIORITY),
-            // With -e no, the set that the --element probe uses is never created.
+            // The test of --element locks a set resource. With -e no, that resource is never created.
             RESOURCE_CREATE, Set.of(ELEMENT),
-            // The command runs instead of failing, so the no-server status is not used.
+            // If no server is reachable, --without-server runs the command anyway, so flom never uses the exit status
+            // for a missing server.
             WITHOUT_SERVER, Set.of(STATUS),
-            // The command is not terminated when its lock is lost. The two kill options then matter only after a
-            // signal.
+            // With this --on-lost value, flom does not terminate the command when the lock is lost. The two kill
+            // options then apply only after a signal.
             ON_LOST, Set.of(KILL_MODE, KILL_AFTER));
 
     @TempDir
@@ -113,7 +114,7 @@ class OptionPairsTest {
      */
     private boolean check(Option option, Option other, List<String> ignored) throws IOException {
         Scene scene = whenUp.of(option).scene();
-        // Run pairs with -x and -X without a server, so that they do not shut it down.
+        // The options -x and -X would shut down the shared server, so run their pairs without a server.
         boolean isDown = scene == Scene.NO_SERVER || other == QUIESCE_EXIT || other == IMMEDIATE_EXIT;
         OptionProbes probes = isDown ? whenDown : whenUp;
         Path home = (isDown ? site.down : site.up).home();

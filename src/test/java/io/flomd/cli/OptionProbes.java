@@ -26,8 +26,8 @@ final class OptionProbes {
         BUSY,
         NO_SERVER,
         /**
-         * No run is needed, because the effect is visible in the settings for the client library or for a started
-         * server.
+         * flom does not need to run. The option's effect is visible in the settings that flom would pass to the client
+         * library or to a server that it starts.
          */
         SETTINGS
     }
@@ -42,12 +42,15 @@ final class OptionProbes {
             return new ClientFactory(settings, context, 1, "mark").clientSettings("flom");
         }
 
-        /** Returns the messages to the lock server, without the quotes around their values. */
+        /** Returns the trace of the messages to the lock server, with the quotes around attribute values removed. */
         String wire() {
             return run.err().replace("\"", "");
         }
 
-        /** Returns the lock request. A take-over is requested over HTTP. */
+        /**
+         * Returns the lock request that flom sent: the HTTP request for a takeover, and otherwise the traced protocol
+         * messages.
+         */
         String request() {
             return settings.line.has(TAKE_OVER) ? http : wire();
         }

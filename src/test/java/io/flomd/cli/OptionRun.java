@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One run of flom on a simulated terminal, with a simulated script whose command succeeds at once.
+ * One run of flom on a simulated terminal. The launcher script is simulated too, and it immediately reports that the
+ * command has succeeded.
  *
  * @param err standard error, including the trace of all messages
  * @param script the lines that flom sent to the script
@@ -26,7 +27,10 @@ record OptionRun(int exitStatus, String out, String err, String script) {
         return new OptionRun(status, text(out), text(err), text(script));
     }
 
-    /** Returns the settings that a run would have, without running it; null if flom refuses them. */
+    /**
+     * Returns the settings that flom derives from these arguments, without running flom. Returns null if flom refuses
+     * the arguments.
+     */
     static CommandSettings settings(Path home, Map<String, String> environment, List<String> args) {
         CommandContext context = context(home, environment);
         try {
@@ -73,7 +77,7 @@ record OptionRun(int exitStatus, String out, String err, String script) {
 
         @Override
         public void flush() throws IOException {
-            // The first line only clears the terminal.
+            // Do not fail on the first line, which only clears the terminal.
             if (text(record).lines().count() > 1) {
                 throw new IOException("Broken pipe");
             }

@@ -27,7 +27,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * responder, and an HTTP service that records its requests.
  */
 final class OptionSite implements AutoCloseable {
-    /** The addresses of the servers. The file {@code .flom} in the home directory names the socket and the URL. */
+    /**
+     * The addresses of the servers. The socket path and the URL are also configured in the file {@code .flom} in the
+     * home directory.
+     */
     record Addresses(Path home, Path socket, int port, int discoveryPort, String url) {}
 
     final Addresses up;

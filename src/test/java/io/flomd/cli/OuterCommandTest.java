@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests the detection of whether an outer command waits for a nested {@code flom}. The test JVM plays the outer flom,
- * and {@code sleep} the inner one.
+ * Tests how a nested {@code flom} detects that the outer command is waiting for it. The test JVM acts as the outer
+ * flom, and {@code sleep} acts as the nested one.
  */
 @MostlyWaits
 @EnabledOnOs(OS.LINUX)

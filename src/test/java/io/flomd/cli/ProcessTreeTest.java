@@ -25,7 +25,10 @@ class ProcessTreeTest {
         assertThat(ProcessTree.startTimeOfChild(self, self)).isNull();
     }
 
-    /** Java looks up descendants by process id, so after the id is reused it returns those of an unrelated process. */
+    /**
+     * Java looks up descendants by process id. If the id has been reused, Java returns the descendants of an unrelated
+     * process.
+     */
     @Test
     void doesNotSignalChildrenOfProcessThatReusedPid() {
         AtomicBoolean isTold = new AtomicBoolean();

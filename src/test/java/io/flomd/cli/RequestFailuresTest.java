@@ -24,8 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests the explanation that flom prints before FLoM's own error message. It names the resource, the server and the
- * cause.
+ * Tests the explanation that flom prints before the FLoM-compatible error message. The explanation names the resource,
+ * the server and the cause.
  */
 @MostlyWaits
 class RequestFailuresTest {
@@ -172,7 +172,8 @@ class RequestFailuresTest {
         try (ScriptedServer silent = new ScriptedServer()) {
             String[] words = {"--quiet", "--busy-status=0", "-r", "/backup", "-o", "300ms", "--", "true"};
             CommandRun run = CommandRun.at(silent.port(), words);
-            // The busy status still applies here, because scripts written for earlier releases expect it.
+            // flom exits with the --busy-status value even if the server does not answer, because scripts written for
+            // earlier releases expect that.
             assertThat(run.exitStatus()).isZero();
             assertThat(run.err()).contains("did not answer");
             words[0] = "--status=no-server=75";

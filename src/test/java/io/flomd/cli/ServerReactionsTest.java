@@ -34,10 +34,13 @@ class ServerReactionsTest {
     private static final Map<String, String> FIXED_REFUSALS =
             Map.of("16/1 then 24/4", "Resource already locked, the lock cannot be obtained\n");
 
-    /** This case depends on timing, so {@link LockedCommandRunnerTest} covers it instead. */
+    /** This case depends on timing, so it is skipped here and covered by {@link LockedCommandRunnerTest}. */
     private static final String SERVER_CLOSES_WHILE_THE_COMMAND_RUNS = "16/0, server closes while the command runs";
 
-    /** In this case the original command fails but flom retries, so {@link ServerSearchTest} covers it instead. */
+    /**
+     * In this case the original command fails, whereas flom retries. The case is skipped here and covered by
+     * {@link ServerSearchTest}.
+     */
     private static final String SERVER_CLOSES_WHILE_THE_COMMAND_WAITS = "16/1 then close";
 
     private static final Set<String> TESTED_ELSEWHERE =

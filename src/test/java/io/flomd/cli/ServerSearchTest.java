@@ -23,7 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that flom still gets its lock if the server restarts while it waits, or is down when it starts. */
+/**
+ * Checks that flom still gets its lock if the server restarts while flom is waiting, or if the server is down when flom
+ * starts.
+ */
 @MostlyWaits
 class ServerSearchTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -87,7 +87,10 @@ class ServerStarterIT {
         }
     }
 
-    /** The script makes its JVM ignore signals, and the server must not inherit that. */
+    /**
+     * The flom script starts its JVM with some signals ignored. A server that this JVM starts must still respond to
+     * those signals.
+     */
     @Test
     void serverStartedByScriptRespondsToSignals() throws Exception {
         CommandRun run = new FlomScript(dir, Integer.parseInt(port))

@@ -189,7 +189,7 @@ class SettingsReaderTest {
                         "[Resource]/Timeout=6");
     }
 
-    /** If the file were skipped, flom might lock on the wrong server. */
+    /** A malformed file must be an error. If flom skipped the file, it might request the lock from the wrong server. */
     @ParameterizedTest
     @ValueSource(strings = {".flom", "flom.conf"})
     void failsWhenDefaultConfigurationFileIsMalformed(String name) throws IOException {
@@ -200,7 +200,7 @@ class SettingsReaderTest {
         assertThat(run.out()).contains("error while loading file");
     }
 
-    /** Container engines create a directory in place of a missing file. */
+    /** If a bind-mounted file does not exist on the host, container engines create a directory in its place. */
     @ParameterizedTest
     @ValueSource(strings = {".flom", "flom.conf"})
     void failsWhenDefaultConfigurationFileIsDirectory(String name) throws IOException {
@@ -230,7 +230,10 @@ class SettingsReaderTest {
         assertThat(run().err()).doesNotContain("Warning");
     }
 
-    /** If the key were ignored silently, flom would lock on the wrong server. */
+    /**
+     * A misspelled key or section must be reported. If flom ignored it silently, it would request the lock from the
+     * wrong server.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"[Daemon]\nUnicastAdress=192.0.2.1", "[daemon]\nUnicastAddress=192.0.2.1"})
     void warnsAboutUnknownKey(String text) throws IOException {
@@ -238,7 +241,10 @@ class SettingsReaderTest {
         assertThat(run().err()).contains(".flom line 2: FLoM has no key [");
     }
 
-    /** An unset shell variable produces such a value, and Java would resolve an empty host to localhost. */
+    /**
+     * An unset shell variable produces an empty address. flom must reject it, because Java would resolve an empty host
+     * name to localhost.
+     */
     @ParameterizedTest
     @CsvSource({"unicast-address, ''", "unicast-address, '192.0.2.1,'", "multicast-address, ' '", "socket-name, ''"})
     void rejectsEmptyServerAddress(String option, String value) {

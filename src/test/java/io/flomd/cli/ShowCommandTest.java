@@ -88,7 +88,10 @@ class ShowCommandTest {
                         "/locks/%2Fa application/json");
     }
 
-    /** The service's certificate names its public host, which does not match a loopback address. */
+    /**
+     * A service's certificate usually names its public host, so it does not match when flom connects to a loopback
+     * address.
+     */
     @Test
     void acceptsAnyLocalCertificateUnlessUserSuppliesToken(@TempDir Path folder) throws Exception {
         SSLContext tls = SSLContext.getInstance("TLS");

@@ -85,7 +85,7 @@ class TerminalIT {
                 "echo > after");
         awaitFile("started");
         press(key);
-        // Shells ignore SIGQUIT themselves, so after that signal the loop continues.
+        // Shells ignore SIGQUIT, so only SIGINT stops the shell's loop.
         if (signal.equals("INT")) {
             awaitEnd();
             assertThat(dir.resolve("ended")).doesNotExist();
@@ -119,7 +119,8 @@ class TerminalIT {
         awaitFile("started");
         press(3);
         awaitFile("ints");
-        // Press Ctrl-C again. Any duplicate of the first signal would arrive before this one.
+        // Press Ctrl-C again. If flom had duplicated the first signal, the duplicate would arrive before this second
+        // signal.
         press(3);
         await().atMost(LIMIT)
                 .until(() -> Files.readAllLines(dir.resolve("ints")).size() >= 2);

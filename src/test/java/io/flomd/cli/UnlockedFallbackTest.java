@@ -105,7 +105,10 @@ class UnlockedFallbackTest {
         }
     }
 
-    /** An event that the fallback did not forward would be missing from the trace. */
+    /**
+     * UnlockedFallback must forward every observer event, because any event that it drops would be missing from the
+     * trace.
+     */
     @Test
     void overridesEveryObserverMethod() {
         assertThat(UnlockedFallback.class.getDeclaredMethods())

@@ -108,7 +108,10 @@ class ChildLocksTest extends ClientFixture {
                 .hasMessageContaining("an access rule denies it");
     }
 
-    /** The server stores a child under the name PARENT~TOKEN/CHILD, which clients of earlier releases lock directly. */
+    /**
+     * The server stores a child lock under the internal name PARENT~TOKEN/CHILD. Clients of earlier releases lock that
+     * name directly.
+     */
     @Test
     void refusesChildLockWhileItsInternalNameIsLockedAndViceVersa() throws Exception {
         HeldLock parent = client(true).acquire(PROD);

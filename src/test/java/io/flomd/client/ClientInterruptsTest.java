@@ -59,7 +59,7 @@ class ClientInterruptsTest {
         return new FlomClient(ClientSettings.of(address));
     }
 
-    /** Keeps interrupting a thread until it is closed. */
+    /** Interrupts a thread repeatedly until this object is closed. */
     private static final class Interrupter implements AutoCloseable {
         private final AtomicBoolean ended = new AtomicBoolean();
         private final CountDownLatch begun = new CountDownLatch(1);

@@ -111,8 +111,8 @@ class ClientLeaseTest {
         try (FlomClient client = client(SHORT_LEASE)) {
             HeldLock lock = client.acquire(REQUEST);
             ClientLease lease = ((LeaseLockHandle) lock.handle).lease;
-            // The condition runs under the signal's lock, which blocks the renewer and expiry threads as a suspension
-            // would.
+            // Wait inside the condition, which runs while the lock of lease.changes is held. This blocks the renewal
+            // and expiry threads, as if the process were suspended.
             lease.changes.awaitUninterruptibly(
                     () -> {
                         await().pollInSameThread().until(() -> lease.validNanos() <= 0);
@@ -196,7 +196,7 @@ class ClientLeaseTest {
         }
     }
 
-    /** A stopped server reads nothing, so the socket buffer fills up and a sending thread blocks. */
+    /** A frozen server reads nothing, so the socket buffer fills up and a sending thread blocks. */
     @Test
     void failsOverFromFrozenNodeWhileSendBufferIsFull() throws Exception {
         try (FlomClient client = new FlomClient(ClientSettings.builder(
@@ -250,7 +250,8 @@ class ClientLeaseTest {
             firstPlace.freeze();
             long beginNanos = System.nanoTime();
             assertThatThrownBy(() -> client.tryAcquire(REQUEST.notWaiting())).isInstanceOf(FlomException.class);
-            // The lease is lost after 4 seconds. Restarting the 5-second timeout then would exceed this bound.
+            // The lease is lost after 4 seconds. If the client restarted the 5-second timeout at that point, the call
+            // would take 9 seconds.
             assertThat(Duration.ofNanos(System.nanoTime() - beginNanos)).isLessThan(Duration.ofSeconds(8));
         }
     }
@@ -274,7 +275,10 @@ class ClientLeaseTest {
         }
     }
 
-    /** The test holds the monitor of the first lock, so that reporting the loss must not depend on it. */
+    /**
+     * The test synchronizes on the first lock object, to check that this does not delay reporting the loss of the
+     * second lock.
+     */
     @Test
     void exposesLossDetailsAsSoonAsLockIsNoLongerHeld() throws Exception {
         try (FlomClient client = client(SHORT_LEASE)) {
@@ -348,8 +352,8 @@ class ClientLeaseTest {
     }
 
     /**
-     * If it were sent, a server might grant it and block the lock for its minimum hold time, although no client uses
-     * it.
+     * If the client resent a withdrawn request, a server might grant it. The unused lock would then stay held for its
+     * minimum hold time.
      */
     @Test
     void doesNotResendRequestWithdrawnBetweenAttempts() throws Exception {
@@ -398,7 +402,7 @@ class ClientLeaseTest {
         }
     }
 
-    /** The loss listener brings a server back, so none is reachable until close() has begun. */
+    /** Both servers are down when close() is called. One comes back only when close() notifies the loss listener. */
     @Test
     void reconnectsToReleaseLocksWhenClientCloses() throws Exception {
         FlomClient client = new FlomClient(ClientSettings.builder(
@@ -422,7 +426,8 @@ class ClientLeaseTest {
         ClientObserver observer = new ClientObserver() {
             @Override
             public void onSent(String message) {
-                // The first message only checks that the server accepts the time. Disconnect at the second, final one.
+                // The client sends the long TTL twice, the first time only to check that the server accepts it.
+                // Disconnect when it is sent the second time.
                 if (message.contains("ttl=\"600000\"") && changes.incrementAndGet() == 2) {
                     firstPlace.end();
                 }
@@ -566,7 +571,10 @@ class ClientLeaseTest {
         }
     }
 
-    /** The first node receives the minimum hold time but never confirms it. */
+    /**
+     * The client sends the minimum hold time to the first node, which never confirms it. The client must send it again
+     * to the second node.
+     */
     @Test
     void resendsMinimumHoldTimeBeforeReleaseAfterFailover() throws Exception {
         try (FlomClient client = client(LEASE);

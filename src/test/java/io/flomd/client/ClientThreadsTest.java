@@ -20,13 +20,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the client's background threads, including its recovery after a thread could not be created. */
 @MostlyWaits
 class ClientThreadsTest extends ClientFixture {
-    /** A thread from which creating another thread fails, as it does at the operating system's limit. */
+    /**
+     * A thread in which every attempt to create another thread fails, as if the operating system's thread limit had
+     * been reached.
+     */
     private static final class LimitedThread extends Thread {
         LimitedThread(ThreadGroup group, Runnable work) {
             super(group, work);
         }
 
-        /** Throws the error of {@link Thread#start}. The client calls this method whenever it creates a thread. */
+        /**
+         * Throws the error that {@link Thread#start} throws at the thread limit. This works because the client calls
+         * this method whenever it creates a thread.
+         */
         @Override
         public ClassLoader getContextClassLoader() {
             throw new OutOfMemoryError("unable to create native thread");
@@ -94,7 +100,10 @@ class ClientThreadsTest extends ClientFixture {
         }
     }
 
-    /** The client recognizes a virtual thread by its group name, and delegates its writes to a platform thread. */
+    /**
+     * The client recognizes a virtual thread by the name of its thread group. Such a thread's writes are delegated to a
+     * platform thread.
+     */
     @Test
     void propagatesWriteFailureToVirtualThread() throws Exception {
         try (Socket socket = new Socket() {
@@ -114,7 +123,10 @@ class ClientThreadsTest extends ClientFixture {
         }
     }
 
-    /** Inherited values would keep the user or trace of the first request alive for as long as the client. */
+    /**
+     * If the client's threads inherited thread-local values, the first caller's user or trace context would stay in
+     * memory until the client is closed.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void clientThreadsDoNotInheritThreadLocals(boolean hasLease) throws Exception {

@@ -245,7 +245,10 @@ class ClientTlsTest {
         }
     }
 
-    /** Retrying makes sense for nodes that are not ready yet, but a TLS mismatch never goes away. */
+    /**
+     * The client retries nodes that are not ready yet. It must not retry after a TLS mismatch, because that error is
+     * permanent.
+     */
     @Test
     void plainClientDoesNotRetryTlsNodes() {
         try (TestServer one = TlsTestServer.start(serverFiles, false);

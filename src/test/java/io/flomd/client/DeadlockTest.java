@@ -97,7 +97,10 @@ class DeadlockTest extends ClientFixture {
         }
     }
 
-    /** These locks are not owned by a thread, so any thread may release them and the cycle is not a deadlock. */
+    /**
+     * These locks are not owned by a thread, so any thread may release them. A cycle of waits for such locks is
+     * therefore not a deadlock.
+     */
     @Test
     void reportsNoDeadlockForLocksNotOwnedByThread() throws Exception {
         try (FlomClient client = client(false);

@@ -7,7 +7,10 @@ import io.flomd.testing.MostlyWaits;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Tests the locks that a client has kept with {@link FlomClient#leave}, and that others change by their key. */
+/**
+ * Tests detached locks, which stay held after a client calls {@link FlomClient#leave}. Other clients can change them by
+ * using their key.
+ */
 @MostlyWaits
 class DetachedLocksTest extends ClientFixture {
     private static final LockRequest JOB = LockRequest.ofText("/job");

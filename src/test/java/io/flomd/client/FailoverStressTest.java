@@ -49,7 +49,8 @@ class FailoverStressTest {
 
     @Test
     void everyRequestIsGrantedOrTimesOutWhileNodesFail() {
-        // A client's threads inherit this group, so it shows whether any of them leak.
+        // The clients' threads inherit this thread group, so any thread that remains in the group at the end has
+        // leaked.
         ThreadGroup group = new ThreadGroup("restless");
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < CLIENTS; i++) {

@@ -33,7 +33,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that a request fails over to another node, or to the restarted node, when its node hangs or stops. */
+/**
+ * Checks that when a node hangs or stops, its requests fail over to another node, or to the same node after a restart.
+ */
 @MostlyWaits
 class FailoverTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -89,7 +91,7 @@ class FailoverTest {
         LockRequest request =
                 limitMillis < 0 ? REQUEST.waitingForever() : REQUEST.waitingAtMost(Duration.ofMillis(limitMillis));
         try (FlomClient client = client()) {
-            // Connect first, as the flom command does.
+            // Connect before requesting the lock, which is what the flom command does.
             client.connect();
             long beginNanos = System.nanoTime();
             HeldLock lock = client.acquire(request);
@@ -211,7 +213,10 @@ class FailoverTest {
         }
     }
 
-    /** The newer request may arrive before the older one has reconnected. */
+    /**
+     * When the older request is resent after a failover, it may reach the server after the newer request. It must not
+     * replace the newer one.
+     */
     @Test
     void keepsNewerRequestInGroupWhenOlderRequestIsRetried() throws Exception {
         try (FlomClient client = client();
@@ -238,8 +243,8 @@ class FailoverTest {
     @Test
     void waitingRequestSurvivesRestartOfSingleServer() throws Exception {
         ClientSettings settings = ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", firstPlace.port()));
-        // The holder bypasses the proxy. If it were disconnected just before the waiter, the waiter would get the lock
-        // and then lose it.
+        // The holder connects directly instead of through the proxy. Otherwise the proxy might disconnect the holder
+        // just before the waiter, and the waiter would get the lock and then lose it.
         ClientSettings aside = ClientSettings.of(
                 new ServerAddress.Tcp("127.0.0.1", first.address().getPort()));
         try (FlomClient client = new FlomClient(settings);
@@ -390,8 +395,8 @@ class FailoverTest {
             assertThat(small.engine.counts().sessions()).isEqualTo(5);
             assertThat(foreign.isHeld()).isTrue();
 
-            // The only connection with room already holds this name. The client must open a new one instead of retrying
-            // the full ones.
+            // All connections are full except the one that already holds "r9". To lock "r9" again, the client must open
+            // a new connection instead of trying the full ones.
             seen.clear();
             client.acquire(LockRequest.of("r9").withMode(LockMode.NL));
             assertThat(seen).noneMatch(LockEffect.Refused.class::isInstance);
@@ -417,7 +422,8 @@ class FailoverTest {
     void retriesWhenClientItselfHoldsLockAfterLostReply() throws Exception {
         try (ScriptedServer ending = new ScriptedServer(new Close());
                 FlomClient client = clientOfFailingNode(ending);
-                // This client has the same process description, so its lock looks like the unanswered grant.
+                // The client "itself" has the same process description as "client". Its lock therefore looks like a
+                // grant to "client" whose reply was lost.
                 FlomClient itself = client()) {
             HeldLock granted = itself.acquire(REQUEST);
             CompletableFuture<Optional<HeldLock>> asked =
@@ -519,7 +525,8 @@ class FailoverTest {
                 client.acquire(REQUEST).release();
                 firstPlace.end();
                 firstPlace.begin(next.address().getPort());
-                // Use another name, because the release of the first one may have been lost with the connection.
+                // Use another name, because the release of the first lock may have been lost when the connection
+                // closed.
                 assertThat(client.tryAcquire(LockRequest.of("s").notWaiting()))
                         .isPresent()
                         .get()

@@ -72,7 +72,10 @@ class FlomClientTest {
         }
     }
 
-    /** The description is sent once per connection, and is omitted if the request might be too long for the server. */
+    /**
+     * The client sends its process description once per connection. It omits the description if that might make the
+     * request too long for the server.
+     */
     @Test
     void sendsProcessDescriptionOncePerConnection() throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(granted(1), new Await(), new Await(), granted(2));

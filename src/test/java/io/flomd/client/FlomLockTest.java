@@ -92,7 +92,7 @@ class FlomLockTest extends ClientFixture {
         assertThatThrownBy(lock::unlock).isInstanceOf(IllegalMonitorStateException.class);
     }
 
-    /** Leader elections do this: they lock again to check whether they still lead. */
+    /** Leader elections reacquire a lock that they already hold, in order to check that they are still the leader. */
     @Test
     void holdsLockUntilLastUnlockWhenReacquiredAfterLoss() {
         FlomLock lock = client.lock("r");

@@ -49,7 +49,7 @@ class FlomReadWriteLockTest extends ClientFixture {
         Random random = new Random(7);
         List<Call> calls = new ArrayList<>();
         for (int i = 0; i < 400; i++) {
-            // Unlocks are more frequent, so that the lock is often free.
+            // Choose unlock calls more often than lock calls, so that the lock is often free.
             Call call = Call.values()[random.nextInt(2) + (random.nextInt(5) < 2 ? 0 : 2)];
             calls.add(call);
             assertThat(call.on(lock)).as("%s", calls).isEqualTo(call.on(model));

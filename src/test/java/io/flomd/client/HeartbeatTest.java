@@ -93,7 +93,8 @@ class HeartbeatTest {
     }
 
     /**
-     * The heartbeat is slow on purpose. If it closed the connection first, the request would be retried on a new one.
+     * Use a long heartbeat interval, so that the answer timeout expires first. If a missed heartbeat closed the
+     * connection, the client would retry the request on a new connection.
      */
     @Test
     void losesOtherLocksOnConnectionWhenRequestIsNeverAnswered() throws Exception {

@@ -31,7 +31,10 @@ class HeldLockTest extends ClientFixture {
                 .hasMessageEndingWith(": a test says so");
     }
 
-    /** The test holds the monitor of the first lock, so that reporting the loss must not depend on it. */
+    /**
+     * The test synchronizes on the first lock object, to check that this does not delay reporting the loss of the
+     * other locks.
+     */
     @Test
     void exposesLossDetailsAsSoonAsLockIsNoLongerHeld() throws InterruptedException {
         HeldLock first = client.acquire(LockRequest.of("r"));

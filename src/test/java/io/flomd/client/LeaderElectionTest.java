@@ -24,7 +24,7 @@ class LeaderElectionTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int CANDIDATES = 3;
     private static final int HANDOVERS = 20;
-    /** The number of requests by followers during which the leader must stay the same. */
+    /** The leader must stay the same while the followers make this many lock requests. */
     private static final int STEADY_REQUESTS = 200;
 
     private final TestServer server = new TestServer();

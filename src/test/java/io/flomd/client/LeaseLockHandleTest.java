@@ -106,8 +106,8 @@ class LeaseLockHandleTest extends ClientFixture {
             for (int i = 0; i < 2; i++) {
                 long leftMillis = client.leaseLeft().orElseThrow().toMillis();
                 place.strand();
-                // Wait until the remaining time falls and then rises again, which only a renewal on a new connection
-                // can cause.
+                // Wait until the lease's remaining time falls and then rises again. It can rise only if the client has
+                // renewed the lease on a new connection.
                 await().atMost(LIMIT)
                         .until(() -> client.leaseLeft().orElseThrow().toMillis() < leftMillis - 1000);
                 await().atMost(LIMIT)
@@ -117,7 +117,10 @@ class LeaseLockHandleTest extends ClientFixture {
         }
     }
 
-    /** The network is cut right after the grant. The job still runs, so no other host may repeat it. */
+    /**
+     * The network is cut right after the grant. The client's job is still running, so no other host may get the lock
+     * and repeat the job.
+     */
     @Test
     void honorsMinimumHoldTimeWhenClientIsCutOffRightAfterGrant() throws Exception {
         ClientObserver cut = new ClientObserver() {

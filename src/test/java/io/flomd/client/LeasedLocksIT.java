@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks that a thousand locks of leases, and their queues, survive killing single nodes and then all nodes. Use
+ * Checks that a thousand leased locks and their queues survive when single nodes, and then all nodes, are killed. Use
  * {@code -Dkills=100} for a long run.
  */
 @Tag("system")

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that asynchronous work never leaks its lock, however it completes, and never delays other requests. */
+/**
+ * Checks that an asynchronous task always releases its lock, no matter how the task completes, and that it never delays
+ * other requests.
+ */
 @MostlyWaits
 class LockFutureTest extends ClientFixture {
     private static final LockRequest REQUEST = LockRequest.of("r");

@@ -29,7 +29,9 @@ final class LockWorkload {
     private static final int MAX_WAIT_MILLIS = 10_000;
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** A client's threads inherit this group, so it shows whether any of them leak. */
+    /**
+     * The clients' threads inherit this thread group, so any thread that remains in the group at the end has leaked.
+     */
     private final ThreadGroup group = new ThreadGroup("restless");
 
     private final List<Thread> threads = new ArrayList<>();
@@ -72,8 +74,8 @@ final class LockWorkload {
     }
 
     private void use(ServerAddress nodes, int number, Random random) {
-        // Use long timeouts. A lock that a killed node granted without answering stays held until that node is back or
-        // its membership lease expires.
+        // Use long timeouts. If a node grants a lock and is killed before it answers, the lock stays held until the
+        // node is back or its membership lease expires.
         FlomClient client = new FlomClient(ClientSettings.builder(nodes)
                 .answerTimeout(LIMIT)
                 .tryTimeout(LIMIT)

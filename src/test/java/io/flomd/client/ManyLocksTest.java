@@ -87,7 +87,8 @@ class ManyLocksTest {
     @Test
     void mapsEveryTextToItsOwnExclusiveLock() {
         Set<String> texts = RandomLockNames.texts(new Random(30), LOCKS);
-        // Leave out paths, because they conflict with related paths and with the same text without the slash.
+        // Leave out texts that start with a slash. They are paths, so they conflict with their ancestors and
+        // descendants, and with the same text without the slash.
         texts.removeIf(text -> text.startsWith("/"));
         for (String text : texts) {
             assertThat(client.lock(text).tryLock()).as("first '%s'", text).isTrue();
@@ -109,8 +110,8 @@ class ManyLocksTest {
             for (int t = 0; t < 64; t++) {
                 all.add(CompletableFuture.runAsync(
                         () -> {
-                            // Acquire a lock first. A connection is reused only after a grant has shown that the server
-                            // is flomd.
+                            // Acquire a lock first, because the client reuses a connection only after a grant has shown
+                            // that the server is flomd.
                             String own = "own" + Thread.currentThread().getId();
                             for (int i = 0; i < 10; i++) {
                                 try (HeldLock mine = client.acquire(LockRequest.of(own))) {

@@ -39,7 +39,7 @@ class ProxiedNodesIT {
     /** One user for each node. */
     private List<User> users;
 
-    /** A client that holds a lock of its own and waits for one that another client holds. */
+    /** A client that holds its own lock, and waits for a second lock that another client holds. */
     private final class User implements AutoCloseable {
         final AtomicInteger connections = new AtomicInteger();
         final FlomClient client = new FlomClient(

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that the observer of a waiting request is told the holder of the lock and its position in the queue. */
+/** Checks that the observer of a waiting request is told who holds the lock and where the request is in the queue. */
 @MostlyWaits
 class QueuePollerTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -90,7 +90,10 @@ class RequestOptionsTest extends ClientFixture {
         assertThatThrownBy(() -> other.acquire(DEPLOY.notWaiting())).hasMessageContaining("hotfix of the invoice");
     }
 
-    /** The original FLoM server exits when it reads more than 511 bytes, so the client identifies the server first. */
+    /**
+     * The original FLoM server exits if it reads more than 511 bytes. Before sending a longer request, the client
+     * therefore checks which kind of server it is connected to.
+     */
     @Test
     void explainsRefusalWhenOldServerDoesNotSupportOptions() throws Exception {
         for (String reason : List.of("hotfix", "\u7dca\u6025".repeat(100))) {

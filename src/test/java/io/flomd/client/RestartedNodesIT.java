@@ -45,8 +45,8 @@ class RestartedNodesIT {
     private final Map<String, Long> toldMillis = new ConcurrentSkipListMap<>();
 
     /**
-     * The number of locks lost at healthy nodes. This can happen on an overloaded machine, where a node may fail to
-     * renew its membership lease.
+     * The number of locks lost at nodes that the test did not disturb. Such losses can happen on an overloaded machine,
+     * where a node may fail to renew its membership lease.
      */
     private long strayLosses;
 

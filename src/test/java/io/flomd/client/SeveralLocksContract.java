@@ -73,7 +73,10 @@ abstract class SeveralLocksContract extends ClientFixture {
         CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).get(60, TimeUnit.SECONDS);
     }
 
-    /** A waiter for the whole tree is blocked by the request's first lock, and is queued ahead of its third. */
+    /**
+     * The request needs /t/a, /t/b and /t/c. While it waits for /t/b, another client queues for /t. That client waits
+     * for /t/a and is ahead in the queue for /t/c, which could cause a deadlock.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void acquiresAllLocksWhenAnotherClientQueuesForParentPath(boolean hasLease) throws Exception {
@@ -119,7 +122,7 @@ abstract class SeveralLocksContract extends ClientFixture {
         await().atMost(LIMIT).until(() -> !losses.isEmpty());
         assertThat(losses.get(0).detail()).startsWith("with resource 'a': ").endsWith(": a test says so");
         assertThat(lock.isHeld()).isFalse();
-        // The other lock stays held, because the work under it may still be running.
+        // Lock B stays held although lock A is lost, because the work that B protects may still be running.
         assertThat(client(false).tryAcquire(B.notWaiting())).isEmpty();
         assertThatThrownBy(lock::release).isInstanceOf(LockLostException.class).hasMessageContaining("'a'");
         await().atMost(LIMIT).untilAsserted(() -> assertThat(held()).doesNotContain("b"));

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks that, with a server below table level 4, the client acquires several locks one at a time or refuses the
- * request.
+ * Checks the fallback for servers that cannot grant several locks atomically (table level below 4). The client must
+ * acquire the locks one at a time or refuse the request.
  */
 @MostlyWaits
 class SeveralLocksFallbackTest extends SeveralLocksContract {

@@ -141,7 +141,10 @@ class SeveralLocksOfNodesIT {
         return parts.get(0).and(parts.subList(1, LOCKS).toArray(LockRequest[]::new));
     }
 
-    /** Checks that no other caller has any of the locks, unless that caller has just lost them. */
+    /**
+     * Checks mutual exclusion: records a fault if this caller and another one both believe that they hold the same
+     * lock.
+     */
     private void check(HeldLock lock) {
         for (int i = 0; i < LOCKS; i++) {
             HeldLock other = holders.getAndSet(i, lock);

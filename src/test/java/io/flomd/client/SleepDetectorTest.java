@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks that, after its host has slept, a client considers a lock held only once a server has confirmed it. Merely
- * setting the wall clock must not lose a lock.
+ * Checks that after a system sleep, a client considers a lock held only once a server has confirmed the lock. Merely
+ * changing the wall clock must not cause a lock to be lost.
  */
 @MostlyWaits
 class SleepDetectorTest extends ClientFixture {
@@ -83,7 +83,10 @@ class SleepDetectorTest extends ClientFixture {
         }
     }
 
-    /** The thread gets a new lock, and the old one must not stay held at the server. */
+    /**
+     * When the thread locks again after the sleep, it gets a new lock. The lock from before the sleep must not stay
+     * held at the server.
+     */
     @Test
     void releasesUnconfirmedLockWhenRelockingAfterSystemSleep() throws Exception {
         try (FlomClient client = client(false);

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests how arbitrary texts are mapped to resource names. */
 class TextNameTest {
     private static final int TEXTS = 10_000;
-    /** The original FLoM server closes the connection after a longer request. */
+    /** The original FLoM server closes the connection if a request is longer than this. */
     private static final int ORIGINAL_MAX_REQUEST_BYTES = 511;
 
     /** These mappings must never change, because clients of other releases and languages lock the same names. */

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks that TLS handshakes and certificate rotation do not disturb connected clients. */
 class TlsUnderLoadTest {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
-    /** Generous, because many concurrent handshakes are slow on a busy machine. */
+    /** This timeout is generous, because many concurrent handshakes are slow on a busy machine. */
     private static final Duration HANDSHAKE_LIMIT = Duration.ofMinutes(5);
 
     private static final int CLIENTS = 64;
@@ -75,7 +75,7 @@ class TlsUnderLoadTest {
     /**
      * Creates a TLS client.
      *
-     * @param idleConnections with 0, each lock needs a new handshake
+     * @param idleConnections the number of idle connections to keep; if it is 0, each lock needs a new handshake
      */
     private FlomClient client(int idleConnections) {
         return new FlomClient(ClientSettings.builder(

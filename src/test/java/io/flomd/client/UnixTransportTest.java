@@ -13,7 +13,10 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that an interrupt never closes a Unix domain socket, which would release its locks. */
+/**
+ * Checks that an interrupt never closes a Unix domain socket, because closing the socket would release the client's
+ * locks.
+ */
 class UnixTransportTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs far more virtual threads than carriers, on a JVM where monitors pin the carrier. The threads that hold a lock
- * must still make progress.
+ * Runs far more virtual threads than there are carrier threads, on a JVM where {@code synchronized} pins a virtual
+ * thread to its carrier. The threads that hold a lock must still make progress.
  */
 @Tag("system")
 @Tag("together")

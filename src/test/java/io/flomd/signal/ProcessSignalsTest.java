@@ -14,7 +14,7 @@ class ProcessSignalsTest {
     void deliversEachSignalOnNewThread() throws Exception {
         BlockingQueue<String> received = new LinkedBlockingQueue<>();
         BlockingQueue<Thread> receivers = new LinkedBlockingQueue<>();
-        // By default this signal is ignored, so nothing else in this JVM is disturbed.
+        // Use SIGWINCH, which is ignored by default, so that the test disturbs nothing else in this JVM.
         assertThat(ProcessSignals.receive("WINCH", name -> {
                     receivers.add(Thread.currentThread());
                     received.add(name);
@@ -24,7 +24,7 @@ class ProcessSignalsTest {
         assertThat(received.poll(60, TimeUnit.SECONDS)).isEqualTo("WINCH");
         send("WINCH");
         assertThat(received.poll(60, TimeUnit.SECONDS)).isEqualTo("WINCH");
-        // A handler that blocks, for example on shutdown hooks, must not delay the next signal.
+        // Each signal must be handled on its own thread, so that a blocked handler cannot delay the next signal.
         assertThat(receivers.poll()).isNotSameAs(receivers.poll());
     }
 

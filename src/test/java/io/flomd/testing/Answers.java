@@ -8,7 +8,7 @@ public final class Answers {
     /** The lock is granted at once. */
     public static final String GRANTED = "16/0";
 
-    /** A message about a lease has succeeded. The code is the same as that of a grant. */
+    /** A lease operation has succeeded. The code is the same as for a granted lock. */
     public static final String OK = "16/0";
 
     /** The request waits in the queue of the resource. */
@@ -17,7 +17,7 @@ public final class Answers {
     /** The request waits until another client creates the resource. */
     public static final String WAITING_FOR_CREATION = "16/2";
 
-    /** The request is refused for another reason than a conflict, such as an expired lease. */
+    /** The request is refused for a reason other than a conflict, for example because its lease has expired. */
     public static final String CANNOT_LOCK = "16/3";
 
     /** The request is refused, typically because the resource is locked and the client does not wait. */
@@ -41,7 +41,7 @@ public final class Answers {
     /** The resource that a request was waiting for has been created, and the request is now in its queue. */
     public static final String ENQUEUED_LATER = "24/1";
 
-    /** The server notifies the client that its lease is over. */
+    /** The server notifies the client that its lease has expired or was revoked. */
     public static final String CANNOT_LOCK_LATER = "32/3";
 
     /** A waiting request is refused, or a lease has lost a lock. */

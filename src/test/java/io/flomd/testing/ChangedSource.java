@@ -40,7 +40,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChangedSource extends ClassLoader {
     private static final String PROJECT = "io.flomd.";
-    /** Shared by all compilations, because creating it reads the directories of more than a hundred jars. */
+    /**
+     * The file manager is shared by all compilations, because creating one reads the directories of more than a hundred
+     * jars.
+     */
     private static final StandardJavaFileManager FILES =
             ToolProvider.getSystemJavaCompiler().getStandardFileManager(null, null, null);
 
@@ -49,19 +52,22 @@ public final class ChangedSource extends ClassLoader {
     /**
      * A modification of one source file, located by identifiers instead of line numbers.
      *
-     * @param path of the source file, from the root of the project
-     * @param declaration method, field or variable; {@code <init>} for a constructor
-     * @param used name whose first use in the declaration is replaced, with its qualifier and arguments; empty for the
-     *     whole value of a field
-     * @param after source that takes its place, where {@code $} stands for what was there
+     * @param path the path of the source file, relative to the project root
+     * @param declaration the name of the method, field or variable to modify, or {@code <init>} for a constructor
+     * @param used the identifier to replace. Its first use in the declaration is replaced, including any qualifier and
+     *     arguments. If this is empty, the whole value of the field is replaced.
+     * @param after the replacement source, in which {@code $} stands for the original expression
      */
     public record Change(String path, String declaration, String used, String after) {
-        /** Gives a field another value. */
+        /** Returns a change that sets a field to a different value. */
         public static Change value(String path, String field, Object value) {
             return new Change(path, field, "", value.toString());
         }
 
-        /** Recompiles an unchanged file, because it has inlined a constant that another change modifies. */
+        /**
+         * Returns a change that only recompiles a file. Use it if the file's class has inlined a constant that another
+         * change modifies.
+         */
         public static Change none(String path) {
             return new Change(path, "", "", "");
         }

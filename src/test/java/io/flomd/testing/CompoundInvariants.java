@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the guarantees of compound requests, which must hold in any order of grants. It uses only the commands,
- * effects and views of a table, not the reference table.
+ * Checks the guarantees of compound requests that must hold regardless of the order of grants. The checks use only the
+ * commands, effects and views of a table, and do not depend on the reference table.
  */
 public final class CompoundInvariants {
     private static final Pattern FILED = Pattern.compile("(.*)~(\\d+)(.*)");
@@ -39,14 +39,17 @@ public final class CompoundInvariants {
     private final Set<Id> failed = new HashSet<>();
 
     private final Set<Id> lost = new HashSet<>();
-    /** For each lock, by token, the tokens of the held locks that its request named as its own. */
+    /**
+     * Maps the token of each lock to the tokens of the locks that its request declared as already held by the
+     * requester.
+     */
     private final Map<Long, List<Long>> beside = new HashMap<>();
-    /** Token of the parent of each lock that is or was a child, by token. */
+    /** Maps the token of each current or former child lock to the token of its parent. */
     private final Map<Long, Long> parents = new HashMap<>();
 
     private record Id(SessionId session, long number) {}
 
-    /** @param hasOverdueWork whether the next command continues this one */
+    /** @param hasOverdueWork whether this command left unfinished work that the next command will continue */
     public void check(LockCommand command, List<LockEffect> effects, LockView view, boolean hasOverdueWork) {
         if (command instanceof LockCommand.Acquire acquire) {
             onRequest(new Id(acquire.session(), acquire.number()), acquire.request(), effects, true);
@@ -91,7 +94,8 @@ public final class CompoundInvariants {
             assertNull(requests.put(id, request), "the request is answered again");
             request.parts().forEach(part -> requestedNames.add(part.resource()));
         }
-        // The table ignores a command of an ended session, and a lease may repeat its request.
+        // A request gets exactly one immediate answer. It may get none if its session is closed or if it is a lease
+        // request, which can be a repetition.
         assertTrue(answers == 1 || (answers == 0 && (effects.isEmpty() || !isOfConnection)), "number of first answers");
     }
 
@@ -128,7 +132,8 @@ public final class CompoundInvariants {
         } else if (effect instanceof LockEffect.Refused refused) {
             decide(new Id(refused.session(), refused.request()), failed);
         } else if (effect instanceof LockEffect.WaitEnded over) {
-            // The server may deliver the end of a wait to a client that has had a refusal.
+            // A WaitEnded effect may follow a refusal of the same request, so the request may already be marked as
+            // failed.
             waiting.remove(new Id(over.session(), over.request()));
             failed.add(new Id(over.session(), over.request()));
         } else if (effect instanceof LockEffect.Enqueued queued) {
@@ -192,8 +197,8 @@ public final class CompoundInvariants {
     }
 
     /**
-     * Whether the first lock may coexist with the second, because it is the parent of the second, or an upgrade of the
-     * second or of its parent.
+     * Whether {@code one} may be held together with {@code other}. This is allowed if {@code one} is the parent of
+     * {@code other}, an upgrade of {@code other}, or an upgrade of that lock's parent.
      */
     private boolean admits(LockView.Holder one, LockView.Holder other) {
         List<Long> own = beside.getOrDefault(one.token(), List.of());
@@ -208,8 +213,8 @@ public final class CompoundInvariants {
     }
 
     /**
-     * Returns the requested name for an internal name. This is ambiguous if a trace uses both {@code /a} and {@code a},
-     * so traces must not do that.
+     * Converts the internal name of a lock to the name that the client requested. A trace must not use both {@code /a}
+     * and {@code a}, because the result would be ambiguous.
      */
     private ResourceName requested(ResourceName filed) {
         String path = FILED.matcher(filed.text()).replaceFirst("$1$3");

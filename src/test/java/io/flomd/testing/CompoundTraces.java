@@ -29,8 +29,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Random traces that combine all options of requests, for connections and leases. The generator applies its commands to
- * a table, so that requests can name locks that are really held.
+ * Generates random traces that combine all request options, for both connections and leases. The generator applies each
+ * command to a table, so that later requests can refer to locks that are really held.
  */
 public final class CompoundTraces {
     private static final long SECOND = 1_000_000;
@@ -61,7 +61,7 @@ public final class CompoundTraces {
     private long lastVersion;
     private boolean hasFailed;
 
-    /** A connection, or a lease if there is a key. */
+    /** A simulated client. It uses a lease if {@code key} is not null, and a connection otherwise. */
     private record Client(SessionId id, @Nullable LeaseKey key, String task, List<AcquireRequest> asked) {}
 
     private CompoundTraces(Random random, boolean hasDeadlocks, boolean isPlain) {
@@ -84,7 +84,7 @@ public final class CompoundTraces {
         return new CompoundTraces(random, true, false).generate();
     }
 
-    /** Returns a trace with deadlocks that has only commands of table level 3. */
+    /** Returns a trace that searches for deadlocks and uses only the commands that table level 3 supports. */
     public static Trace plain(Random random) {
         return new CompoundTraces(random, true, true).generate();
     }
@@ -114,7 +114,8 @@ public final class CompoundTraces {
                 }
             }
         } catch (RuntimeException e) {
-            // The test will hit the same failure when it replays the trace, and will then shrink it.
+            // Do not rethrow here. The test will hit the same failure when it replays the trace, and will then shrink
+            // the trace.
             hasFailed = true;
         }
     }
@@ -140,7 +141,8 @@ public final class CompoundTraces {
                                 2 + random.nextInt(3))
                         .with(TableLimit.RESOURCES_PER_SOURCE, random.nextInt(5))
                 : TestLimits.of(100, 100, 100, overtakes, 1_000);
-        // The reference table does not count bytes.
+        // Limit the memory only in traces with deadlock detection. The other traces also run on the reference table,
+        // which has no memory limit.
         boolean isSmall = hasDeadlocks && oneIn(8);
         return limits.with(TableLimit.LEASES, 100)
                 .with(TableLimit.TABLE_BYTES, isSmall ? 20_000 + random.nextInt(40_000) : Long.MAX_VALUE);

@@ -5,11 +5,15 @@ import java.io.UncheckedIOException;
 import java.util.List;
 
 /**
- * A build that runs in the background or under {@code nohup} ignores SIGINT or SIGHUP, and its children inherit that.
+ * Starts child processes with default signal handling. A build that runs in the background or under {@code nohup}
+ * ignores SIGINT or SIGHUP, and its children would otherwise ignore them too.
  */
 public final class DefaultSignals {
 
-    /** The {@code env} command, with the option that restores all signals if this system has it. */
+    /**
+     * The {@code env} command. If this system supports the option that restores default signal handling, the option is
+     * included.
+     */
     public static final List<String> ENV = env();
 
     private DefaultSignals() {}

@@ -23,7 +23,10 @@ final class FollowedResource {
     private final List<Waiting> line = new ArrayList<>();
     private final Set<Request> holding = new HashSet<>();
     private final Set<String> elements = new HashSet<>();
-    /** The time of the last grant. There are two candidates if it is unknown which of two time zones applied. */
+    /**
+     * The time of the last grant. If the command that made the grant also changed the time zone, the list has one entry
+     * for each zone.
+     */
     private List<Moment> lastGrant = List.of();
 
     /** The table settings that affect a single resource. */
@@ -42,11 +45,11 @@ final class FollowedResource {
     private static final class Waiting {
         final Request request;
         final ResourceName path;
-        /** Number of overtakes that certainly happened while the overtaking limit was enabled. */
+        /** How often this waiter was definitely overtaken while the overtaking limit was enabled. */
         int overtakings;
         /**
-         * Number of additional overtakes that may count, because they happened in a command that enabled or disabled
-         * the limit.
+         * How often this waiter was overtaken during a command that enabled or disabled the overtaking limit. The table
+         * may or may not have counted these cases.
          */
         int unsure;
 
@@ -79,7 +82,7 @@ final class FollowedResource {
         require(held, "released but not held", effect);
     }
 
-    /** Moves the lock to the internal session that keeps it. */
+    /** Transfers a lock from its client's session to the internal session that holds it from now on. */
     void keep(LockEffect.Kept effect) {
         boolean held = holding.remove(new Request(effect.session(), effect.request()));
         require(held, "kept but not held", effect);

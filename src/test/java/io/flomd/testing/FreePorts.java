@@ -11,11 +11,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * Provides unused ports for programs that need a port number before they start. The ports stay free while such a
- * program is down, because they are outside the ephemeral range and no other test receives them.
+ * Provides unused ports for programs that need a port number before they start. A port stays free even while its
+ * program is down, because it is outside the ephemeral range and is never given to another test.
  */
 public final class FreePorts {
-    /** Number of processes that run tests at the same time, each with a range of its own; see pom.xml. */
+    /** The number of test JVMs that run at the same time (see pom.xml). Each JVM has its own port range. */
     private static final int FORKS = 4;
 
     private static final int RANGE = 4_500;
@@ -32,7 +32,8 @@ public final class FreePorts {
         IOException last = null;
         for (int tries = 0; tries < 1000; tries++) {
             int port = FIRST + Math.floorMod(NEXT.getAndIncrement(), RANGE);
-            // Bind without listening, because a process that another thread is starting may briefly inherit the socket.
+            // Probe the port by binding without listening. A process that another thread is starting may briefly
+            // inherit the socket, and a listening socket would keep the port busy.
             try (Socket free = new Socket()) {
                 free.setReuseAddress(true);
                 free.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));

@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A listener that accepts no connection and whose queue is full, so that new clients wait. */
+/** A server socket that never accepts connections and whose backlog is full, so that new connection attempts hang. */
 public final class FullListener implements AutoCloseable {
     private static final int FILL_MILLIS = 200;
     private static final int MOST = 100;

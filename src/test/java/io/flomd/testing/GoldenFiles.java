@@ -27,7 +27,8 @@ public final class GoldenFiles {
 
     /**
      * Replays a recording of random input. With {@code -Dgolden=write}, the recording is replaced only if it is missing
-     * or its replay fails, because an old recording that still passes proves that the behavior has not changed.
+     * or its replay fails. An old recording that still passes is kept, because it proves that the behavior has not
+     * changed.
      */
     public static void checkRecording(Step replay, Step record) throws IOException {
         try {

@@ -17,7 +17,7 @@ import java.util.Set;
 final class LeaseInvariants {
     private final Set<Request> granted = new HashSet<>();
     private final Set<Request> over = new HashSet<>();
-    /** The monotonic time until which a client was promised a lock. */
+    /** For each internal session that keeps a lock, the monotonic time until which the lock must stay held. */
     private final Map<SessionId, Long> keptUntil = new HashMap<>();
 
     private long monotonicMicros;
@@ -56,7 +56,8 @@ final class LeaseInvariants {
             require(!early || ended.reason() != null, "a kept lock was free before its time", effect);
         } else if (effect instanceof LockEffect.LeaseReply stands) {
             if (stands.status() == LeaseStatus.OPENED) {
-                // The same secret may have been used by an earlier lease that the table has since forgotten.
+                // Forget the session's earlier requests. They belong to an earlier lease with the same secret, which
+                // the table no longer remembers.
                 granted.removeIf(request -> request.session.equals(stands.session()));
                 over.removeIf(request -> request.session.equals(stands.session()));
             }

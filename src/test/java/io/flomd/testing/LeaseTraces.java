@@ -31,7 +31,7 @@ public final class LeaseTraces {
     private final Random random;
     private final long firstToken;
     private final List<ResourceName> names;
-    /** The requests of the trace that have options. Lease requests reuse these options. */
+    /** The requests in the original trace that have options. The generated lease requests reuse these options. */
     private final List<AcquireRequest> withOptions;
 
     private final List<Client> clients = new ArrayList<>();
@@ -109,7 +109,9 @@ public final class LeaseTraces {
         return new Trace(limits, trace.zone(), traces.firstToken, traces.steps);
     }
 
-    /** Returns a random client. If its lease has probably expired, it usually gets a new one. */
+    /**
+     * Returns a random client. If the client's lease has probably expired, this method usually gives it a new lease.
+     */
     private Client client() {
         int place = random.nextInt(clients.size());
         Client client = clients.get(place);
@@ -164,7 +166,10 @@ public final class LeaseTraces {
         steps.add(new LeaseCommand.Open(client.key, nowMicros, info, ttl));
     }
 
-    /** Adds a request, usually with the next number. Sometimes it skips numbers, which then arrive late. */
+    /**
+     * Adds a request, usually with the next request number. Sometimes numbers are skipped, to simulate requests that
+     * arrive late.
+     */
     private void acquire(Client client) {
         long number = random.nextInt(10) == 0
                 ? 1 + random.nextLong(client.lastNumber + 3)
@@ -223,7 +228,7 @@ public final class LeaseTraces {
         return client.asked.get(count - 1 - back);
     }
 
-    /** Adds a release, occasionally for a request that arrives later or never. */
+    /** Adds a release. Occasionally the release refers to a request that has not arrived yet and may never arrive. */
     private void release(Client client) {
         long number = client.asked.isEmpty() || random.nextInt(12) == 0
                 ? client.lastNumber + 1 + random.nextInt(3)
@@ -260,7 +265,10 @@ public final class LeaseTraces {
         }
     }
 
-    /** Occasionally advances the monotonic time. Some ticks do not allow leases to expire, as after a leader change. */
+    /**
+     * Occasionally advances the monotonic time. Some of the ticks do not allow leases to expire, which simulates the
+     * period after a leader change.
+     */
     private void passTime() {
         int dice = random.nextInt(100);
         if (dice < 70) {

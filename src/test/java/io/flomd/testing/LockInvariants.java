@@ -29,7 +29,10 @@ import java.util.function.Predicate;
  * effects since the table was created, and compares it with the table's view.
  */
 public final class LockInvariants {
-    /** The highest value of each limit so far. Anything that was admitted stays when a limit is lowered. */
+    /**
+     * The highest value that each limit has had so far. The checks use these values, because lowering a limit does not
+     * remove existing entries from the table.
+     */
     private LockLimits widest;
     /** The current settings. While a command changes them, the list has the old settings followed by the new ones. */
     private List<Settings> settings;
@@ -41,7 +44,10 @@ public final class LockInvariants {
     private final LeaseInvariants leases = new LeaseInvariants();
     private long lastToken = Long.MIN_VALUE;
     private long lastMicros = Long.MIN_VALUE;
-    /** Names that were requested with options. For these, the effects do not reveal the order of waiters. */
+    /**
+     * Names that were requested with options. Options can reorder the queue, so the order of these names' waiters
+     * cannot be derived from the effects.
+     */
     private final Set<ResourceName> reordered = new HashSet<>();
 
     public LockInvariants(LockLimits limits, ZoneId zone) {
@@ -61,8 +67,8 @@ public final class LockInvariants {
     /**
      * Checks the invariants after a command.
      *
-     * @param isDue tests whether a resource has a due deadline, which is the only case in which a grantable waiter may
-     *     remain
+     * @param isDue tests whether a resource has a deadline that is due but not yet processed. Only such a resource may
+     *     have a waiter that could already be granted.
      */
     public void check(LockCommand command, List<LockEffect> effects, LockView view, Predicate<ResourceName> isDue) {
         require(view.atMicros() >= lastMicros, "time ran backwards", view.atMicros());
@@ -71,7 +77,7 @@ public final class LockInvariants {
         checkView(view, isDue);
     }
 
-    /** Records a command without checking the table, for a sequence of commands that was already checked. */
+    /** Records a command without checking the table. Use this to replay commands that were already checked. */
     public void follow(LockCommand command, List<LockEffect> effects) {
         if (command instanceof LockCommand.OpenSession open && everOpened.add(open.session())) {
             openSessions.add(open.session());

@@ -9,8 +9,9 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * Marks a class whose tests mostly wait and share no state, so that they can run concurrently. No thread of these tests
- * may die from an exception, because Awaitility would report it as a failure of any test that is waiting.
+ * Marks a class whose tests mostly wait and share no state, so that they can run concurrently. These tests must not let
+ * any thread die from an uncaught exception, because Awaitility would then fail every test that is waiting at that
+ * moment.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Inherited

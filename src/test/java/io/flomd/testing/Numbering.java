@@ -44,7 +44,7 @@ final class Numbering {
         return step;
     }
 
-    /** Returns the relative value that a revocation step must store to refer to this request. */
+    /** Converts an actual request number to the relative number that a revocation step in a trace stores. */
     long stepFor(SessionId session, long request) {
         return session.isLease() || session.isKept() ? request : request - 1 - lastNumbers.getOrDefault(session, 0L);
     }
@@ -62,9 +62,10 @@ final class Numbering {
     }
 
     /**
-     * Resolves the relative request number of a revocation step. A value of n refers to the n-th most recent request
-     * for the resource, counted from 0, or to no request if there are fewer. A negative value counts back from the
-     * session's next command. Leases use absolute numbers.
+     * Converts the relative request number of a revocation step to an actual one. The value 0 means the most recent
+     * request for the resource, 1 means the request before it, and so on. If there are too few requests, the result
+     * matches none. A negative value counts back from the session's next command. Steps for leases already store actual
+     * numbers.
      */
     private long request(LockCommand.RevokeLock step) {
         if (step.session().isLease() || step.session().isKept()) {

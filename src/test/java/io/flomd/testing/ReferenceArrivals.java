@@ -21,7 +21,7 @@ record ReferenceArrivals(ReferenceState state) {
     void onRequest(Session session, long number, AcquireRequest asked) {
         String task = asked.task();
         if (task != null) {
-            // A task waits only in its latest request.
+            // A task can wait for only one request at a time, so mark its earlier waiting requests as abandoned.
             state.resources.forEach(resource -> resource.waiters.replaceAll(
                     waiter -> task.equals(waiter.asked().task()) ? abandon(waiter) : waiter));
         }
@@ -167,14 +167,15 @@ record ReferenceArrivals(ReferenceState state) {
         state.endHopelessWaits(resource);
     }
 
-    /** Returns why the request can neither be granted nor wait, or null. */
+    /** Grants or enqueues the request and returns null. If neither is possible, returns the reason for refusing it. */
     private @Nullable Refusal grantOrEnqueue(ReferenceRequest request, ReferenceResource resource, boolean mayWait) {
         AcquireOptions options = request.asked().options();
         if (resource.isImpossible(request)) {
             return Refusal.IMPOSSIBLE;
         } else if (state.isGrantable(request, resource)) {
             state.grant(request, resource);
-            // No waiter may be granted until the takeover has all its locks.
+            // Skip this step for a compound takeover, because no waiter may be granted until the takeover has all its
+            // locks.
             if (options.priority() > 0 && (request.whole() == null || !options.takesOver())) {
                 state.walkOnce(resource);
             }

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A compound request in the reference table. Its locks and its waiting part are found by searching the resources. */
+/**
+ * A compound request in the reference table. It does not store which locks it holds or waits for, so callers search the
+ * resources for them.
+ */
 final class ReferenceCompound {
     enum Phase {
         ACQUIRING,
@@ -36,7 +39,7 @@ final class ReferenceCompound {
     @Nullable
     String task;
 
-    /** Null unless the request has lost a lock or its parent. */
+    /** The reason why the request lost one of its locks or its parent lock, or null if it has lost neither. */
     @Nullable
     LeaseStatus loss;
 
@@ -44,7 +47,7 @@ final class ReferenceCompound {
     static final class Part {
         RequestPart wanted;
         final ResourceName filed;
-        /** Token of the parent; 0 for an ordinary part. */
+        /** The token of the parent lock, or 0 if this part is not a child lock. */
         final long parent;
 
         final @Nullable String inherited;
@@ -88,7 +91,10 @@ final class ReferenceCompound {
         return parts.stream().anyMatch(part -> part.wanted.resource().equals(name));
     }
 
-    /** Returns the request for one part. A child locks a path, which has neither an element nor a lifespan. */
+    /**
+     * Returns the request for one part. If the part is a child lock, the request is for an internal path, so it has no
+     * set element and no lifespan.
+     */
     ReferenceRequest requestFor(Part part, long nowMicros) {
         boolean isChild = part.parent != 0;
         RequestPart wanted = part.wanted;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The compound requests of the reference table, which get all their locks or none. */
 final class ReferenceCompounds {
-    /** In order of arrival. */
+    /** All compound requests, in order of arrival. */
     final List<ReferenceCompound> all = new ArrayList<>();
 
     private final ReferenceState state;
@@ -89,7 +89,10 @@ final class ReferenceCompounds {
                 .toList();
     }
 
-    /** Returns the part that effects refer to when no part is queued. */
+    /**
+     * Returns the part that represents the request in effects when none of its parts is queued. This is the first part
+     * that is not held yet, or the first part if all are held.
+     */
     private Part shown(ReferenceCompound whole) {
         return missing(whole).stream().findFirst().orElse(whole.parts.get(0));
     }
@@ -175,7 +178,10 @@ final class ReferenceCompounds {
         return takesOver && !resource.hasElementNow(state.nowMicros, state.zone) ? Refusal.BUSY : null;
     }
 
-    /** Lets the earliest request that neither waits nor is complete continue. Returns whether there was one. */
+    /**
+     * Finds the oldest incomplete request that is not waiting, and continues acquiring its locks. Returns whether there
+     * was such a request.
+     */
     boolean advanceNext() {
         for (ReferenceCompound whole : all) {
             if (whole.phase == Phase.ACQUIRING && waiter(whole) == null) {
@@ -201,7 +207,10 @@ final class ReferenceCompounds {
         whole.isAnswered |= whole.phase != Phase.STEPPING_BACK;
     }
 
-    /** Ends the request at once for its client. Its parts are free at the end of the command. */
+    /**
+     * Marks the request as finished immediately, and schedules the release of its locks for the end of the current
+     * command.
+     */
     void end(ReferenceCompound whole, LeaseStatus outcome, @Nullable Refusal refusal) {
         if (whole.phase != Phase.ENDED) {
             boolean wasIncomplete = whole.isIncomplete();
@@ -257,7 +266,10 @@ final class ReferenceCompounds {
         }
     }
 
-    /** Notifies the client of the first loss of a complete request. */
+    /**
+     * If the request was fully granted, notifies its client that one of the locks is lost. Only the first loss is
+     * reported.
+     */
     void lose(ReferenceCompound whole, Part part, LeaseStatus loss, String reason) {
         if (whole.phase == Phase.HELD && whole.loss == null) {
             whole.loss = loss;
@@ -266,7 +278,10 @@ final class ReferenceCompounds {
         }
     }
 
-    /** Makes incomplete requests of a lower priority step back if they block the waiter. */
+    /**
+     * Finds the partly granted compound requests that block the waiter and have a lower priority, and makes them give
+     * up their provisional locks.
+     */
     void yieldTo(ReferenceRequest waiter, ReferenceResource resource) {
         for (Holder holder : resource.holders) {
             ReferenceCompound whole = holder.request().whole();
@@ -282,8 +297,8 @@ final class ReferenceCompounds {
     }
 
     /**
-     * Makes the request step back if it would wait for its own provisional lock on the resource. Returns whether it
-     * did.
+     * If the compound request already holds a provisional lock on this resource, makes it give up its provisional locks
+     * instead of waiting. Returns whether the request is giving them up.
      */
     boolean stepsBackInstead(ReferenceRequest request, ReferenceResource resource) {
         ReferenceCompound whole = request.whole();

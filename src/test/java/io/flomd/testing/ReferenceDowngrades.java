@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The rule of the reference table for weakening the modes of held locks. */
+/** Implements downgrades in the reference table. A downgrade changes held locks to weaker modes. */
 record ReferenceDowngrades(ReferenceState state) {
     void ofConnection(Session session, long number, AcquireRequest asked) {
         List<Holder> holders = asked.parts().stream()
@@ -39,7 +39,7 @@ record ReferenceDowngrades(ReferenceState state) {
         state.effects.add(new LockEffect.AllGranted(session.id, number, locks, true));
     }
 
-    /** Returns the lock that a release of the name would end, or null. */
+    /** Returns the lock that the session would give up by releasing this name, or null if there is none. */
     private @Nullable Holder holder(Session session, ResourceName name) {
         ReferenceCompound whole = state.compounds.find(session, name);
         ReferenceResource resource = state.resource(name);
@@ -58,7 +58,10 @@ record ReferenceDowngrades(ReferenceState state) {
                         .orElse(null);
     }
 
-    /** Gives all locks their new modes, or none. Returns whether they have them. */
+    /**
+     * Changes either all of the locks to the wanted modes or none of them. Returns whether the locks now have the
+     * wanted modes.
+     */
     boolean apply(List<Holder> holders, List<RequestPart> wanted) {
         for (int i = 0; i < holders.size(); i++) {
             LockMode mode = wanted.get(i).mode();

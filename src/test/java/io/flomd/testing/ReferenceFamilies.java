@@ -24,11 +24,11 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The rules of the reference table for parents and their children. */
+/** Implements parent and child locks in the reference table. */
 final class ReferenceFamilies {
     private final ReferenceState state;
     private final List<KeptChild> kept = new ArrayList<>();
-    /** Whether each ended parent is rolled back, by token. */
+    /** Maps the token of each parent lock that has ended to whether its release is a rollback. */
     private final Map<Long, Boolean> ended = new HashMap<>();
 
     private record Child(ReferenceCompound whole, Part part) {}
@@ -39,7 +39,10 @@ final class ReferenceFamilies {
         this.state = state;
     }
 
-    /** Returns the part as a child of the first named lock that covers it, or else as an ordinary one. */
+    /**
+     * Creates the part for a requested lock. If one of the parents that the request names covers the lock, the part
+     * becomes a child of the first such parent. Otherwise it is an ordinary part.
+     */
     Part partFor(RequestPart wanted) {
         for (Holder parent : named(wanted)) {
             if (covers(parent, wanted)) {
@@ -57,7 +60,10 @@ final class ReferenceFamilies {
                 && !(parent.isOptional() && named(part.wanted).isEmpty());
     }
 
-    /** Returns the possible parents of the part: the locks that it identifies, on the same name or an ancestor path. */
+    /**
+     * Returns the candidate parents of a requested lock. These are the held locks that match its parent reference and
+     * are on the same name or on an ancestor path.
+     */
     private List<Holder> named(RequestPart wanted) {
         Parent parent = wanted.parent();
         ReferenceResource resource = state.resource(wanted.resource());
@@ -110,7 +116,7 @@ final class ReferenceFamilies {
                 : String.join(" ", elements(parent).subList(0, Math.max(1, wanted.quantity())));
     }
 
-    /** Returns the children that wait or run, in order of arrival. */
+    /** Returns the waiting and the granted child locks of the parent, in order of arrival. */
     private List<Child> children(long parent) {
         List<Child> children = new ArrayList<>();
         for (ReferenceCompound whole : state.compounds.all) {
@@ -144,7 +150,10 @@ final class ReferenceFamilies {
                 .allMatch(part -> StatelessRules.covers(mode, part.wanted.mode()));
     }
 
-    /** Ends a parent that was kept only for its running children, after the last one. */
+    /**
+     * Called when a child lock is gone. If it was the last running child and the parent was kept only for its children,
+     * the parent is released.
+     */
     void onChildGone(long parent) {
         if (parent != 0) {
             state.later.add(() -> {
@@ -155,7 +164,7 @@ final class ReferenceFamilies {
         }
     }
 
-    /** Called before a lock is kept. */
+    /** Called before a lock is transferred to an internal session that keeps it held. */
     void onKept(Holder holder) {
         ReferenceCompound whole = holder.request().whole();
         Part part = whole == null ? null : whole.part(holder.request().name());
@@ -184,7 +193,10 @@ final class ReferenceFamilies {
         }
     }
 
-    /** Releases a lock, or keeps it while children run. Kept children then lock their requested names. */
+    /**
+     * Releases a lock, unless it still has running children, in which case it stays held. When it is released, each
+     * child that is still in its minimum hold time becomes an ordinary lock on the name that it requested.
+     */
     void release(Holder holder, boolean rollback) {
         forgetKept(holder.token());
         end(holder, rollback);
@@ -216,7 +228,7 @@ final class ReferenceFamilies {
         }
     }
 
-    /** Revokes a lock with its children, unless it has ended. The caller must then call {@link #afterRevoking}. */
+    /** Revokes a lock and its children, if the lock is still held. The caller must then call {@link #afterRevoking}. */
     void revoke(Holder holder, String reason) {
         if (state.resourceOf(holder.request()).holders.contains(holder)) {
             revokeChildren(holder, reason);
@@ -257,7 +269,10 @@ final class ReferenceFamilies {
         release(holder, true);
     }
 
-    /** Grants waiters, and ends the sessions of revoked kept locks. */
+    /**
+     * Finishes a revocation. Grants the waiting requests, and closes any internal session that was keeping a revoked
+     * lock.
+     */
     void afterRevoking(List<Holder> revoked, ReferenceResource resource, String reason) {
         state.walk(resource);
         for (Holder holder : revoked) {

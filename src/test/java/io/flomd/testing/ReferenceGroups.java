@@ -13,7 +13,10 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The rule of the reference table that only the latest request of a group waits for a name. */
+/**
+ * Implements request groups in the reference table. If several requests of a group wait for the same name, the newest
+ * one replaces the others.
+ */
 record ReferenceGroups(ReferenceState state) {
     /**
      * A plain or a compound request.
@@ -32,8 +35,8 @@ record ReferenceGroups(ReferenceState state) {
         }
 
         /**
-         * Whether this request is newer than the other. Requests of one process that start within a second may be the
-         * same request, resent on another session.
+         * Whether this request is newer than the other one. If the same process began both within one second, they may
+         * be a single request that was resent on another session.
          */
         boolean isLaterThan(Member other) {
             String process = client.process();
@@ -68,7 +71,10 @@ record ReferenceGroups(ReferenceState state) {
         replace(member(whole), whole.asked).forEach(waiter -> state.walkLater(state.resourceOf(waiter)));
     }
 
-    /** Returns the plain requests that were replaced. */
+    /**
+     * Refuses the waiting requests of the group that a newer request replaces. Returns the refused requests that are
+     * not compound.
+     */
     private List<ReferenceRequest> replace(Member arriving, AcquireRequest asked) {
         List<Member> group = waitingLike(asked);
         List<Member> later =
@@ -92,7 +98,10 @@ record ReferenceGroups(ReferenceState state) {
         return plain;
     }
 
-    /** Returns the waiting requests of the same group that share a requested name: plain ones first. */
+    /**
+     * Returns the waiting requests that are in the same group as the given request and ask for at least one of its
+     * names. Plain requests come before compound ones.
+     */
     private List<Member> waitingLike(AcquireRequest asked) {
         String group = asked.options().group();
         List<ResourceName> names =

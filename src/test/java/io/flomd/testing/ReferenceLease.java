@@ -28,18 +28,18 @@ final class ReferenceLease {
     long ttlMicros;
     long endsMicros;
     final List<Request> requests = new ArrayList<>();
-    /** The finished requests, oldest outcome first. */
+    /** The finished requests, in the order in which they finished. */
     private final List<Request> ended = new ArrayList<>();
 
     private long highestForgotten;
-    /** Numbers below the highest forgotten one that were never used. */
+    /** The request numbers up to {@code highestForgotten} that the client has not used yet. */
     private final SortedSet<Long> missing = new TreeSet<>();
 
     /** A request with its deadlines in monotonic time. {@link Long#MAX_VALUE} means never. */
     static final class Request {
         final long number;
         final long order;
-        /** Null if the release arrived before the request. */
+        /** What the client requested, or null if its release arrived before the request itself. */
         @Nullable
         final AcquireRequest asked;
 
@@ -89,7 +89,10 @@ final class ReferenceLease {
                     .toList();
         }
 
-        /** Extends times, never shortens them. Attributes that are not given stay as they are. */
+        /**
+         * Extends the minimum and maximum hold times of the request. A time is never shortened, and it stays unchanged
+         * if {@code more} does not set it.
+         */
         void lengthen(LockTimes more, long monotonicMicros) {
             long keep = Math.max(times.keepMicros(), more.keepMicros());
             long hold = Math.max(keep, Math.max(times.holdMicros(), more.holdMicros()));
@@ -200,8 +203,8 @@ final class ReferenceLease {
     }
 
     /**
-     * Returns the plain request with this number. Returns null for a compound request, which outlives the release of
-     * one lock.
+     * Returns the request with this number, unless it is a compound request. Compound requests yield null, because
+     * releasing one of their locks does not finish them.
      */
     private @Nullable Request plain(long number) {
         Request request = request(number);
@@ -223,7 +226,10 @@ final class ReferenceLease {
         }
     }
 
-    /** Adds a duration to a time. A duration of 0 means never. */
+    /**
+     * Returns the deadline that is the given duration after the given time. A duration of 0 means that there is no
+     * deadline.
+     */
     static long after(long monotonicMicros, long micros) {
         return micros == 0 ? Long.MAX_VALUE : monotonicMicros + micros;
     }

@@ -23,7 +23,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The leases of the reference table. They learn the outcome of their requests from the effects of each command. */
+/**
+ * The leases of the reference table. After each command, the status of their requests is updated from the command's
+ * effects.
+ */
 final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
     private static final long REMEMBERED_MICROS = 3_600_000_000L;
     private static final int WORK_PER_COMMAND = 200;
@@ -39,7 +42,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
     /** Number of effects of the current command that were already processed. */
     private int followed;
 
-    /** A kept lock and the time at which it expires. */
+    /** A lock that stays held after its client has released it, and the time at which it becomes free. */
     private record Kept(Session keeper, long freeMicros, long order) {}
 
     /** A closed lease, which cannot be opened again. */
@@ -52,7 +55,10 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         this.state = state;
     }
 
-    /** Deadline of the lease that ends next, in monotonic time; {@link Long#MAX_VALUE} if none does. */
+    /**
+     * Returns the earliest deadline of any lease, request or kept lock in monotonic time, or {@link Long#MAX_VALUE} if
+     * there is none.
+     */
     long nextDeadlineMicros() {
         return dues().stream().mapToLong(Due::atMicros).min().orElse(Long.MAX_VALUE);
     }
@@ -143,7 +149,10 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         return null;
     }
 
-    /** Whether the command repeats the live request. Weaker modes downgrade its held locks. */
+    /**
+     * Whether {@code again} is a repetition of the active request {@code known}. If it asks for weaker modes, this
+     * method also downgrades the held locks.
+     */
     private boolean isRepeated(ReferenceLease lease, Request known, AcquireRequest again) {
         if (!known.isFor(again)) {
             return false;
@@ -162,7 +171,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         return state.compounds.find(lease.session.id, request.number);
     }
 
-    /** Returns the locks that the client holds by a live request. */
+    /** Returns the locks that the request holds, or an empty list if the request is not currently granted. */
     private List<ReferenceRequest.Holder> holders(ReferenceLease lease, Request request) {
         ReferenceCompound whole = whole(lease, request);
         if (request.status != LeaseStatus.HELD) {
@@ -250,7 +259,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         return null;
     }
 
-    /** Expires the leases and requests that are due, up to 200 units of work. */
+    /** Expires the leases and requests whose deadline has passed. One call does at most 200 units of work. */
     void endWhatIsDue() {
         ended.removeIf(old -> old.atMicros + REMEMBERED_MICROS <= monotonicMicros);
         int work = 0;
@@ -275,7 +284,10 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         }
     }
 
-    /** Revokes the leases in the order of their ids, and keeps their locks for at least one more time to live. */
+    /**
+     * Revokes all leases in the order of their ids. Each of their locks stays held for at least its lease's time to
+     * live.
+     */
     void revokeAll() {
         List<ReferenceLease> ordered = leases.stream()
                 .sorted(Comparator.comparing(lease -> lease.session.id))
@@ -350,7 +362,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
     }
 
     /**
-     * Moves the lock to an internal session that keeps it.
+     * Transfers the lock to an internal session, which holds it until the given time.
      *
      * @param untilMicros {@link Long#MAX_VALUE} if the lock is kept only while children run
      */
@@ -413,7 +425,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         return ended.stream().anyMatch(old -> old.key.equals(key));
     }
 
-    /** Renews and returns the lease. If it does not exist, emits a reply that says so and returns null. */
+    /** Renews and returns the lease. If the lease does not exist, reports that to the client and returns null. */
     private @Nullable ReferenceLease renewed(LeaseKey key, long number) {
         ReferenceLease lease = lease(key);
         if (lease == null) {

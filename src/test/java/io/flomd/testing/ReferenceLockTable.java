@@ -83,8 +83,8 @@ public final class ReferenceLockTable implements LockCommand.Handler {
     }
 
     /**
-     * Whether the table accepts the command: it must be next in its open session, or open a session that is newer than
-     * all others of its node.
+     * Whether the table accepts the command. A command that opens a session is accepted if the session is newer than
+     * all others of its node. Any other session command must have the next number of an open session.
      */
     private boolean isNext(LockCommand command) {
         if (command instanceof LockCommand.OpenSession open) {

@@ -31,7 +31,10 @@ record ReferenceRequest(
         long arrival,
         int priority,
         @Nullable ReferenceCompound whole) {
-    /** Added to the priority of a child, which ranks before all other waiters. */
+    /**
+     * The amount that is added to the priority of a child lock's request, so that it is queued ahead of ordinary
+     * waiters.
+     */
     static final int CHILD = 100;
 
     static final int TAKE_OVER = 1_000;
@@ -101,7 +104,10 @@ record ReferenceRequest(
                     leftMicros);
         }
 
-        /** Returns this lock as held by the internal session that keeps it. Its request number is its token. */
+        /**
+         * Returns a copy of this lock that belongs to the given internal session. The copy uses the lock's token as its
+         * request number.
+         */
         Holder keptBy(SessionId keeper) {
             ReferenceRequest moved = new ReferenceRequest(
                     keeper,
@@ -151,7 +157,10 @@ record ReferenceRequest(
         }
     }
 
-    /** Copy of this request after its task has asked for something else. */
+    /**
+     * Returns a copy of this request without its task. The copy is used once the task has made another request and no
+     * longer waits for this one.
+     */
     ReferenceRequest abandoned() {
         return asking(asked.ofTask(null));
     }
@@ -160,7 +169,7 @@ record ReferenceRequest(
         return new ReferenceRequest(session, number, other, sinceMicros, immediate, arrival, priority, whole);
     }
 
-    /** Returns the priority of a request of the same kind without options. */
+    /** Returns the base priority of this request: {@code CHILD} for a child lock, and 0 otherwise. */
     int lowestPriority() {
         return priority >= CHILD && priority < TAKE_OVER ? CHILD : 0;
     }
@@ -174,7 +183,10 @@ record ReferenceRequest(
         return whole != null && !whole.beside().isEmpty();
     }
 
-    /** Whether this request names the lock as one of its own task, which does not block it. */
+    /**
+     * Whether this request declares that its own task already holds the given lock. Such a lock does not block the
+     * request.
+     */
     boolean isBeside(Holder holder) {
         String task = asked.task();
         return whole != null
@@ -246,7 +258,7 @@ record ReferenceRequest(
         return new ReferenceRequest(session, number, asked, sinceMicros, immediate, place, priority, whole);
     }
 
-    /** Copy of this request after its first answer, which told it to wait. */
+    /** Returns a copy of this request that records that the client has been told to wait. */
     ReferenceRequest waiting() {
         return new ReferenceRequest(session, number, asked, sinceMicros, false, arrival, priority, whole);
     }

@@ -49,9 +49,9 @@ final class ReferenceResource {
     private @Nullable Moment lastGrant;
 
     /**
-     * A grant that counts as an overtake.
+     * A grant that counts toward the overtaking limit of earlier waiters.
      *
-     * @param below the descendant paths whose waiters count it
+     * @param below the descendant paths whose waiters are also considered overtaken by this grant
      */
     private record CountedGrant(ReferenceRequest request, Set<List<String>> below) {
         boolean overtakes(ReferenceRequest waiter) {
@@ -96,7 +96,11 @@ final class ReferenceResource {
         return request.whole() != null && holders.stream().anyMatch(request::isBeside);
     }
 
-    /** An upgrade passes a barrier that its own locks block, and all waiters after that one. */
+    /**
+     * Whether an upgrade may overtake the waiters ahead of it. Normally it may not overtake a barrier, which is a
+     * waiter with a priority or at the overtaking limit. However, if the upgrade's own locks block a barrier, it may
+     * overtake that barrier and all later waiters.
+     */
     private boolean mayUpgradeOvertake(ReferenceRequest request, int maxOvertakes) {
         return waiters.stream()
                 .filter(waiter -> waiter.isBefore(request) && mustNotBeOvertaken(waiter, maxOvertakes))
@@ -105,7 +109,10 @@ final class ReferenceResource {
                 .noneMatch(waiter -> StatelessRules.related(waiter.name(), request.name()));
     }
 
-    /** Whether the resource has a value to issue now. A timestamp resource has only one per interval. */
+    /**
+     * Whether the resource can issue a value now. This is always true, except that a timestamp resource issues only one
+     * value per interval.
+     */
     boolean hasElementNow(long nowMicros, ZoneId zone) {
         return name.type() != ResourceType.TIMESTAMP || isNewElement(nowMicros, zone);
     }
@@ -117,7 +124,10 @@ final class ReferenceResource {
                 .noneMatch(waiter -> mustNotBeOvertaken(waiter, maxOvertakes));
     }
 
-    /** Whether the waiter is a barrier. A waiter for a specific set element never is. */
+    /**
+     * Whether later requests must not overtake this waiter, because it has a priority or has reached the overtaking
+     * limit. A waiter for a specific set element can always be overtaken.
+     */
     private boolean mustNotBeOvertaken(ReferenceRequest waiter, int maxOvertakes) {
         return waiter.asked().options().element() == null
                 && (waiter.priority() > 0 || (maxOvertakes >= 0 && overtakings(waiter) >= maxOvertakes));
@@ -132,7 +142,10 @@ final class ReferenceResource {
         return !own.isEmpty() && !isUpgrade(request) && !fitsWith(own, request);
     }
 
-    /** Whether the request would be queued after a barrier that is waiting for locks of the same session. */
+    /**
+     * Whether the request would wait forever behind an earlier waiter. This happens if the waiter must not be
+     * overtaken, and is itself blocked by locks that the request's session holds.
+     */
     boolean isBehindWaiterForIts(ReferenceRequest request, int maxOvertakes) {
         List<ReferenceRequest.Holder> own = request.session().isLease() ? List.of() : holdersOf(request.session());
         return !own.isEmpty()
@@ -160,8 +173,8 @@ final class ReferenceResource {
     }
 
     /**
-     * Returns the first 200 descendant paths that have an earlier waiter in their subtree, ordered by their first
-     * waiter.
+     * Returns up to 200 descendant paths of the request's name that have an earlier waiter in their subtree. The paths
+     * are ordered by the arrival of their oldest waiter.
      */
     private Set<List<String>> overtakenBelow(ReferenceRequest request) {
         Map<List<String>, Long> firstArrivals = new HashMap<>();
@@ -206,7 +219,10 @@ final class ReferenceResource {
         };
     }
 
-    /** Returns the first holder that blocks the request, if it is among the first sixteen holders. */
+    /**
+     * Returns the first holder that blocks the request, or null if there is none. Only the first sixteen holders are
+     * searched.
+     */
     @Nullable
     ReferenceRequest holderInTheWayOf(ReferenceRequest request) {
         return holders.stream()
@@ -226,7 +242,10 @@ final class ReferenceResource {
                 && (element == null || holder.slots().contains(slotOf(element)));
     }
 
-    /** Returns the newest locks that must be revoked to grant the request, and no more than necessary. */
+    /**
+     * Returns a minimal set of locks that must be revoked so that the request can be granted. Newer locks are chosen
+     * first.
+     */
     List<ReferenceRequest.Holder> fewestInTheWay(ReferenceRequest request) {
         List<ReferenceRequest.Holder> staying = new ArrayList<>(holders);
         List<ReferenceRequest.Holder> ending = new ArrayList<>();
@@ -313,7 +332,10 @@ final class ReferenceResource {
         return holders.stream().anyMatch(holder -> holder.slots().contains(slot));
     }
 
-    /** Returns the request with the priority that it inherits from the waiters that its owner blocks. */
+    /**
+     * Applies priority inheritance to a request. If the request's owner already holds a lock that blocks a
+     * higher-priority waiter, the returned copy has the inherited priority.
+     */
     ReferenceRequest withInheritedPriority(ReferenceRequest request) {
         int priority = request.priority();
         for (ReferenceRequest waiter : waiters) {
@@ -333,7 +355,10 @@ final class ReferenceResource {
         return inherits ? Math.min(waiter.priority(), request.lowestPriority() + AcquireOptions.MAX_PRIORITY) + 1 : 0;
     }
 
-    /** Lets other waiters inherit the priority of this one. */
+    /**
+     * Applies priority inheritance to the queue. Each waiter whose owner holds a lock that blocks {@code blocked}
+     * inherits its priority and moves forward.
+     */
     void letHoldersPass(ReferenceRequest blocked) {
         for (ReferenceRequest waiter : List.copyOf(waiters)) {
             int priority = inherited(waiter, blocked);
@@ -354,8 +379,8 @@ final class ReferenceResource {
     }
 
     /**
-     * Counts a priority grant that blocks an earlier waiter with a lower priority. After sixteen such grants, the
-     * longest of these waiters is promoted.
+     * Prevents starvation by counting the grants that overtake a waiter with a lower priority. On every sixteenth such
+     * grant, the oldest overtaken waiter is raised to the highest priority.
      */
     private void countPriority(ReferenceRequest.Holder holder) {
         ReferenceRequest granted = holder.request();
@@ -396,8 +421,8 @@ final class ReferenceResource {
     }
 
     /**
-     * Returns how much the deadline counts towards the work limit of 200. A timestamp with a repeating format counts
-     * the most.
+     * Returns the units of work that processing this resource's deadline costs, out of the 200 that one command may
+     * use. The cost is highest for a timestamp whose format can produce the same value again.
      */
     int deadlineWork() {
         return name.type() != ResourceType.TIMESTAMP || idleDeadlineMicros != Long.MAX_VALUE

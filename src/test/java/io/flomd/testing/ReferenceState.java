@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The state of the reference table, and the operations that several of its commands share. */
 final class ReferenceState {
-    /** Time for which an unused resource is kept after its lifespan. */
+    /** The extra time for which an unused resource is kept after its lifespan has elapsed. */
     private static final long GRACE_MILLIS = 1_000;
 
     private static final long DEFAULT_LIFESPAN_MILLIS = 1_000;
@@ -37,7 +37,7 @@ final class ReferenceState {
     final ReferenceGroups groups = new ReferenceGroups(this);
     final ReferenceDowngrades downgrades = new ReferenceDowngrades(this);
     final ReferenceLeases leases = new ReferenceLeases(this);
-    /** Steps that take place at the end of the present command. */
+    /** Actions that are deferred until the end of the current command. */
     final Deque<Runnable> later = new ArrayDeque<>();
 
     long nextArrival = 1;
@@ -46,12 +46,12 @@ final class ReferenceState {
     final List<SessionId> everOpened = new ArrayList<>();
     final List<ReferenceResource> resources = new ArrayList<>();
     final List<ReferenceRequest> awaitingCreation = new ArrayList<>();
-    /** The effects of the present command. */
+    /** The effects of the current command. */
     List<LockEffect> effects = new ArrayList<>();
 
     long nowMicros;
 
-    /** Deadlines that were due at an earlier command but exceeded its work limit, in order. */
+    /** Deadlines that an earlier command could not process because it reached its work limit, in processing order. */
     private final List<Due> overdue = new ArrayList<>();
 
     long nextToken;
@@ -118,8 +118,8 @@ final class ReferenceState {
     }
 
     /**
-     * Processes the deadlines that are due: the earliest ones up to 200 units of work, and that of the resource which
-     * the command names.
+     * Processes the deadlines that are due, earliest first, until 200 units of work are done. The deadline of the
+     * resource that the command refers to is processed regardless of this limit.
      *
      * @param named the resource that the command names, or null
      */
@@ -173,15 +173,18 @@ final class ReferenceState {
         later.add(() -> walk(resource));
     }
 
-    /** Grants the waiters of the resource, and refuses any that have become self-blocked as a result. */
+    /**
+     * Grants as many waiters of the resource as possible. Then refuses any request that now waits, directly or
+     * indirectly, for a lock of its own session.
+     */
     void walk(ReferenceResource resource) {
         walkOnce(resource);
         endHopelessWaits(resource);
     }
 
     /**
-     * Refuses requests that are queued after a waiter for locks of their own session, and grants those that only these
-     * had blocked.
+     * Refuses each request that can never be granted because a waiter ahead of it needs a lock that the request's own
+     * session holds. Then grants any waiters that the refused requests were blocking.
      */
     void endHopelessWaits(ReferenceResource resource) {
         while (true) {
@@ -229,7 +232,8 @@ final class ReferenceState {
     }
 
     /**
-     * Cancels a queued request or a wait for creation. The client is not notified if its request is only stepping back.
+     * Cancels a request that is queued or is waiting for its resource to be created. The client is not notified if a
+     * compound request is only giving up its provisional locks in order to retry.
      */
     void endWait(ReferenceRequest waiter) {
         forget(waiter);
@@ -294,7 +298,10 @@ final class ReferenceState {
         }
     }
 
-    /** Closes the session. It cancels the waits for creation first, and then the waiters and locks of each resource. */
+    /**
+     * Closes the session. First cancels its requests that wait for a resource to be created, and then removes its
+     * queued requests and locks from each resource.
+     */
     void close(Session session, SessionEnd end, @Nullable ResourceName resourceOfViolation, @Nullable String reason) {
         sessions.remove(session);
         closed.add(session);
@@ -328,8 +335,8 @@ final class ReferenceState {
     }
 
     /**
-     * Detaches every session from the resources that it neither holds nor waits for, except the one that it requested
-     * last.
+     * Detaches each session from the resources on which it has no lock and no waiting request. A session stays attached
+     * to the resource that it requested last.
      */
     void letGoOfWhatIsIdle() {
         for (Session session : sessions) {
@@ -352,7 +359,7 @@ final class ReferenceState {
         }
     }
 
-    /** Whether that request of the session still holds or waits. */
+    /** Whether the session's request with this name and number still holds a lock or waits for one. */
     boolean hasRequest(SessionId session, ResourceName name, long number) {
         ReferenceResource resource = resource(name);
         return awaitingCreation.stream().anyMatch(request -> request.is(session, name, number))
@@ -387,7 +394,7 @@ final class ReferenceState {
                 .info;
     }
 
-    /** Describes the client of a request to others. */
+    /** Returns the description of the request's client that other clients see. */
     SessionInfo clientOf(ReferenceRequest request) {
         SessionInfo info = infoOf(request.session());
         return (request.session().isKept() ? info.asKeeper() : info)
@@ -415,7 +422,10 @@ final class ReferenceState {
         return null;
     }
 
-    /** Returns the requests that wait for the creation of the resource, for any of its paths. */
+    /**
+     * Returns the requests that wait for the resource to be created. For a hierarchical resource, this includes the
+     * requests for all of its paths.
+     */
     List<ReferenceRequest> creationWaits(ResourceName asked) {
         ResourceName name = StatelessRules.resourceOf(asked);
         return awaitingCreation.stream()
@@ -423,7 +433,10 @@ final class ReferenceState {
                 .toList();
     }
 
-    /** The session's request that waits for the creation of exactly that name. */
+    /**
+     * Returns the session's request for exactly this name that is waiting for the resource to be created, or null if
+     * there is none.
+     */
     @Nullable
     ReferenceRequest creationWait(SessionId session, ResourceName name) {
         for (ReferenceRequest waiting : awaitingCreation) {

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * A UDP server that answers each datagram with the scripted replies, of which there may be none or several. It ignores
- * datagrams once the script is used up.
+ * A UDP server that follows a script. Each entry of the script lists the replies to one datagram, and may be empty.
+ * After the last entry, the server ignores further datagrams.
  */
 public final class ScriptedResponder implements AutoCloseable {
     private final MulticastSocket socket;

@@ -34,7 +34,7 @@ public final class ScriptedServer implements AutoCloseable {
     /** Does nothing for some time. */
     public record Pause(long millis) implements Step {}
 
-    /** Waits for another message of the client. */
+    /** Waits for another message from the client. */
     public record Await() implements Step {}
 
     /** Closes the connection gracefully. */

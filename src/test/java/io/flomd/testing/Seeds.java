@@ -14,11 +14,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a property over inputs that are drawn from seeded random numbers. On failure it reports the seed and the
+ * Checks a property against random inputs that are generated from seeds. On failure, it reports the seed and the
  * smallest failing input found.
  *
- * <p>{@code -Dseed=7} runs seed 7 only; {@code -Dseeds=100000} runs that many instead of the number in the test.
- * {@code mvn verify} runs a quarter of them, and {@code .ci/run} all.
+ * <p>{@code -Dseed=7} runs only seed 7, and {@code -Dseeds=100000} overrides the number of seeds that the test
+ * specifies. {@code mvn verify} runs a quarter of each test's seeds, and {@code .ci/run} runs all of them.
  */
 public final class Seeds {
     /** Maximum number of shrinking attempts, so that a slow property still reports its failure quickly. */
@@ -54,7 +54,7 @@ public final class Seeds {
 
     /**
      * Like {@link #check}, but runs several seeds in parallel. After a failure, no further seed is started, and the
-     * lowest failing one is shrunk.
+     * input of the lowest failing seed is shrunk.
      */
     public static <T extends Steps<T>> void checkInParallel(
             int threads, int tries, Function<Random, T> generator, Consumer<T> property) {
@@ -79,7 +79,8 @@ public final class Seeds {
         if (failed != null) {
             T input = generator.apply(random(failed.getKey()));
             T smallest = shrink(input, property);
-            // A failure that depends on thread timing may not occur again.
+            // If the failure depends on thread timing, the shrunk input may pass this time. In that case, report the
+            // original input.
             Throwable again = failureOf(property, smallest);
             T shown = again == null ? input : smallest;
             throw new AssertionError(

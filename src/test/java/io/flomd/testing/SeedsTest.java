@@ -32,7 +32,7 @@ class SeedsTest {
         assertThat(inputs).doesNotHaveDuplicates().isNotEmpty();
     }
 
-    /** Returns enough numbers that some are equal for any seed. */
+    /** Returns 20 random digits, so the list contains duplicates for every seed. */
     private static List<Integer> numbers(Random random) {
         return random.ints(20, 0, 10).boxed().toList();
     }

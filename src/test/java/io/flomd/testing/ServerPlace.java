@@ -11,8 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A TCP proxy on a fixed loopback port, behind which a test can freeze, stop and replace a server. While it is frozen,
- * connections stay open and new ones are accepted, but no data is forwarded, as with a suspended process.
+ * A TCP proxy on a fixed loopback port, which lets a test simulate that a server freezes, stops or is replaced. While
+ * the proxy is frozen, it behaves like a suspended process: connections stay open and new ones are accepted, but no
+ * data is forwarded.
  */
 public final class ServerPlace implements AutoCloseable {
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();

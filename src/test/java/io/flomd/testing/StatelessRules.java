@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * An independent implementation of the stateless rules of the FLoM specification, so that the tests do not share a
- * mistake with the lock table.
+ * Implements the stateless rules of the FLoM specification independently of the lock table, so that a bug in the table
+ * is not repeated in the tests.
  */
 final class StatelessRules {
     /**
@@ -46,7 +46,10 @@ final class StatelessRules {
         return related(outer, inner) && outer.text().length() <= inner.text().length();
     }
 
-    /** The name of the resource that a request is about: the first level of a path, else the name itself. */
+    /**
+     * Returns the name of the resource that a request refers to. For a path, this is its first level. Any other name is
+     * returned unchanged.
+     */
     static ResourceName resourceOf(ResourceName asked) {
         return asked.type() == ResourceType.HIERARCHICAL
                 ? ResourceName.of("/" + levels(asked).get(0))
@@ -64,7 +67,7 @@ final class StatelessRules {
         return levels.subList(0, shared).equals(otherLevels.subList(0, shared));
     }
 
-    /** The elements of a set, in order, duplicates kept. */
+    /** Returns the elements of a set in order, including duplicates. */
     static List<String> elements(ResourceName set) {
         return Arrays.asList(set.text().split("\\."));
     }

@@ -33,8 +33,8 @@ public final class SystemRequirements {
     }
 
     /**
-     * Skips the test if the kernel does not route multicast. This never fails the test, because no package can provide
-     * the feature.
+     * Skips the test if the kernel does not route multicast. This never fails the test, because the feature cannot be
+     * added by installing a package.
      */
     public static void requireMulticastRouting() {
         if (!Files.exists(Path.of("/proc/net/ip_mr_vif"))) {
@@ -50,8 +50,8 @@ public final class SystemRequirements {
     }
 
     /**
-     * Returns the {@code java} command of a JDK 25 that is installed next to the current JDK. Skips the test if there
-     * is none, because Debian has no package for it.
+     * Returns the {@code java} command of a JDK 25 that is installed next to the current JDK. If there is none, the
+     * test is always skipped rather than failed, because Debian has no package for JDK 25.
      */
     public static Path requireJava25() {
         try (Stream<Path> all = Files.list(Path.of("/usr/lib/jvm"))) {

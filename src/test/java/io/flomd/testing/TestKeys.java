@@ -4,7 +4,7 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.NoSuchAlgorithmException;
 
-/** Keys that tests share, because making one takes longer than a test. */
+/** Keys that all tests share, because generating a key takes longer than a typical test. */
 public final class TestKeys {
     /** Key pair of 2048 bits. */
     public static final KeyPair RSA = rsa();

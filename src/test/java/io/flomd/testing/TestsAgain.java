@@ -24,7 +24,8 @@ public final class TestsAgain implements TestExecutionListener {
     private long tests;
 
     /**
-     * @param classes a pattern of the simple names of classes of the packages {@code conformance} and {@code server}
+     * @param classes a pattern that selects test classes in the packages {@code conformance} and {@code server} by
+     *     their simple names
      */
     public TestsAgain(String property, String classes) {
         this.property = property;

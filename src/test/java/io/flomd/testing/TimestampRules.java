@@ -36,8 +36,8 @@ final class TimestampRules {
     }
 
     /**
-     * Whether the format distinguishes any two intervals, except in the hour that repeats when daylight saving time
-     * ends.
+     * Whether the format produces a different value for every interval. The hour that repeats at the end of daylight
+     * saving time is not considered.
      */
     static boolean isComplete(ResourceName timestamp) {
         String format = format(timestamp);
@@ -108,8 +108,8 @@ final class TimestampRules {
     }
 
     /**
-     * Whether the second instant is in a later interval than the first. This must hold in UTC and, unless the format
-     * identifies the UTC time, also in local time.
+     * Whether {@code now} is in a later interval than {@code last}. The intervals are compared in UTC. If the format
+     * does not identify the UTC time, {@code now} must also be in a later interval in local time.
      */
     static boolean laterBucket(ResourceName timestamp, Moment last, Moment now) {
         long resolution = resolutionMicros(timestamp);
@@ -129,8 +129,8 @@ final class TimestampRules {
     }
 
     /**
-     * Returns the next time at which an interval begins that is later than that of the last grant, in microseconds
-     * since the epoch.
+     * Returns the earliest time at which the resource can issue a new value, in microseconds since the epoch. This is
+     * the next start of an interval that is later than the interval of the last grant.
      */
     static long nextOpenMicros(ResourceName timestamp, Moment last, long nowMicros, ZoneId zone) {
         long moment = nextBoundaryMicros(timestamp, nowMicros, zone);

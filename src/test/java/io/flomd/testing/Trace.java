@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  */
 public record Trace(LockLimits limits, ZoneId zone, long firstToken, List<LockCommand> steps)
         implements Seeds.Steps<Trace> {
-    /** Longer than any lifespan in {@link Traces}. */
+    /** A duration that is longer than any resource lifespan in {@link Traces}. */
     private static final long LONG_AFTER_MICROS = 86_400_000_000L;
 
     /** A new table with these settings. */
@@ -52,7 +52,10 @@ public record Trace(LockLimits limits, ZoneId zone, long firstToken, List<LockCo
         return steps.stream().map(numbering::of).toList();
     }
 
-    /** Returns commands that leave any table empty: they close all sessions, and advance both clocks by a long time. */
+    /**
+     * Returns the commands that empty the table after this trace. They close all sessions and advance the wall clock
+     * and the monotonic clock far into the future.
+     */
     public List<LockCommand> closing() {
         Numbering numbering = new Numbering();
         steps.forEach(numbering::of);
@@ -67,7 +70,8 @@ public record Trace(LockLimits limits, ZoneId zone, long firstToken, List<LockCo
                 .mapToLong(step -> step instanceof LockCommand.Tick tick ? tick.monotonicMicros() : 0)
                 .max()
                 .orElse(0);
-        // The first ticks expire the leases, and the last ones make the table forget them.
+        // The first ticks expire the leases, and the later ticks make the table discard its records of the expired
+        // leases.
         for (int left = steps.size(); left >= -200; left -= 200) {
             monotonicMicros += LONG_AFTER_MICROS;
             closing.add(new LockCommand.Tick(endMicros, monotonicMicros, true));

@@ -75,7 +75,10 @@ public final class Traces {
     private static final List<ZoneId> ZONES =
             List.of(ZoneId.of("UTC"), ZoneId.of("Asia/Kolkata"), ZoneId.of("Europe/Rome"));
 
-    /** Table zones have no offset transitions after this time. */
+    /**
+     * Traces start before this time, because the lock table's time zone data has no offset transitions in the far
+     * future.
+     */
     private static final long LAST_START_SECOND =
             Instant.parse("2090-01-01T00:00:00Z").getEpochSecond();
 
@@ -136,7 +139,8 @@ public final class Traces {
     }
 
     /**
-     * Returns a trace with hundreds of names, in which more deadlines are sometimes due than one command may process.
+     * Returns a trace with hundreds of names. Sometimes more deadlines are due at once than a single command may
+     * process.
      */
     public static Trace many(Random random) {
         List<String> names = new ArrayList<>();
@@ -308,7 +312,10 @@ public final class Traces {
         }
     }
 
-    /** Gives the client a new session, which is opened either now or possibly later. */
+    /**
+     * Gives the client a new session. If {@code open} is false, the session is not opened now, but a later step may
+     * open it.
+     */
     private void begin(int client, boolean open) {
         asked.remove(sessions[client]);
         sessions[client] = new SessionId(client % NODES, ++lastCounter);

@@ -33,11 +33,11 @@ public record Transcript(String name, String about, List<Event> events, List<Com
     }
 
     /**
-     * Something that was seen on the wire, or a note about it.
+     * An event that was observed on the network, or a note about the scenario.
      *
-     * @param connection number in the order of acceptance, 0 for the scenario itself, or "udp"
+     * @param connection the number of the connection in the order of acceptance, 0 for the scenario itself, or "udp"
      * @param direction null in notes about the scenario
-     * @param timeMillis since the scenario began
+     * @param timeMillis the time since the scenario began
      * @param text the exact bytes; empty if this is only a note
      * @param note FIN, RST, a kill or a marker; empty if there is none
      */
@@ -63,7 +63,10 @@ public record Transcript(String name, String about, List<Event> events, List<Com
         return transcripts;
     }
 
-    /** Returns the raw JSON of a recording, for those that are tables of results instead of conversations. */
+    /**
+     * Returns the raw JSON of a recording. Use this for recordings that contain a table of results instead of a
+     * conversation.
+     */
     public static JsonNode json(String name) {
         String file = "/transcripts/" + name + ".json";
         try (InputStream in = Transcript.class.getResourceAsStream(file)) {

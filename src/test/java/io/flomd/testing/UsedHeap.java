@@ -11,8 +11,8 @@ public final class UsedHeap {
     private UsedHeap() {}
 
     /**
-     * Returns the lowest heap usage after several garbage collections, in bytes. This excludes the temporary objects of
-     * other threads.
+     * Returns the lowest heap usage after several garbage collections, in bytes. Taking the lowest value excludes the
+     * temporary objects of other threads.
      */
     public static long bytes() {
         long least = afterCollection();

@@ -81,7 +81,10 @@ public final class Wish {
         return this;
     }
 
-    /** Returns a plain request if one lock is wanted that refers to no other, and else a compound one. */
+    /**
+     * Builds the request. It is a plain request if it asks for a single lock and does not refer to any other lock, and
+     * a compound request otherwise.
+     */
     public AcquireRequest request() {
         List<RequestPart> parts = locks.stream().map(this::part).toList();
         RequestPart first = parts.get(0);

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Caches the table zone for each time zone of the JDK. */
+/** Caches the lock table's representation of each JDK time zone. */
 final class Zones {
     /** Every zone of this JDK, in the order of their names. */
     static final List<ZoneId> ALL =

@@ -28,12 +28,15 @@ public final class TestAuthority {
                 .ecp256());
     }
 
-    /** Creates files of a peer whose certificate has this common name. */
+    /** Creates the TLS files for a peer whose certificate has the given common name. */
     public TlsFiles files(String commonName) {
         return files(certificate -> certificate.subject("CN=" + commonName));
     }
 
-    /** Creates files of a peer with a customized certificate. By default it is valid from yesterday until tomorrow. */
+    /**
+     * Creates the TLS files for a peer with a customized certificate. By default, the certificate is valid from
+     * yesterday until tomorrow.
+     */
     public TlsFiles files(UnaryOperator<CertificateBuilder> certificate) {
         X509Bundle bundle = sign(certificate);
         written++;
@@ -43,7 +46,7 @@ public final class TestAuthority {
                 write("ca" + written + ".pem", root.getCertificatePEM()));
     }
 
-    /** Returns the certificate and key of one peer, combined with the trusted authority of another. */
+    /** Returns TLS files with the certificate and key from {@code own} and the CA certificate from {@code other}. */
     public static TlsFiles believing(TlsFiles own, TlsFiles other) {
         return new TlsFiles(own.certificate(), own.privateKey(), other.caCertificate());
     }

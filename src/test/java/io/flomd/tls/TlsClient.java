@@ -19,7 +19,8 @@ public final class TlsClient implements AutoCloseable {
     public final SSLSocket socket;
 
     /**
-     * Connects. The handshake happens with the first bytes, or in {@link #shakeHands}.
+     * Connects to the server. The handshake is performed when data is first sent or received, or when
+     * {@link #shakeHands} is called.
      *
      * @param files the client's identity and the authority that it trusts
      * @param withCertificate whether the client presents its certificate

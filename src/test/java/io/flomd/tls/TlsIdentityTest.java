@@ -59,7 +59,8 @@ class TlsIdentityTest {
 
     @Test
     void usesFirstCommonNameOfCertificate() throws Exception {
-        // A distinguished name is written in the reverse order of its encoding in the certificate.
+        // A certificate stores the parts of a distinguished name in reverse order, so "CN=first" comes first in the
+        // certificate.
         TlsIdentity identity =
                 TlsIdentity.load(authority.files(certificate -> certificate.subject("CN=last,CN=first")));
         assertThat(identity.names().commonName()).isEqualTo("first");
@@ -158,7 +159,7 @@ class TlsIdentityTest {
         assertThat(TlsIdentity.load(files).authorities()).hasSize(2);
     }
 
-    /** PowerShell writes the output of OpenSSL in this encoding. */
+    /** PowerShell uses UTF-16 when it redirects the output of OpenSSL to a file. */
     @Test
     void readsUtf16FilesWithByteOrderMark() throws Exception {
         TlsFiles files = authority.files("4711");
@@ -205,7 +206,7 @@ class TlsIdentityTest {
                 + "\r\n-----END " + kind + "-----\r\n";
     }
 
-    /** Key in the format SEC 1. */
+    /** A sample elliptic curve private key in the SEC 1 format. */
     private static final class Sec1Sample {
         static final String BASE64 = """
                 MHcCAQEEIEo7z3Jc7p4zQg330FEbXkCauUa1HKiQxpmDkMev3C20oAoGCCqGSM49
