@@ -88,8 +88,8 @@ public final class ArchitectureRules {
                             "text"))));
 
     /**
-     * Maps a package to the only libraries that it may use. Packages that are not listed depend on the frameworks
-     * anyway.
+     * Maps a package to the only libraries that it may use. Packages that are not listed are unrestricted, because they
+     * already depend on the frameworks.
      */
     private static final Map<String, Set<String>> LIBRARIES = new TreeMap<>(Map.ofEntries(
             Map.entry("wire", Set.of("java..")),
@@ -127,12 +127,12 @@ public final class ArchitectureRules {
 
     private final String base;
 
-    /** @param base the parent of the packages that the tables name */
+    /** @param base the parent package of the packages that are listed in this class */
     public ArchitectureRules(String base) {
         this.base = base;
     }
 
-    /** Returns all rules by name. The tables may name packages that do not exist. */
+    /** Returns all rules by name. A rule does not fail if one of the packages that it names does not exist. */
     public Map<String, ArchRule> all() {
         Map<String, ArchRule> rules = new LinkedHashMap<>();
         MAY_USE.forEach((name, used) -> rules.put(name + " uses only its siblings of the table", siblings(name, used)));
@@ -165,8 +165,8 @@ public final class ArchitectureRules {
     }
 
     /**
-     * Every package may use deprecated classes, because they must stay where programs written for an earlier release
-     * expect them.
+     * Returns the rule that limits which other packages a package may use. Deprecated classes are exempt, because they
+     * cannot be moved without breaking programs written for an earlier release.
      */
     private ArchRule siblings(String name, Set<String> used) {
         Set<String> forbidden = new TreeSet<>(MAY_USE.keySet());

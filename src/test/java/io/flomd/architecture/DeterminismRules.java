@@ -57,7 +57,10 @@ final class DeterminismRules {
         "org.jspecify.annotations"
     };
 
-    /** The classes besides the lock table whose state every node derives from the replicated log. */
+    /**
+     * The classes outside the lock table that must also be deterministic, because every node derives their state from
+     * the replicated log.
+     */
     private static final Set<String> CLUSTER_TABLE = Set.of("ClusterState", "KnownNode", "EntryCodec");
 
     private final String[] pure;
@@ -143,7 +146,8 @@ final class DeterminismRules {
                 || name.equals("systemDefault")
                 || ((owner.isEquivalentTo(Locale.class) || owner.isEquivalentTo(TimeZone.class))
                         && name.equals("getDefault"))
-                // The iteration order of the JDK's immutable sets and maps differs from one process to the next.
+                // Also forbid the JDK's immutable sets and maps, because their iteration order differs from one process
+                // to the next.
                 || (makesUnordered
                         && (name.equals("of") || name.equals("ofEntries") || name.equals("copyOf"))
                         && !call.getRawParameterTypes().isEmpty());

@@ -14,8 +14,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Forbids waiting on a monitor, and any other blocking call in a synchronized method. Before JDK 24, either pins a
- * virtual thread to its carrier, and no virtual thread can run once all carriers are pinned.
+ * Forbids waiting on a monitor, and any other blocking call in a synchronized method. Before JDK 24, both pin a virtual
+ * thread to its carrier thread. Once all carrier threads are pinned, no virtual thread can run.
  */
 final class MonitorRule {
     /** Methods that wait on a monitor or notify its waiters. */

@@ -14,14 +14,15 @@ import java.util.stream.Stream;
 
 /** Rules for the source text that the compiler cannot check. */
 public final class TidyRules {
-    // The forbidden words are concatenated so that this file does not break its own rules.
+    // The forbidden patterns, each with the reason. The source code builds them from fragments, so that this file does
+    // not break its own rules.
     private static final Map<Pattern, String> FORBIDDEN = forbidden();
     private static final Pattern SLEEP =
             Pattern.compile("Thread\\s*\\.\\s*" + "sleep|TimeUnit\\.\\w+\\s*\\.\\s*" + "sleep");
 
     /**
-     * The command and the training run poll for servers, and sample jobs sleep to simulate work. All other code must
-     * wait for a condition instead.
+     * The paths in which code may sleep. The flom command and the training run poll for servers, and sample jobs sleep
+     * to simulate work. All other code must wait for a condition instead.
      */
     private static final List<String> MAY_SLEEP = List.of(
             "src/main/java/io/flomd/cli/", "src/main/java/io/flomd/TrainingRun.java", "src/clients/tests/programs/");

@@ -31,7 +31,7 @@ class AlertRulesIT {
     @ParameterizedTest
     @EnumSource
     void alertsFireOnlyInTheExpectedCases(Alerts alerts) throws Exception {
-        // The cases contain no runbook links, because RunbooksTest checks those.
+        // Write the rules without their runbook links, which the test cases omit. RunbooksTest checks the links.
         write("rules.yaml", Yamls.dump(alerts.file()));
         Files.copy(alerts.cases(), directory.resolve("cases.yaml"));
         assertThat(promtool("test", "rules", "cases.yaml")).contains("SUCCESS");

@@ -96,7 +96,7 @@ class AwaitMajorityTest {
         show(1, members, open, open - 1);
         Process hook = start(3600);
         await().atMost(Duration.ofMinutes(1)).until(() -> log().contains(WAITS));
-        // The hook must keep waiting while a leader election makes the node unready.
+        // Simulate a leader election, which makes the node unready. The hook must keep waiting.
         show(0, members, open, 0);
         int seen = scrapes.get();
         await().atMost(Duration.ofMinutes(1)).until(() -> scrapes.get() > seen + 1);
@@ -106,8 +106,8 @@ class AwaitMajorityTest {
     }
 
     /**
-     * Kubernetes notices immediately that a container has exited, but the cluster notices only when that node's lease
-     * expires.
+     * Kubernetes notices immediately that another node's container has exited, but the cluster notices only when that
+     * node's lease expires.
      */
     @Test
     void waitsWhenAPeerHasFailedButItsLeaseHasNotYetExpired() throws Exception {
@@ -166,7 +166,8 @@ class AwaitMajorityTest {
     }
 
     /**
-     * Sets the node's metrics and the number of other ready pods. The DNS records also still list the node's own pod.
+     * Sets the node's metrics, and the number of other pods that DNS lists as ready. DNS also still lists the node's
+     * own pod.
      */
     private void show(int ready, int members, int open, int readyPods) throws IOException {
         Files.writeString(folder.resolve("flomd-ready.locking.svc.cluster.local"), records(0, readyPods));

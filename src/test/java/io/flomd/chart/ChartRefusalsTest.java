@@ -167,7 +167,8 @@ class ChartRefusalsTest {
     void acceptsTheDefaultsOfApplicationYml() {
         Map<String, Object> all = Yamls.load(Chart.read(Path.of("application.yml")));
         Map<String, Object> flom = Yamls.map(all.get("flom"));
-        // These sections contain settings that the chart manages itself and therefore rejects.
+        // Remove these sections, because they contain settings that the chart manages itself and does not let the user
+        // set.
         flom.keySet().removeAll(List.of("daemon", "discovery", "network", "http"));
         assertThat(String.valueOf(Chart.renderValues(Yamls.dump(Map.of("config", Map.of("flom", flom))))
                         .plain()

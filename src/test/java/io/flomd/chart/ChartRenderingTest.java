@@ -180,8 +180,8 @@ class ChartRenderingTest {
     }
 
     /**
-     * A group can be missing because a user left it empty, or because {@code --reuse-values} kept the values of an
-     * older chart.
+     * A group of values can be missing because a user left it empty, or because {@code --reuse-values} kept the values
+     * of an older chart.
      */
     @Test
     void usesDefaultsForMissingValueGroups() {
@@ -220,7 +220,10 @@ class ChartRenderingTest {
                 .containsExactly("a", "b", "c");
     }
 
-    /** The templates must merge the maps, because a duplicate key would be invalid YAML. */
+    /**
+     * The templates must merge the user's labels and annotations with the chart's own, because a duplicate key would be
+     * invalid YAML.
+     */
     @Test
     void letsUserOverrideChartLabelsAndAnnotations() {
         RenderedChart chart = Chart.renderValues("""

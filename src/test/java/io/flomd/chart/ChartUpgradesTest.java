@@ -12,8 +12,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks that an upgrade never runs two servers that could grant the same lock. The chart relies on Kubernetes starting
- * a StatefulSet's pod only after the old pod with that name has terminated.
+ * Checks that an upgrade never runs two servers that could grant the same lock. The chart relies on a guarantee of
+ * StatefulSets: Kubernetes starts a pod only after the old pod with the same name has terminated.
  */
 class ChartUpgradesTest {
     static final String RELEASE_LABELS =
@@ -25,7 +25,7 @@ class ChartUpgradesTest {
         StatefulSetSpec spec = Chart.render(mode).one(StatefulSet.class).getSpec();
         assertThat(spec.getReplicas()).isEqualTo(1);
         assertThat(spec.getUpdateStrategy().getType()).isEqualTo("RollingUpdate");
-        // With OrderedReady, a pod that cannot start would block the rollout of a corrected one.
+        // With the policy OrderedReady, a pod that cannot start would block the rollout that fixes the problem.
         assertThat(spec.getPodManagementPolicy()).isEqualTo("Parallel");
     }
 

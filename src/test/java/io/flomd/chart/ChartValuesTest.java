@@ -68,7 +68,10 @@ class ChartValuesTest {
         GoldenFiles.check(Chart.DIRECTORY.resolve("files/defaults.yaml"), Yamls.dump(defaults));
     }
 
-    /** A key without a value is null in YAML, and Helm then removes its default. The templates have to restore it. */
+    /**
+     * A key without a value is null in YAML, and Helm removes the default of a key that is null. The templates have to
+     * restore that default.
+     */
     @Test
     void nullValuesFallBackToTheDefaults() {
         Map<String, Object> empty = new LinkedHashMap<>();
@@ -158,7 +161,10 @@ class ChartValuesTest {
         assertThat(Chart.install("replicaCount: 0")).contains("flomd is not running");
     }
 
-    /** Returns the schema's keys, without descending into values that are documented as a whole. */
+    /**
+     * Returns the keys in the schema. If values.yaml documents an object as a whole, the keys inside that object are
+     * omitted.
+     */
     private static List<String> schemaKeys(String path, Map<String, Object> schema, TreeSet<String> documented) {
         if (documented.contains(path) || !schema.containsKey("properties")) {
             return List.of(path);

@@ -91,7 +91,10 @@ class ClusterChartTest {
                         variable.getValueFrom().getFieldRef().getFieldPath().equals("status.hostIP"));
     }
 
-    /** A user's nodeAffinity keeps the default podAntiAffinity. Only a podAntiAffinity replaces it. */
+    /**
+     * If the user sets a nodeAffinity, the chart keeps its default podAntiAffinity. That default is replaced only if
+     * the user sets a podAntiAffinity.
+     */
     @Test
     void mergesUserAffinityWithTheDefaultAntiAffinity() {
         String values = "cluster: {enabled: true, secretName: s}\naffinity: ";
@@ -167,7 +170,9 @@ class ClusterChartTest {
                         assertThat(racks.getLabelSelector().getMatchLabels()).isEqualTo(chart.selector()));
     }
 
-    /** SeriesTest checks the other alerts against a running standalone server. */
+    /**
+     * This test covers the alerts for clusters. SeriesTest checks the other alerts against a running standalone server.
+     */
     @Test
     void clusterAlertsUseOnlyExistingMetrics() {
         List<Rule> rules = Chart.renderValues(VALUES + "prometheusRule: {enabled: true}\n")

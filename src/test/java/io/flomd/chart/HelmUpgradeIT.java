@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HelmUpgradeIT {
     /** The last commit whose chart runs a standalone server as a Deployment. */
     private static final String EARLIER = "3db6ca8";
-    /** The first release with clusters. Its nodes do not have feature levels yet. */
+    /** The commit of the first release that supports clusters. Nodes of that release do not have feature levels. */
     private static final String FIRST = "b0aaaf1";
 
     private static final String OPTIONS = " --disable-openapi-validation ";
@@ -76,7 +76,10 @@ class HelmUpgradeIT {
                 .noneMatch(change -> change.startsWith("DELETE"));
     }
 
-    /** The first release with clusters cannot share a Raft log with later ones, so all its pods must stop first. */
+    /**
+     * Nodes of the first release with cluster support cannot share a Raft log with nodes of later releases. All pods
+     * must therefore stop before the upgrade.
+     */
     @Test
     void scalesToZeroBeforeUpgradingFromFirstClusterRelease() {
         installEarlier(FIRST, " --set cluster.enabled=true --set cluster.secretName=nodes");
@@ -155,8 +158,8 @@ class HelmUpgradeIT {
     }
 
     /**
-     * Returns the page's code block that contains this text. It disables Helm's validation, because the fake API has no
-     * OpenAPI schema.
+     * Returns the page's code block that contains this text. The returned commands turn off Helm's validation, because
+     * the fake API server has no OpenAPI schema.
      */
     private static String block(String page, String part) {
         return PageBlocks.with(part, Path.of(page)).replace("helm upgrade", "helm upgrade" + OPTIONS);

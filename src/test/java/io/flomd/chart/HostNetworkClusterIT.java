@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("system")
 @Tag("release")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS) // it takes a while until three nodes run
+@TestInstance(TestInstance.Lifecycle.PER_CLASS) // the tests share the nodes, which are slow to start
 class HostNetworkClusterIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String GROUP = "239.255.0.1";
@@ -58,7 +58,7 @@ class HostNetworkClusterIT {
         SystemRequirements.requireNamespaces("ip", "ss", "sysctl", "curl");
         pods = new PodsOnHosts(Chart.render("host-network-cluster"), root, Map.of());
         clients = pods.host("clients", "10.77.0.9");
-        // Check this here, before a test kills one of the nodes.
+        // Check the advertised addresses during the setup, because one of the tests kills a node.
         assertEachNodeAdvertisesItsAddress();
     }
 

@@ -137,7 +137,7 @@ class NetworkAccessTest {
             assertThat(service.getSpec().getPorts())
                     .anyMatch(port -> port.getName()
                             .equals(monitor.getSpec().getEndpoints().get(0).getPort()));
-            // A draining pod is not ready, but must still be scraped.
+            // The Service must include unready pods, because Prometheus must still scrape a pod that is draining.
             assertThat(service.getSpec().getPublishNotReadyAddresses()).isTrue();
             if (mode.equals("monitored")) {
                 assertThat(Alerts.ONE_POD.rules().get(0).getExpr().getStrVal()).contains("job=\"flomd\"");

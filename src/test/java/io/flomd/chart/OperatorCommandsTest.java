@@ -46,7 +46,10 @@ class OperatorCommandsTest {
                         .isNotEmpty());
     }
 
-    /** The default tag is the chart's version, which need not exist in the user's registry. */
+    /**
+     * Without an explicit tag, the chart uses its own version as the image tag. The user's registry may have no image
+     * with that tag.
+     */
     @Test
     void commandsThatSetTheImageRepositoryAlsoSetTheTag() {
         assertThat(commands.stream().flatMap(String::lines).filter(line -> line.contains("image.repository=")))
@@ -54,7 +57,7 @@ class OperatorCommandsTest {
                 .allMatch(line -> line.contains("--set-string image.tag="));
     }
 
-    /** Otherwise, Helm reuses the previous tag and starts the old release again. */
+    /** If the command did not set the new tag, Helm would reuse the previous tag and start the old release again. */
     @Test
     void documentedUpgradeCommandSetsTheNewImageTag() {
         assertThat(commands)
@@ -81,7 +84,10 @@ class OperatorCommandsTest {
                 .allMatch(block -> block.contains("kubectl wait --for=delete pod"));
     }
 
-    /** After {@code kubectl scale}, Helm 4 no longer owns the replica count and rejects every later upgrade. */
+    /**
+     * After {@code kubectl scale}, Helm 4 no longer owns the replica count of the StatefulSet, and rejects every later
+     * upgrade.
+     */
     @Test
     void docsNeverUseKubectlScale() {
         assertThat(commands).noneMatch(block -> block.contains("kubectl scale"));

@@ -7,12 +7,12 @@ import java.util.StringJoiner;
 import java.util.function.IntToDoubleFunction;
 
 /**
- * Generates the series that Prometheus would scrape during a rolling update. Each pod drains, is missing for one
- * scrape, is unready for another, and is then ready at a new address. The next pod stops immediately, so no scrape
- * during the rollout sees all nodes serving. Time is measured in scrapes.
+ * Generates the series that Prometheus would scrape during a rolling update. Each pod first drains. It is then missing
+ * for one scrape, unready for one scrape, and finally ready at a new address. The next pod stops immediately, so no
+ * scrape during the rollout sees all nodes serving. Time is measured in scrapes.
  *
  * @param pods the number of pods; more than one means a cluster
- * @param drainScrapes how long each pod waits for its holders
+ * @param drainScrapes how long each pod waits for its lock holders
  */
 record OrdinaryRollout(int pods, int drainScrapes) {
     private static final int SCRAPE_SECONDS = 30;
@@ -84,7 +84,9 @@ record OrdinaryRollout(int pods, int drainScrapes) {
         return completion() + 20;
     }
 
-    /** One process of a pod, with the scrapes at which it starts, begins to drain, and disappears. */
+    /**
+     * One server process in a pod. The times at which it starts, begins to drain and disappears are counted in scrapes.
+     */
     private record Instance(OrdinaryRollout rollout, int pod, int start, int stop, int gone) {
         List<Object> series() {
             List<Object> all = new ArrayList<>();

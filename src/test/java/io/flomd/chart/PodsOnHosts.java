@@ -53,8 +53,8 @@ final class PodsOnHosts implements AutoCloseable {
     private final Map<String, RunningProcess> processes = new TreeMap<>();
 
     /**
-     * Starts all pods and waits until they accept clients. As in Kubernetes, their DNS names appear only after they
-     * have started.
+     * Starts all pods and waits until they accept clients. As in Kubernetes, the DNS name of a pod appears only after
+     * the pod has started.
      */
     PodsOnHosts(RenderedChart chart, Path root, Map<String, Map<String, String>> givenSecrets) throws IOException {
         this.chart = chart;

@@ -82,8 +82,8 @@ record PromSelector(String series, List<Matching> matchers) {
     }
 
     /**
-     * Returns the words that are neither part of a selector nor known PromQL keywords, such as a metric name without
-     * braces.
+     * Returns the words of the expression that this parser does not understand, because they are neither part of a
+     * selector nor known PromQL keywords. A metric name without braces is an example.
      */
     static List<String> unread(String expression) {
         String rest = SELECTOR.matcher(expression).replaceAll(" ").replaceAll("\\[[^]]*]", " ");

@@ -89,7 +89,7 @@ class RestoredPodsIT {
             pods.stop("flomd-2");
             pods.start("flomd-2");
             pods.await("has another secret (flom.cluster.secret)", "flomd-2");
-            // Only the leader contacts the other nodes, so only one of these two logs has the message.
+            // Only the leader contacts flomd-2, so only one of flomd-0 and flomd-1 logs this message.
             pods.await("flomd-2 has another secret (flom.cluster.secret)", "flomd-0", "flomd-1");
             start = System.nanoTime();
             pods.names().forEach(pods::stop);

@@ -73,7 +73,10 @@ class RestrictedProfileTest {
         assertThat(RestrictedProfile.violations(pod)).isEmpty();
     }
 
-    /** Tests the checker itself, so that the tests above cannot pass by accident. */
+    /**
+     * Checks that {@code RestrictedProfile} detects violations, so that the other tests in this class cannot pass by
+     * accident.
+     */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             podSecurityContext: {runAsUser: 0}                             | pod: user root

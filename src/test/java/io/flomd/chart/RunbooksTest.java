@@ -88,7 +88,7 @@ class RunbooksTest {
                 .allMatch(there::contains);
     }
 
-    /** The cases are run by AlertRulesIT. */
+    /** This test checks only that the test cases exist. AlertRulesIT runs them. */
     @Test
     void everyAlertHasAFiringAndANonFiringTestCase() {
         List<Map<String, Object>> checks = Stream.of(Alerts.values())

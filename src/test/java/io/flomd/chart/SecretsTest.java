@@ -35,7 +35,7 @@ class SecretsTest {
                 .isNotEqualTo(text(Chart.renderValues("{}"), "flomd-tokens", "operator-token"));
         assertThat(config(chart)).contains("operator-token-file: /etc/flomd/tokens/operator-token");
         assertThat(mounted(chart)).containsExactly("flomd-tokens");
-        // A different token must not change the pod template, which would restart the pod.
+        // The pod template must not depend on the token, because a changed template restarts the pod.
         assertThat(chart.pods()).isEqualTo(Chart.renderValues("{}").pods());
     }
 
@@ -53,7 +53,10 @@ class SecretsTest {
         assertThat(text(chart, "flomd-nodes", "secret")).isEqualTo("old-secret");
     }
 
-    /** A rollback applies an earlier manifest but does not run these hooks, so it cannot restore an old secret. */
+    /**
+     * The chart creates its Secrets in install and upgrade hooks. A rollback applies an earlier manifest without
+     * running those hooks, so it cannot restore an old secret.
+     */
     @Test
     void createsSecretsOnlyThroughHooksWhenInstalledInACluster() {
         RenderedChart chart = renderInCluster("cluster: {enabled: true}", "");
@@ -77,8 +80,8 @@ class SecretsTest {
     }
 
     /**
-     * Helm 3 cannot roll back to a revision that contains an object which exists but is missing from the current
-     * revision.
+     * The Secret must stay in the manifest to keep rollbacks working. Helm 3 cannot roll back if an object of the
+     * target revision exists in the cluster but is missing from the current revision.
      */
     @Test
     void leavesSecretInManifestIfEarlierChartCreatedIt() {

@@ -93,7 +93,8 @@ class SeriesTest {
             String notReady = await().atMost(Duration.ofMinutes(1))
                     .until(() -> get(context, "prometheus").body(), text -> text.contains("status=\"503\""));
             scrape.add(notReady);
-            // This metric exists only with TLS. ServerTlsTest checks that such a server exposes it.
+            // Add this metric by hand, because only a server with TLS exposes it. ServerTlsTest checks that such a
+            // server does.
             scrape.add("flom_tls_certificate_expiry_seconds 1");
         }
     }

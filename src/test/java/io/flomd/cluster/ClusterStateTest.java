@@ -56,7 +56,10 @@ class ClusterStateTest {
                         assertThat(((LockEffect.Granted) grant).token()).isEqualTo(WALL));
     }
 
-    /** A cluster that was restored from a backup does not know which tokens were issued after the backup. */
+    /**
+     * A cluster that was restored from a backup does not know which tokens were issued after the backup. A new term
+     * therefore raises the next token to the wall-clock time, so that no token is issued twice.
+     */
     @Test
     void raisesNextTokenToWallClockWhenNewTermStarts() {
         begin();
@@ -64,7 +67,8 @@ class ClusterStateTest {
         table.apply(1, entry(1, 1, commands(1, 1, 1, all.subList(0, 2))));
         table.apply(2, start(2, LEASE, WALL + 5_000));
         table.apply(2, entry(2, 1, commands(1, 1, 3, all.subList(2, 3))));
-        // The table is at level 2, where a new term must not raise the token, because nodes of release 0.3 would not.
+        // The table is still at level 2. At that level a new term must not raise the token, because nodes of release
+        // 0.3 do not raise it and all nodes must agree.
         assertThat(tokens()).containsExactly(WALL, WALL + 1);
         table.apply(2, entry(2, 6_000, raise(3), commands(1, 1, 4, all.subList(3, 4))));
         table.apply(3, start(3, LEASE, WALL + 7_000));
@@ -72,7 +76,7 @@ class ClusterStateTest {
         assertThat(tokens()).containsExactly(WALL, WALL + 1, WALL + 6_000, WALL + 7_000);
     }
 
-    /** Returns the first entry of a term whose leader has recovered the cluster after term 1. */
+    /** Returns the first log entry of a term. The entry records that the cluster was recovered after term 1. */
     private static byte[] recoveryStart(long term, long wallMicros) {
         SnapshotWriter out = new SnapshotWriter();
         out.append(start(term, LEASE, wallMicros));
@@ -80,7 +84,10 @@ class ClusterStateTest {
         return out.toBytes();
     }
 
-    /** At table level 2, the start of a term does not raise the token by itself. */
+    /**
+     * At table level 2, an ordinary new term does not raise the next token. Any increase in this test therefore comes
+     * from the recovery.
+     */
     @Test
     void raisesNextTokenOnlyOnceAfterClusterRecovery() {
         begin();

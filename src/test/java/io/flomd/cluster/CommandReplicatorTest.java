@@ -26,7 +26,7 @@ class CommandReplicatorTest {
 
     private long micros;
     private final List<byte[]> sent = new ArrayList<>();
-    /** The result of the message or entry that was sent last. */
+    /** The future that reports the outcome of the most recently sent message or log entry. */
     private CompletableFuture<Void> result = new CompletableFuture<>();
 
     private final CommandReplicator replicator = new CommandReplicator(

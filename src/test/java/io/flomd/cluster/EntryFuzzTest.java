@@ -13,8 +13,8 @@ import io.flomd.fuzz.FuzzHarness;
 import java.util.List;
 
 /**
- * Checks that arbitrary bytes are either applied as an entry or rejected cleanly, and that a message which the leader
- * accepts from another node never fails when it is applied.
+ * Feeds arbitrary bytes to a node, which must either apply them as a log entry or reject them cleanly. If the leader
+ * accepts the bytes as a message from another node, applying them must never fail.
  */
 class EntryFuzzTest extends FuzzHarness {
     @Override

@@ -18,7 +18,10 @@ class LeaderMaintenanceTest {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
     private static final int CHECKS = 3;
 
-    /** The table's time can stand still for a long time after a leader whose clock was ahead. */
+    /**
+     * If an earlier leader's clock was ahead, the table's time stands still until the current leader's clock catches
+     * up. The numbers of consistency checks must be unique during that period too.
+     */
     @Test
     void assignsUniqueCheckNumbersEvenIfClockDoesNotAdvance() {
         AtomicLong monotonicNanos = new AtomicLong();

@@ -88,7 +88,7 @@ class PendingCommandsTest {
     @Test
     void rejectsCommandLongerThanLimit() {
         int rest = CommandCodec.write(release(1_000)).length - 1_000;
-        // Lengths of 8,192 and more need one more byte in the encoding.
+        // Subtract one, because the encoding needs one more byte to store a length of 8,192 or more.
         int longest = PendingCommands.MAX_COMMAND_BYTES - rest - 1;
         assertThat(stream.add(release(longest))).isTrue();
         assertThat(stream.bytes()).isEqualTo(PendingCommands.MAX_COMMAND_BYTES);

@@ -29,7 +29,7 @@ public final class SingleNode {
         ClusterSettings settings = settings("n1", Duration.ofSeconds(5), Duration.ofMillis(500), limits, zone, false);
         ReplicatedEngine engine =
                 start(settings, new MemoryLog(), clock(wall, System::nanoTime), observer, fatalErrors);
-        // The in-memory log lists no members, so the leader never raises the table level by itself.
+        // Raise the table level here. The leader would never raise it, because the in-memory log lists no members.
         for (int level = engine.query(LockTable::level) + 1; level <= LockTable.NEWEST_LEVEL; level++) {
             int next = level;
             engine.submit(now -> new LockCommand.RaiseLevel(next, now));

@@ -133,7 +133,10 @@ class SnapshotReplicaTest {
         assertThat(told).containsExactly(Map.entry(9L, expected));
     }
 
-    /** Computing a digest may take seconds, and the process must be able to shut down normally during that time. */
+    /**
+     * Computing a digest may take seconds. If the process shuts down in the meantime, the late result must not disturb
+     * the shutdown.
+     */
     @Test
     void dropsDigestThatCompletesDuringShutdown() {
         begin();

@@ -34,7 +34,7 @@ public final class TableReplica {
         return table.locks().nowMicros();
     }
 
-    /** See {@link LockTable#NEWEST_LEVEL}. */
+    /** Returns the feature level of the lock table; see {@link LockTable#NEWEST_LEVEL}. */
     public int level() {
         return table.locks().level();
     }
@@ -44,7 +44,7 @@ public final class TableReplica {
         return table.isUnshared() ? 0 : checksum(table.segments());
     }
 
-    /** Returns the same checksum as {@link #checksum()} for a snapshot. */
+    /** Returns the checksum of a snapshot's segments, computed in the same way as {@link #checksum()}. */
     public static long checksum(Iterator<byte[]> segments) {
         CRC32 sum = new CRC32();
         try {

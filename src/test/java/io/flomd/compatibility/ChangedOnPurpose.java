@@ -26,7 +26,10 @@ final class ChangedOnPurpose {
 
     private ChangedOnPurpose() {}
 
-    /** Asserts that every missing line and every breaking addition in a recorded file is explained in upgrading.md. */
+    /**
+     * Asserts that upgrading.md explains every incompatible difference from a release's recorded file: each line that
+     * is now missing, and each added line that breaks callers.
+     */
     static void isAll(Release release, String file, Collection<String> missing) {
         List<String> unexplained = new ArrayList<>(missing);
         String prefix = release + " " + file + " ";
@@ -51,7 +54,7 @@ final class ChangedOnPurpose {
                 : line.equals(changed);
     }
 
-    /** Returns the rows that changed.txt quotes but upgrading.md lacks. */
+    /** Returns the table rows that changed.txt quotes from upgrading.md, but that are missing from that page. */
     static List<String> rowsWithoutPage() {
         String page = read(PAGE);
         return lines().stream()

@@ -77,7 +77,7 @@ class KeptProgramInterfacesTest {
         ChangedOnPurpose.isAll(release, file, missing);
     }
 
-    /** An added line breaks callers only if the release already had the type that it belongs to. */
+    /** An addition to the API can break callers only if it extends a type that already existed in the release. */
     @ParameterizedTest
     @CsvSource({
         "a.Mode.NEW a.Mode, a.Mode is java.lang.Enum, true",
@@ -108,7 +108,7 @@ class KeptProgramInterfacesTest {
         assertThat(ChangedOnPurpose.rowsWithoutPage()).isEmpty();
     }
 
-    /** @param breaks tests whether a line that was added after the release breaks its programs */
+    /** @param breaks tests whether a line that was added after the release breaks programs written for that release */
     static void compare(Release release, String file, Set<String> today, BiPredicate<String, Set<String>> breaks) {
         Set<String> released = new HashSet<>(release.lines(file, today));
         assertThat(released).hasSizeGreaterThan(10);

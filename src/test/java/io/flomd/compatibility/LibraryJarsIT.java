@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * same classes.
  */
 class LibraryJarsIT {
-    /** The server packages inside the jar for tests. They are not part of its API. */
+    /** The server packages that the embedded test library contains. They are not part of that library's API. */
     private static final List<String> SERVICE = List.of("access", "engine", "table", "observability", "server");
 
     /** Packages of the client library that are not part of its API. */
@@ -41,14 +41,16 @@ class LibraryJarsIT {
                 .containsAll(Today.libraries().stream()
                         .filter(line -> !line.matches(".*[ (].*"))
                         .toList())
-                // Only the jar has this class, because it needs Spring Boot 3. Applications can exclude it by name.
+                // This class exists only in the jar, because it needs Spring Boot 3. It is part of the API, because
+                // applications can exclude it by name.
                 .contains("io.flomd.spring.FlomHealthBoot3AutoConfiguration");
         Set<String> otherPackages = new TreeSet<>();
         types.forEach(type -> otherPackages.add(type.split("\\.", -1)[2]));
         otherPackages.removeAll(PublicApi.PACKAGES);
         otherPackages.removeAll(SERVICE);
         otherPackages.removeAll(INTERNAL);
-        // The types in this deprecated package are checked because the API mentions them.
+        // Only the deprecated package "lock" may remain. Its types are already checked, because signatures in the API
+        // refer to them.
         assertThat(otherPackages).containsExactly("lock");
     }
 }

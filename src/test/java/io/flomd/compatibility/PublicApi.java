@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * the public types in the libraries' packages and any other types that their signatures mention.
  */
 final class PublicApi {
-    /** Packages of the client, the starter and the jar for tests. */
+    /** The packages of the client library, the Spring Boot starter and the embedded test library. */
     static final List<String> PACKAGES = List.of("client", "resource", "tls", "wire", "spring", "embedded");
 
     private static final String OURS = "io.flomd.";
@@ -44,7 +44,7 @@ final class PublicApi {
         List<Class<?>> types = new ArrayList<>();
         for (String name : PACKAGES) {
             Path folder = classes.resolve("io/flomd").resolve(name);
-            // Earlier releases lack some of the packages.
+            // The folder may not exist, because earlier releases lack some of the packages.
             try (Stream<Path> files = Files.isDirectory(folder) ? Files.list(folder) : Stream.empty()) {
                 for (Path file : files.toList()) {
                     String simpleName = file.getFileName().toString().replace(".class", "");

@@ -46,7 +46,10 @@ record Release(String commit) {
         return commit.equals(NEW) && Files.notExists(file(name));
     }
 
-    /** Returns the lines of a recorded file. If this release is being recorded, first writes today's lines to it. */
+    /**
+     * Returns the lines of a recorded file. If this release is being recorded and the file does not exist yet, the
+     * method first writes {@code today} to the file.
+     */
     List<String> lines(String name, Collection<String> today) {
         try {
             if (lacks(name)) {

@@ -82,7 +82,10 @@ class ReleasedServiceTest {
                 release, "http.txt", Today.routes(http, locks), KeptProgramInterfacesTest::asksForMore);
     }
 
-    /** Each recorded line has the exit status, the text that the command wrote to its file, and the arguments. */
+    /**
+     * Each recorded line has three parts: the command's exit status, the text that the command wrote to a file, and its
+     * arguments.
+     */
     @Test
     void releasedCommandLinesKeepTheirExitStatusAndOutput() throws IOException, InterruptedException {
         Set<String> today = new LinkedHashSet<>();
@@ -98,7 +101,10 @@ class ReleasedServiceTest {
         KeptProgramInterfacesTest.compare(release, COMMAND_LINES, today, (line, released) -> false);
     }
 
-    /** Routes of the release, or of all earlier ones while a release is being recorded. */
+    /**
+     * Returns the command lines that were recorded for this release. While a new release is being recorded, returns the
+     * command lines of all earlier releases instead.
+     */
     private Set<String> commandLines() {
         return (release.lacks(COMMAND_LINES) ? Release.all() : List.of(release))
                 .stream()

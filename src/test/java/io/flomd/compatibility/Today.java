@@ -95,8 +95,8 @@ final class Today {
     }
 
     /**
-     * Returns the routes of a running service, with the fields of their responses while a lock has a holder and
-     * waiters.
+     * Returns the HTTP routes of a running service and the fields of their responses. The responses are requested while
+     * a lock has a holder and waiters.
      */
     static Set<String> routes(URI http, InetSocketAddress locks) throws IOException, InterruptedException {
         Set<String> lines = new TreeSet<>();

@@ -54,7 +54,8 @@ class AotSelectionTest {
                         .stream()
                         .flatMap(AotSelectionTest::conditionalParts);
 
-        // Its condition is on spring.main.web-application-type, which turns the generated beans off.
+        // The only conditional bean is httpEventLoops. It depends on spring.main.web-application-type, and setting that
+        // property turns off the beans that were generated ahead of time.
         assertThat(conditional).containsExactly("httpEventLoops");
     }
 

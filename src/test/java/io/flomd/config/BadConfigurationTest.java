@@ -122,7 +122,10 @@ class BadConfigurationTest {
                 .doesNotContain("\u001b", "\u202e", "\nsecond line");
     }
 
-    /** A NUL character is invalid in any path. A non-ASCII path in the C locale fails in the same way. */
+    /**
+     * The test uses a NUL character, which is invalid in any path. A non-ASCII path in the C locale would fail in the
+     * same way.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"flom.daemon.socket-name", "flom.tls.certificate"})
     void rejectsPathThatTheFileSystemCannotRepresent(String key, CapturedOutput output) {

@@ -45,7 +45,7 @@ class ClusterPropertiesTest {
                 1 << 24);
     }
 
-    /** Even numbers must be accepted, because they occur while a cluster grows or shrinks. */
+    /** An even number of members must be accepted, because a cluster has one temporarily while it grows or shrinks. */
     @Test
     void acceptsOneToSevenMembers() {
         for (int count = 1; count <= 7; count++) {
@@ -101,7 +101,10 @@ class ClusterPropertiesTest {
                 .hasMessageContaining("flom.cluster.listen-address = 0.0.0.0");
     }
 
-    /** A templating error can leave the list empty. The node must not then grant locks independently of its cluster. */
+    /**
+     * A templating error can leave the member list empty. The node must then refuse to start, because it would
+     * otherwise grant locks independently of its cluster.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"node=n1", "data-directory=/data", "secret=hard-to-guess-0815", "bundle=nodes"})
     void failsStartupWhenNodeIsConfiguredWithoutMembers(String setting, CapturedOutput output) {

@@ -136,7 +136,7 @@ class EffectiveLimitsTest {
         // With plenty of descriptors, HTTP gets its configured maximum and lock clients get the rest.
         "1048576, 1047260, 256, 1000",
         "11340, 10024, 256, 1000",
-        // With few descriptors, HTTP gets 20% and long polls get 10%, but each gets at least 8.
+        // With few descriptors, HTTP gets 20% of them and long polls get 10%. Neither gets fewer than 8.
         "960, 630, 180, 90",
         "160, 70, 20, 10",
         "90, 14, 8, 8"

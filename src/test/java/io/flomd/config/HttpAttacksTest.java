@@ -244,7 +244,9 @@ class HttpAttacksTest {
         }
     }
 
-    /** Runs last, because the server afterwards delays token checks for this address. */
+    /**
+     * This test runs last, because after the wrong guesses the server delays all token checks for this client address.
+     */
     @Test
     @Order(Integer.MAX_VALUE)
     void throttlesTokenGuessingDespiteForgedForwardingHeaders() throws IOException {

@@ -107,8 +107,8 @@ class HttpConnectionsTest {
             for (int i = 0; i < 12; i++) {
                 connect(context, "local.server.port");
                 if (i % 3 == 2) {
-                    // Retry, because a busy server may accept an idle connection after this one and then evict this
-                    // one.
+                    // Retry, because a busy server may accept one of the idle connections after the test's new
+                    // connection, and evict the new connection to make room.
                     await().atMost(Duration.ofMinutes(1))
                             .until(() -> answers(connect(context, "local.management.port")));
                 }

@@ -132,7 +132,9 @@ class PlantedFaults {
         }
     }
 
-    /** A timer that fires immediately, and throws when the engine acknowledges the firing. */
+    /**
+     * A timer that fires immediately, and throws an exception when the engine acknowledges that the timer has fired.
+     */
     private static final class FailingTimer implements EngineTimer {
         private Runnable callBack = () -> {};
 

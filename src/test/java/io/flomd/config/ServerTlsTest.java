@@ -126,7 +126,7 @@ class ServerTlsTest {
         bundles.registerBundle("locks", new SslBundle() {
             @Override
             public SslStoreBundle getStores() {
-                // Replace the bundle while the server is reading the first one.
+                // Replace the SSL bundle while the server is still reading the previous bundle.
                 bundles.updateBundle("locks", next);
                 return first.getStores();
             }

@@ -42,8 +42,8 @@ final class ServiceProcess {
     }
 
     /**
-     * Prepares to run the jar without a class data archive, because creating one takes longer than it saves in the few
-     * starts of {@code mvn verify}.
+     * Prepares to run the jar without a class data archive. {@code mvn verify} starts the server only a few times, so
+     * creating the archive would take more time than it saves.
      */
     static ProcessBuilder ofPlainJar(List<String> jvm, String... more) {
         List<String> java = new ArrayList<>(jvm);

@@ -33,19 +33,25 @@ class SettingBoundsTest {
     private static final Pattern RANGE = Pattern.compile("(?:auto, or )?(-?\\d\\w*) to (\\d\\w*)");
     private static final String CLUSTER = "flom.cluster";
     /**
-     * These sections are tested separately. Cluster settings need a node, and minimal log limits could hide other
-     * errors.
+     * The sections of settings that get their own server start. Cluster settings need a cluster node, and the lowest
+     * logging limits could hide errors in other settings.
      */
     private static final Set<String> SEPARATE_SECTIONS = Set.of(CLUSTER, "flom.logging");
 
-    /** Port 1 requires root, and the two intervals require a longer node lease than the default. */
+    /**
+     * Extreme values that the server may refuse. Port 1 requires root, and the two intervals require a longer node
+     * lease than the default.
+     */
     private static final Set<String> MAY_BE_REFUSED =
             Set.of("--flom.cluster.port=1", "--flom.cluster.renew-interval=1m", "--flom.cluster.election-timeout=1m");
 
     @TempDir
     private Path directory;
 
-    /** Groups all minimums into one startup and all maximums into another. A value that may be refused gets its own. */
+    /**
+     * Returns one list of settings for each server start: one with all minimum values, and one with all maximum values.
+     * A value that the server may refuse gets a separate start.
+     */
     static Stream<List<String>> extremeValues() {
         Map<String, List<String>> together = new LinkedHashMap<>();
         for (FlomKey key : FlomKey.ALL) {

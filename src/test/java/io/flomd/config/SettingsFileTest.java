@@ -149,7 +149,10 @@ class SettingsFileTest {
         assertThat(output).contains(name + "] is a directory and no file").doesNotContain("\tat ");
     }
 
-    /** Properties files preserve trailing spaces, and environment files preserve Windows line endings. */
+    /**
+     * Stray whitespace is easy to miss, because properties files preserve trailing spaces and environment files
+     * preserve Windows line endings.
+     */
     @Test
     void stripsWhitespaceAroundValuesExceptTheClusterSecret() throws IOException {
         Map<String, Object> variables = Map.of(
@@ -235,7 +238,7 @@ class SettingsFileTest {
         }
     }
 
-    /** A rule that was copied without changing its index would silently replace the original. */
+    /** If a user copies a rule and forgets to change its index, the copy would silently replace the original rule. */
     @Test
     void rejectsDuplicateListIndex(CapturedOutput output) throws IOException {
         String rules = "flom.access.rules[0]=deny resource=/a\n%sflom.access.rules[0]=deny resource=/b\n";
@@ -249,7 +252,10 @@ class SettingsFileTest {
         }
     }
 
-    /** The file may be a pipe, for example from a program that decrypts it. */
+    /**
+     * A settings file may be a pipe, which can be read only once. For example, another program may decrypt the settings
+     * into it.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"a.yml", "a.properties"})
     void readsEachFileOnlyOnce(String name) throws IOException {
@@ -272,7 +278,10 @@ class SettingsFileTest {
         assertThat(output).contains("a.yml").contains("is not UTF-8").doesNotContain("\tat ");
     }
 
-    /** Taken literally, the placeholder would be an easily guessed token, or a name that no rule ever matches. */
+    /**
+     * If the server used an unresolved placeholder literally, the result would be an easily guessed token, or a name
+     * that no access rule ever matches.
+     */
     @ParameterizedTest
     @CsvSource({
         "'admin: {operator-token: \"${OPERATOR_TOKEN}\"}', flom.admin.operator-token, OPERATOR_TOKEN",

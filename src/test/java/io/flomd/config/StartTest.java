@@ -157,8 +157,8 @@ class StartTest {
             try (TestClient client = new TestClient(address)) {
                 assertThat(client.lock("a")).contains("rc=\"0\"");
             }
-            // Closing finishes all observations. They must not become meters, because waits and holds already have
-            // their own.
+            // Closing LockTraces finishes all observations. The observations must not create meters, because separate
+            // meters for wait and hold times already exist.
             context.getBean(LockTraces.class).close();
             assertThat(get(context, "prometheus").body())
                     .contains("flom_limits_allowed{limit=\"max-traced-locks\"} 2000.0")
@@ -358,7 +358,7 @@ class StartTest {
                 .doesNotContain("\tat ");
     }
 
-    /** Without a unit, Spring would assume milliseconds for some settings and seconds for others. */
+    /** If a duration has no unit, Spring assumes milliseconds for some settings and seconds for others. */
     @ParameterizedTest
     @CsvSource({
         "spring.lifecycle.timeout-per-shutdown-phase, 20000",

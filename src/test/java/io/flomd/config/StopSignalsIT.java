@@ -36,7 +36,8 @@ class StopSignalsIT {
             assertThat(process.exitValue()).as(Files.readString(log)).isZero();
             assertThat(Files.readString(log))
                     .contains("stopping on SIG" + signal)
-                    // If the signal arrives during startup, there is no graceful HTTP shutdown to log.
+                    // Expect the message about the graceful HTTP shutdown only if the server was up before it received
+                    // the signal.
                     .contains(line.equals("is up after") ? "Graceful shutdown complete" : line)
                     .doesNotContain("\tat ");
         } finally {

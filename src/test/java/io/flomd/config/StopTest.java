@@ -53,7 +53,10 @@ class StopTest {
         assertThat(stop.isAlive()).isFalse();
     }
 
-    /** MAX_MILLIS is well below Spring's default graceful shutdown timeout, and well above a normal shutdown time. */
+    /**
+     * The shutdown must finish within MAX_MILLIS. That limit is well below Spring's default timeout for a graceful
+     * shutdown, and well above the duration of a normal shutdown.
+     */
     @ParameterizedTest
     @CsvSource({MAIN + ", /endless", MAIN + ", /actuator/endless", MANAGEMENT + ", /actuator/endless"})
     void doesNotDelayShutdownForOpenHttpRequests(String port, String path) throws Exception {
@@ -107,8 +110,8 @@ class StopTest {
     }
 
     /**
-     * Whether the connection is open: a read either times out, or returns more data than the kernel could have
-     * buffered.
+     * Whether the connection is still open. It counts as open if a read times out, or if more data arrives than the
+     * kernel could have buffered.
      */
     private static boolean isOpen(Socket socket) {
         try {

@@ -23,7 +23,8 @@ class TableLimitPropagationTest {
     @EnumSource
     void eachSettingChangesOnlyTheCorrespondingLimit(TableLimit limit) {
         long number = limit == TableLimit.PATH_LEVELS ? limit.max() : NUMBER;
-        // Other limits are derived from the table size, so both sides of the comparison use the same size.
+        // Other limits are derived from max-table-bytes, so use the same value of that setting for the actual and the
+        // expected limits.
         String bytes = TABLE + (limit == TableLimit.TABLE_BYTES ? number : 1 << 30);
         String argument = "--flom.locking." + limit.key() + "=" + number;
         assertThat(argument.equals(bytes) ? limits(argument) : limits(bytes, argument))

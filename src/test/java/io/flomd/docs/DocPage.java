@@ -180,7 +180,7 @@ final class DocPage {
         return anchors;
     }
 
-    /** Returns the first line numbers of indented code blocks, which cannot have a marker. */
+    /** Returns the line number at which each indented code block starts. Such blocks cannot have a test marker. */
     List<Integer> indentedLines() {
         return indentedLines;
     }

@@ -101,7 +101,8 @@ final class DocShell implements AutoCloseable {
     private void runInBackground(String text, String until) {
         Path script = script(text);
         Path pid = folder.resolve("block" + count + ".pid");
-        // The subshell detaches the command like a second terminal, so that a later "wait" does not block on it.
+        // Start the command in a subshell, as if it ran in a second terminal, so that a later "wait" in the page does
+        // not wait for it.
         input.println("( ( . " + script + " ) >" + out() + " 2>&1 </dev/null & echo $! >" + pid + " )");
         pids.add(pid);
         Path out = out();

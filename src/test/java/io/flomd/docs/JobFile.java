@@ -39,7 +39,8 @@ final class JobFile {
             Matcher job = CRONTAB_JOB.matcher(line);
             Matcher variable = CRONTAB_VARIABLE.matcher(line);
             if (job.matches()) {
-                // Cron passes the text after an unescaped percent sign to the command as standard input.
+                // Cut the command at the first unescaped percent sign, because cron passes the text after it to the
+                // command as standard input.
                 String command = job.group("command").split("(?<!\\\\)%", 2)[0].replace("\\%", "%");
                 commands.add(started(variables, List.of("/bin/sh", "-c", command)));
             } else if (variable.matches()) {

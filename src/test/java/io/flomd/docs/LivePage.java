@@ -19,7 +19,10 @@ final class LivePage {
     private static final Path PROJECT = Path.of("").toAbsolutePath();
     private static final List<String> LINKS = List.of("target", "src");
     private static final List<String> SERVED = List.of("28015", "8080", "2379", "2380", "6379");
-    /** The section of install.md that writes /etc/flom.conf. Pages that link to it run with that file. */
+    /**
+     * The section of install.md that writes /etc/flom.conf. If a page links to this section, the test creates that file
+     * before it runs the page.
+     */
     private static final String HOST_SETUP = "install.md#hosts-that-lock";
 
     private final Path bin;
@@ -137,10 +140,11 @@ final class LivePage {
             Files.createSymbolicLink(folder.resolve(link), PROJECT.resolve(link));
         }
         Path tools = Files.createDirectory(folder.resolve("bin"));
-        // The running build has already created the jars, so the pages' mvn commands do nothing.
+        // Replace mvn with a script that does nothing, because the running build has already created the jars.
         executable(tools.resolve("mvn"), "");
         executable(tools.resolve("redis-cli"), "exec /usr/bin/redis-cli -p " + ports.get("6379") + " \"$@\"\n");
-        // These servers run for only seconds, so the C2 compiler would use most of the CPU without any benefit.
+        // Turn off the C2 compiler. The pages' servers run for only seconds, so C2 would use most of the CPU without
+        // any benefit.
         executable(
                 tools.resolve("java"),
                 "exec '" + System.getProperty("java.home") + "/bin/java' -XX:TieredStopAtLevel=1 \"$@\"\n");
@@ -168,7 +172,8 @@ final class LivePage {
         return DocPage.of(PROJECT.resolve("src/docs/install.md")).blocks().stream()
                 .map(Block::text)
                 .filter(text -> text.contains(">/etc/flom.conf"))
-                // The test server also uses a non-default port for multicast discovery.
+                // Add the multicast port to the file, because the test server does not use the default port for
+                // discovery either.
                 .map(text -> text.replace("UnicastPort=28015", "UnicastPort=28015\nMulticastPort=28015"))
                 .findFirst()
                 .orElseThrow();

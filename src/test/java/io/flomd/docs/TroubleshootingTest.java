@@ -63,7 +63,10 @@ class TroubleshootingTest {
             "resource/TimeWithUnit",
             "resource/EscapedText");
 
-    /** Individual strings that need no row: informational messages, internal exception texts, and search patterns. */
+    /**
+     * Individual strings that troubleshooting.md does not have to list: informational messages, internal exception
+     * texts, and search patterns.
+     */
     private static final Set<String> OTHER_TEXTS = Set.of(
             "Starting FLoM daemon",
             "Locked element is",

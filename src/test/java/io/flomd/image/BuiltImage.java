@@ -91,7 +91,8 @@ final class BuiltImage implements AutoCloseable {
     }
 
     /**
-     * Kills all processes of a container. Process 1 has changed its user, so it does not die together with its parent.
+     * Kills all processes of a container. Killing only the parent would leave process 1 running, because process 1 has
+     * switched to another user.
      */
     static void kill(RunningProcess container) {
         List<ProcessHandle> inside = ProcessHandle.of(container.pid()).stream()

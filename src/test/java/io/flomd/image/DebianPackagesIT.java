@@ -90,7 +90,7 @@ class DebianPackagesIT {
         String process = "systemctl show --property=MainPID flomd";
         String override = "/etc/needrestart/conf.d/flomd.conf";
         String before = run(process);
-        // As dpkg does, this replaces the file that the JVM has mapped.
+        // Replace a library that the JVM has mapped into memory, in the same way as dpkg does during an upgrade.
         run("library=$(realpath /usr/lib/*/libstdc++.so.6); cp $library $library.new && mv $library.new $library");
         assertThat(run("needrestart -l -r a 2>&1")).contains("deferred", "flomd.service");
         assertThat(run(process)).isEqualTo(before);

@@ -24,7 +24,10 @@ class DockerfileTest {
         assertThat(first("(?m)^USER (\\S+)$", "Dockerfile")).isEqualTo("10001:10001");
     }
 
-    /** Docker's legacy builder sets no platform arguments, and refuses an empty platform and the syntax of BuildKit. */
+    /**
+     * Docker's legacy builder does not set the platform arguments. It also rejects an empty platform and any syntax
+     * that is specific to BuildKit.
+     */
     @Test
     void usesNoBuildKitOnlySyntax() throws IOException {
         assertThat(Files.readString(Path.of("Dockerfile")))

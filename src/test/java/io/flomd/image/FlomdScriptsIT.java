@@ -33,7 +33,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FlomdScriptsIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final Path SCRIPTS = Path.of("src", "main", "scripts");
-    /** These services run for only seconds. The C2 compiler would use most of the CPU and finish too late to help. */
+    /**
+     * Turns off the C2 compiler. The services in these tests run for only seconds, so C2 would use most of the CPU and
+     * finish too late to help.
+     */
     private static final String ONE_COMPILER = "-XX:TieredStopAtLevel=1";
 
     private static final Path INSTALLED = PackagedService.jar().getParent();
@@ -78,7 +81,8 @@ class FlomdScriptsIT {
 
     @Test
     void silentlyIgnoresClassArchiveWhenLibrariesHaveChanged() throws IOException {
-        // The JVM would not notice an added library and would use the archive, so the script must notice it.
+        // Add a library. The JVM would not notice it and would use the outdated class archive, so the start script must
+        // detect the change.
         Path added = Files.createFile(INSTALLED.resolve("lib").resolve("another-1.0.jar"));
         try (RunningProcess service = start(List.of("SERVER_PORT=0", "JAVA_OPTS=" + ONE_COMPILER))) {
             service.await("that it is up", LIMIT, line -> line.contains("is up after"));
@@ -109,7 +113,8 @@ class FlomdScriptsIT {
             assertThat(Files.readString(classes).contains("FlomApplication__ApplicationContextInitializer"))
                     .isEqualTo(expectsAot);
             List<String> names = new ArrayList<>(matches(port, "/actuator", "\"([a-zA-Z-]+)\":\\{\"href\""));
-            // The JVM and the HTTP server register some meters only after the first event.
+            // Skip the meters for garbage collection and HTTP, because some of them are registered only after their
+            // first event.
             names.addAll(matches(port, "/actuator/prometheus", "# TYPE ((?!jvm_gc|http_)\\S+)"));
             return names;
         }

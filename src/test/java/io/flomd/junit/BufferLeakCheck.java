@@ -33,7 +33,7 @@ public final class BufferLeakCheck implements AfterEachCallback, AfterAllCallbac
     }
 
     private static void failIfLeaked() {
-        // Netty looks for collected buffers when it allocates a new one.
+        // Allocate a buffer, because Netty checks for leaked buffers only during an allocation.
         UnpooledByteBufAllocator.DEFAULT.directBuffer(1).release();
         StringBuilder leaks = new StringBuilder();
         for (String report = REPORTS.poll(); report != null; report = REPORTS.poll()) {

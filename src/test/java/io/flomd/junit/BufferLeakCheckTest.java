@@ -36,7 +36,10 @@ class BufferLeakCheckTest {
     static class Leaking {
         static final AtomicBoolean LEAKED = new AtomicBoolean();
 
-        /** Leaks only in its first run, so that no second report can fail another test. */
+        /**
+         * This sample leaks a buffer only the first time that it runs, so that a second leak report cannot fail an
+         * unrelated test.
+         */
         @Test
         void sampleTestThatLeaksOneBuffer() {
             if (!LEAKED.getAndSet(true)) {

@@ -31,7 +31,10 @@ public final class ConsoleReporter implements TestExecutionListener {
     private static final int MAX_MESSAGE_LINES = 20;
     private static final int MAX_FRAMES = 5;
 
-    /** Some tests run other tests with a launcher of their own, and report the results themselves. */
+    /**
+     * The test plan that Maven started, which is the only one that is reported. Some tests run nested plans with their
+     * own launcher, and check those results themselves.
+     */
     private static final AtomicReference<@Nullable TestPlan> OUTERMOST_PLAN = new AtomicReference<>();
 
     private final PrintStream console;

@@ -39,8 +39,8 @@ class ChangedMembersIT {
     private static final int LOWEST_LEVEL = 2;
 
     /**
-     * The logger to which gRPC reports every broken connection. The reference keeps the logger, and so its level, from
-     * being garbage collected.
+     * The logger to which gRPC reports every broken connection. This field keeps the logger from being garbage
+     * collected, which would reset its level.
      */
     private static final java.util.logging.Logger GRPC =
             java.util.logging.Logger.getLogger("org.apache.ratis.thirdparty");

@@ -116,9 +116,9 @@ final class CheckingClients implements AutoCloseable {
     }
 
     /**
-     * Reports that the cluster is about to be recovered, which may lose the latest grants.
+     * Tells the clients that the cluster is about to be recovered. A recovery may lose the latest grants.
      *
-     * @param survivingSequence last value of the sequence that the surviving log is known to contain
+     * @param survivingSequence the last sequence value that is known to be in the surviving node's log
      */
     void onRecovery(long survivingSequence) {
         turn.lock();
@@ -195,9 +195,9 @@ final class CheckingClients implements AutoCloseable {
     }
 
     /**
-     * Returns the grant, or null if the lock is busy or there is no answer.
+     * Requests a lock in a new session. Returns the grant, or null if the lock is busy or the node does not answer.
      *
-     * @param afterwards receives the session
+     * @param afterwards is called with the new session once the request has been answered or has timed out
      */
     private static LockEffect.@Nullable Granted tryLock(
             EngineNode node, String lock, Consumer<LockSession> afterwards) {

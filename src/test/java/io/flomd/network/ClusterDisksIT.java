@@ -53,7 +53,8 @@ class ClusterDisksIT {
             Path disk = Files.createDirectory(root.resolve("n" + i));
             Commands.run(List.of("mount", "-t", "tmpfs", "-o", "size=40m", "flomd-test", disk.toString()));
         }
-        // Ratis preallocates each log file, so small files make it notice a full disk sooner.
+        // Ratis preallocates each log file and notices a full disk only when it needs more space. Small files make that
+        // happen sooner.
         nodes = new ClusterNodes(root, "--flom.cluster.snapshot-bytes=262144");
         workers = new LockWorkers(nodes, CLIENTS_PER_NODE, HOLD, history);
     }

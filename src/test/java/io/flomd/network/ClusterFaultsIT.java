@@ -37,10 +37,13 @@ class ClusterFaultsIT {
     private ClusterNodes nodes;
     private LockWorkers workers;
     private final LockHistory history = new LockHistory();
-    /** The periods in which a node was frozen, so that its clients could not learn of a lost lock. */
+    /**
+     * The periods in which a node was frozen. During such a period, the node's clients could not learn that they had
+     * lost a lock.
+     */
     private final List<LockHistory.Hold> frozen = new ArrayList<>();
 
-    /** For each kind of fault, the times until the next grant. */
+    /** For each kind of fault, the measured times from the fault to the next grant. */
     private final Map<String, List<Long>> gapsMillis = new LinkedHashMap<>();
 
     @BeforeAll

@@ -30,7 +30,7 @@ final class ClusterHost {
     boolean bootstrap = true;
     volatile long clockErrorMicros;
 
-    /** Whether the cluster has confirmed that this host's data directory belongs to a voter. */
+    /** Whether the cluster has confirmed that the node with this host's current data directory is a voter. */
     volatile boolean wasAdded;
 
     /** The last sequence value that a client received from this host. */
@@ -56,7 +56,10 @@ final class ClusterHost {
         address = freeAddress();
     }
 
-    /** Puts these members into the settings, with this host under its own name. */
+    /**
+     * Sets this host's member list. If the list has an entry with this host's node name, this host's own address
+     * replaces it; otherwise that address is added.
+     */
     void configure(List<NodeAddress> members) {
         list = Stream.concat(members.stream().filter(member -> !member.name().equals(name)), Stream.of(address))
                 .toList();
@@ -132,7 +135,7 @@ final class ClusterHost {
         return running != null && running.isReady();
     }
 
-    /** Returns what the node's health says about its membership; empty if there is nothing to report. */
+    /** Returns the membership problem that the node's health check reports, or an empty string if there is none. */
     String problem() {
         EngineNode running = node;
         String problem = running == null ? "it is down" : running.log.problem();

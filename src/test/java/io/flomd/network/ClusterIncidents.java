@@ -38,7 +38,9 @@ final class ClusterIncidents {
     /** The member list with which the cluster was bootstrapped. Hosts with outdated settings still use it. */
     private List<NodeAddress> firstList = List.of();
 
-    /** The host of the last incident. It is more likely than the others to be chosen again. */
+    /**
+     * The host that the last incident affected. The next incident is more likely to affect this host than any other.
+     */
     private @Nullable ClusterHost troubled;
 
     private @Nullable Backup backup;
@@ -96,8 +98,8 @@ final class ClusterIncidents {
                 this::recover,
                 this::restore);
         List<Runnable> stresses = List.of(this::partition, () -> withLeader(this::remove));
-        // A cluster is most fragile while an empty or replaced node exists. In that state, prefer incidents that test
-        // its majority.
+        // A cluster is most fragile while a node has an empty disk or a replaced node still exists. In that state,
+        // prefer incidents that put the majority at risk.
         boolean isFragile =
                 !oldHosts().isEmpty() || operator.members.values().stream().anyMatch(host -> !host.wasAdded);
         any(isFragile && random.nextBoolean() ? stresses : incidents).run();
@@ -180,7 +182,10 @@ final class ClusterIncidents {
         });
     }
 
-    /** Wipes a node's disk and restarts it, often with the member list from the bootstrap. */
+    /**
+     * Wipes a node's disk and restarts the node. The node often restarts with the member list that was used to
+     * bootstrap the cluster.
+     */
     private void loseDisk(ClusterHost leader) {
         ClusterHost host = victim();
         if (!canSpare(host, leader)) {
@@ -205,7 +210,9 @@ final class ClusterIncidents {
         }
     }
 
-    /** Replaces a member at another address. Its old host may be down, and may return later. */
+    /**
+     * Replaces a member with a new host at another address. The member's old host may be down, and may return later.
+     */
     private void replace(ClusterHost leader) {
         ClusterHost old = victim();
         if (canSpare(old, leader)) {
@@ -244,7 +251,8 @@ final class ClusterIncidents {
         operator.note(host + " is removed");
         String answer = maybeInterrupt(operator.delete(entrance(leader), host.name), leader, host);
         boolean isRefused = answer != null && (answer.contains(" stays: ") || answer.contains(" leads; "));
-        // After an interruption the operator either repeats the DELETE, or wants the node back.
+        // If the removal was interrupted, decide at random whether the operator will repeat the DELETE request or add
+        // the node again.
         if (ClusterOperator.DONE.equals(answer) || (!isRefused && random.nextBoolean())) {
             operator.members.remove(host.name);
         } else if (!isRefused) {
@@ -252,7 +260,9 @@ final class ClusterIncidents {
         }
     }
 
-    /** Returns the answer to a change, or null if the change was interrupted. */
+    /**
+     * Sometimes interrupts a membership change. Returns the cluster's answer, or null if the change was interrupted.
+     */
     private @Nullable String maybeInterrupt(CompletableFuture<String> change, ClusterHost leader, ClusterHost changed) {
         if (random.nextInt(3) > 0) {
             return operator.await(change);
@@ -296,7 +306,10 @@ final class ClusterIncidents {
         }
     }
 
-    /** Loses all members but one, and recovers from it. The survivor's log may be behind, and lost hosts may return. */
+    /**
+     * Simulates the loss of all members but one, and recovers the cluster from that survivor. The survivor's log may
+     * lack the latest entries, and the lost hosts may return.
+     */
     private void recover() {
         ClusterHost survivor = victim();
         if (!survivor.wasAdded || !survivor.isReady()) {
@@ -356,7 +369,7 @@ final class ClusterIncidents {
         operator.await(survivor + " to serve clients", () -> operator.clients.visit(survivor));
     }
 
-    /** Empties all other disks, and adds the members again. */
+    /** Empties the disks of all hosts except the survivor, and adds the other members to the cluster again. */
     private void rebuild(ClusterHost survivor) {
         operator.hosts.stream().filter(host -> host != survivor).forEach(ClusterHost::loseDisk);
         operator.hosts.removeAll(oldHosts());
@@ -375,7 +388,7 @@ final class ClusterIncidents {
         }
     }
 
-    /** Whether a majority of the voters is known to have intact disks, not counting this host. */
+    /** Whether a majority of the voters is known to have intact disks even if this host loses its disk. */
     private boolean canSpare(ClusterHost host, ClusterHost leader) {
         List<String> voters = ClusterOperator.voters(leader);
         long others = operator.members.values().stream()
@@ -384,7 +397,7 @@ final class ClusterIncidents {
         return 2 * others > voters.size();
     }
 
-    /** Returns the node that the operator sends a change to. */
+    /** Returns the node to which the operator sends a membership change. */
     private ClusterHost entrance(ClusterHost leader) {
         List<ClusterHost> ready =
                 operator.hosts.stream().filter(ClusterHost::isReady).toList();

@@ -55,7 +55,10 @@ final class ClusterNodes implements AutoCloseable {
         this(root, PackagedService.arguments(), settings);
     }
 
-    /** Creates nodes that run another build of the service, with these arguments for java. */
+    /**
+     * Creates nodes that run another build of the service. {@code build} holds the arguments of {@code java} that
+     * select that build.
+     */
     ClusterNodes(Path root, List<String> build, String... settings) {
         this.root = root;
         lan = networks.network("lan");
@@ -135,7 +138,7 @@ final class ClusterNodes implements AutoCloseable {
         return root.resolve(name + ".sock");
     }
 
-    /** Makes a node run this build with these settings from its next start on. */
+    /** Sets the build and the settings that a node will use from its next start. */
     void install(String name, List<String> build, String... settings) {
         installed.put(name, new Installation(build, List.of(settings)));
     }

@@ -81,7 +81,8 @@ final class ClusterOperator implements AutoCloseable {
     }
 
     /**
-     * Creates a host with an empty disk for the member of this name. An earlier host of that member is left as it is.
+     * Creates a host with an empty disk for the member with this name. If that member already has a host, the old host
+     * is not stopped or changed.
      */
     ClusterHost provide(String name) {
         ClusterHost host = new ClusterHost("h" + ++lastHost, name, root, network, maxLevel);
@@ -94,7 +95,7 @@ final class ClusterOperator implements AutoCloseable {
         return members.values().stream().map(host -> host.address).toList();
     }
 
-    /** Starts the host with the settings that it has. */
+    /** Starts the host's node without changing its settings. */
     void start(ClusterHost host) {
         String refusal = host.start();
         if (refusal != null) {
@@ -109,7 +110,7 @@ final class ClusterOperator implements AutoCloseable {
         start(host);
     }
 
-    /** Returns a host that leads and has just granted a lock, or null. */
+    /** Returns the host whose node is the leader and has just granted a lock, or null if there is none. */
     @Nullable
     ClusterHost leader() {
         for (ClusterHost host : hosts) {
@@ -143,7 +144,7 @@ final class ClusterOperator implements AutoCloseable {
         return begin(at, "PUT leader " + name, admin -> admin.lead(name));
     }
 
-    /** Asks a node for a change. The result is {@link #DONE}, or the reason for a refusal. */
+    /** Asks a node to make a membership change. The result is {@link #DONE}, or the reason why the node refused. */
     private CompletableFuture<String> begin(ClusterHost at, String what, Change change) {
         EngineNode node = at.node();
         CompletableFuture<String> answer = CompletableFuture.supplyAsync(
@@ -176,8 +177,8 @@ final class ClusterOperator implements AutoCloseable {
     }
 
     /**
-     * Restores the intended membership with the documented commands. It never uses a recovery, because a majority of
-     * the voters always has its disks.
+     * Restores the intended membership with the documented commands. A recovery is never needed for this, because a
+     * majority of the voters always has intact disks.
      */
     void repair() {
         note("repair");

@@ -23,15 +23,19 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("release")
 class DiscoveryFloodIT {
     private static final int PORT = 28_015;
-    /** A port that no program reads. Flooding it shows what the flood costs the host without the server. */
+    /**
+     * A port from which no program reads. Flooding this port shows how much a flood slows down the host when the server
+     * is not involved.
+     */
     private static final int UNREAD_PORT = 28_016;
 
     private static final int SENT_PER_SECOND = 50_000;
     private static final int PERIOD_SECONDS = Integer.getInteger("flood.period", 1);
 
     /**
-     * The number of measurement periods in each phase of a round: no flood, a flood to the unread port, and a flood to
-     * the server. Periods of one phase can differ by a factor of five, so the median is used.
+     * The number of measurement periods in each phase of a round. The phases are no flood, a flood to the unread port,
+     * and a flood to the server. The test uses the median of a phase's periods, because their results can differ by a
+     * factor of five.
      */
     private static final int PERIODS = 4;
 
@@ -40,7 +44,7 @@ class DiscoveryFloodIT {
 
     private static final int ROUNDS = Integer.getInteger("flood.rounds", 1);
 
-    /** If other load on the machine distorts the measurement, rounds are added up to this number. */
+    /** The maximum number of rounds. The test adds rounds if other load on the machine distorts the measurement. */
     private static final int MAX_ROUNDS = 8;
 
     private static final int READ_PER_SECOND = 5000;
@@ -49,8 +53,8 @@ class DiscoveryFloodIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     /**
-     * The limit for memory growth in the round that grows least. A leak shows in every round, whereas the JIT
-     * compiler's temporary memory does not.
+     * The limit for the server's memory growth. It applies to the round with the least growth, because a leak shows in
+     * every round, whereas the JIT compiler's temporary memory does not.
      */
     private static final long GROWTH_LIMIT_KILOBYTES = 2 * 1024;
 
@@ -67,7 +71,10 @@ class DiscoveryFloodIT {
         assertThat(NetworkNamespaces.leftOver()).isEmpty();
     }
 
-    /** Returns the numbers of source addresses to test. A longer run also tests a single source. */
+    /**
+     * Returns how many source addresses each test case floods from. With more than one round, a flood from a single
+     * address is tested too.
+     */
     static IntStream sources() {
         return ROUNDS > 1 ? IntStream.of(1, 250) : IntStream.of(250);
     }
@@ -118,11 +125,12 @@ class DiscoveryFloodIT {
         assertThat(latencies).matches(Latencies::atMostDouble, "at most doubled");
     }
 
-    /** The p99 of every period, in µs. */
+    /** The 99th percentile of the lock latency in each measurement period, in microseconds. */
     private record Latencies(List<Long> quiet, List<Long> unread, List<Long> flooded) {
         /**
-         * Whether the flood at most doubles the latency. The baseline includes the flood to the unread port, because
-         * the generator and the kernel compete with the server for the CPU.
+         * Whether the flood to the server at most doubles the baseline latency. The baseline is the higher of two
+         * latencies: without a flood, and with a flood to the unread port. The latter counts because the flood
+         * generator and the kernel compete with the server for the CPU.
          */
         boolean atMostDouble() {
             return median(flooded) <= 2 * Math.max(median(quiet), median(unread));
@@ -152,8 +160,8 @@ class DiscoveryFloodIT {
         void requireRates(int sources) {
             // On a busy machine the generator does not reach its target rate. Half of that rate is still a valid test.
             assertThat(sent * 1000 / millis).as("the flood's rate").isGreaterThan(SENT_PER_SECOND / 2L);
-            // Allow two extra seconds: the rate limiter permits a burst of one second, and the socket's buffer is read
-            // after the flood ends.
+            // Allow two extra seconds, because the rate limiter permits a burst of one second, and the server still
+            // reads buffered datagrams after the flood has ended.
             long seconds = Math.round(millis / 1000.0) + 2;
             assertThat(read)
                     .as("datagrams read")

@@ -96,7 +96,8 @@ class DiscoveryNetworkIT {
         Host client = host(lan, "one", "10.77.0.1");
         double expectedMillis = (double) attempts * timeoutMillis;
         double leastMillis = Double.MAX_VALUE;
-        // Use the fastest of several runs. Load delays only some of them, whereas too many attempts would delay all.
+        // Use the fastest of several runs. Load on the machine delays only some runs, whereas a client that made too
+        // many attempts would be slow in every run.
         for (int i = 0; i < 5 && leastMillis > 1.1 * expectedMillis; i++) {
             FoundServer found = FoundServer.search(client, GROUP, PORT, attempts, timeoutMillis, 1);
             assertThat(found.host()).isEmpty();
@@ -181,7 +182,10 @@ class DiscoveryNetworkIT {
         start(host, "flom.daemon.unicast-address=::", "flom.daemon.multicast-address=ff08::1");
     }
 
-    /** Linux allows a socket 20 group memberships, and a host with containers can have more interfaces than that. */
+    /**
+     * Linux allows a socket to join at most 20 multicast groups, counted once per interface. A host with containers can
+     * have more than 20 interfaces.
+     */
     @Test
     void staysDiscoverableWhenMulticastMembershipLimitIsExceeded() {
         Switch lan = networks.network("lan");

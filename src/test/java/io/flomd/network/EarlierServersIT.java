@@ -17,8 +17,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests that the current client library behaves like each release's own library against that release's server. The
- * exception is a request that an old server cannot handle safely, which the library must refuse.
+ * Runs the current client library against the server of each earlier release, and checks that it behaves like the
+ * library of that release. There is one exception: if an old server cannot handle a request safely, the current library
+ * must refuse the request.
  */
 @Tag("system")
 @Tag("release")
@@ -68,8 +69,8 @@ class EarlierServersIT {
     }
 
     /**
-     * Checks that the program runs as recorded until its nested lock request, which the library must refuse with an
-     * explanation.
+     * Checks that the program prints its recorded output until it makes a nested lock request. The library must refuse
+     * that request with an explanation.
      */
     private static void requireRefusal(String release, String recorded, int port) {
         try (RunningProcess program = RunningProcess.start(release, command(release, WORKS_UNDER_A_LOCK, port))) {

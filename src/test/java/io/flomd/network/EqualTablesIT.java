@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 class EqualTablesIT {
     /** The number of rounds, each of which restarts one node. Use {@code -Dcluster.rounds=20} for a long run. */
     private static final int ROUNDS = Integer.getInteger("cluster.rounds", 1);
-    /** More waiting requests than the table processes in one command. */
+    /** The number of waiting requests, which is more than the table processes in one command. */
     private static final int WAITS = 1_000;
 
     private static final int EXCLUSIVE = 5;
@@ -106,8 +106,9 @@ class EqualTablesIT {
     }
 
     /**
-     * A client has more requests waiting for a resource's creation than one command can process. It disconnects just as
-     * the resource is created, and all nodes take a snapshot at exactly that entry.
+     * A client has so many requests waiting for a resource to be created that the table needs several commands to
+     * process them. The client disconnects just as the resource is created, and all nodes take a snapshot at exactly
+     * that log entry.
      */
     @Test
     @Order(1)
@@ -145,7 +146,10 @@ class EqualTablesIT {
         return nodes.log(name).split(HIT, -1).length - 1;
     }
 
-    /** Waits for the creation of many paths below a name, then creates that name and disconnects immediately. */
+    /**
+     * Sends many requests that wait for paths below {@code name} to be created. Then creates the resource {@code name}
+     * and disconnects immediately.
+     */
     private static void leaveWhenItComes(Path socket, String name) throws IOException {
         try (SocketChannel client = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
             for (int i = 0; i < WAITS; i++) {

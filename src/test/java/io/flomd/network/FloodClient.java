@@ -87,7 +87,7 @@ final class FloodClient implements AutoCloseable {
         }
     }
 
-    /** Whether the server closes the connection silently. */
+    /** Whether the server closes this connection without sending anything. */
     boolean isTurnedAway() {
         try {
             return socket.getInputStream().read(buffer) < 0;
@@ -103,7 +103,8 @@ final class FloodClient implements AutoCloseable {
             try {
                 socket.getOutputStream().write(bytes("x".repeat(length)));
             } catch (IOException e) {
-                // The server has rejected the connection, which the next read will show.
+                // The server has rejected the connection. Ignore the error here, because the next read reports the
+                // rejection.
             }
         }
     }

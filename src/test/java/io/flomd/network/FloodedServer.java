@@ -81,7 +81,7 @@ final class FloodedServer implements AutoCloseable {
                 .sum();
     }
 
-    /** Returns, for each limit, how many requests it has caused to be refused. */
+    /** Returns the number of requests that the server has refused, by the name of the limit that they exceeded. */
     Map<String, Long> limits() {
         Map<String, Long> limits = new TreeMap<>();
         LIMITS.matcher(get("prometheus").body())

@@ -14,8 +14,8 @@ record FoundServer(String host, int port, long millis) {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     /**
-     * Runs discovery on a host, within its own subnet. It uses more than the default two attempts because the machine
-     * may be busy.
+     * Runs discovery on a host, within that host's subnet. The search makes more than the default two attempts, because
+     * the machine may be busy.
      */
     static FoundServer search(Host from, String group, int port, String... networkInterface) {
         return search(from, group, port, 6, 500, 1, networkInterface);

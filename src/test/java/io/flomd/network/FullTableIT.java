@@ -25,7 +25,10 @@ import org.junit.jupiter.api.TestFactory;
 @Tag("release")
 class FullTableIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    /** This is below the limit per session, so that the table's own limits are reached first. */
+    /**
+     * The number of locks that each connection requests. It is below the limit per session, so that the limits of the
+     * whole table are reached first.
+     */
     private static final int LOCKS_PER_CONNECTION = 1_500;
 
     private static final int BATCH_BYTES = 30_000;
@@ -136,8 +139,8 @@ class FullTableIT {
                         for (int i = 0; i < 50; i++) {
                             clients.add(new FloodClient(server.locks()));
                         }
-                        // Make each connection occupy a read buffer. The server has nothing to answer, but may reject
-                        // the connection.
+                        // Send an unfinished message, so that each connection occupies a read buffer in the server. The
+                        // server does not answer such a message, but it may reject the connection.
                         clients.forEach(client -> client.sendUnfinishedMessage(4_000));
                     }
                     assertThat(clients.get(clients.size() - 1).isTurnedAway()).isTrue();
@@ -176,7 +179,8 @@ class FullTableIT {
             next.close();
             awaitEmpty(server);
             Fill second = fill(server, kind, () -> {});
-            // The count may differ slightly, because the holder and the waiter from the first fill are gone.
+            // The second fill may accept slightly more or fewer locks, because the holder and the waiter that existed
+            // during the first fill are gone.
             assertThat((double) second.locks)
                     .as("%s, %s", first, second)
                     .isCloseTo(first.locks, within(10 + first.locks * 0.01));

@@ -12,7 +12,10 @@ import java.util.List;
 public final class Jvm {
     private Jvm() {}
 
-    /** Options for a short-lived JVM. The C2 compiler would use most of the CPU and finish too late to help. */
+    /**
+     * Options for a short-lived JVM. They turn off the C2 compiler, which would use most of the CPU and finish too late
+     * to help.
+     */
     public static final List<String> SHORT_LIVED = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
     static String program() {

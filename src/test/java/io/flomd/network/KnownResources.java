@@ -49,7 +49,8 @@ final class KnownResources {
             return take(node, existing.notWaiting());
         } catch (LockNotAcquiredException e) {
             if (e.reason() == Reason.BUSY) {
-                // This node has not applied the previous release yet.
+                // The resource is busy only because this node has not yet applied the previous unlock, so wait for the
+                // lock.
                 return take(node, existing.waitingForever());
             }
             assertThat(e.reason()).as(e.getMessage()).isEqualTo(Reason.CANNOT_WAIT);

@@ -35,8 +35,8 @@ final class LockHistory {
     /**
      * Returns a description of every violation.
      *
-     * @param stoodStill whether the node of the earlier hold was frozen when the later hold began. Its client could not
-     *     learn of the loss then, so the overlap is allowed
+     * @param stoodStill tests whether the node of the earlier hold was frozen when the later hold began. In that case
+     * the overlap is allowed, because the earlier holder could not learn that it had lost the lock
      */
     synchronized List<String> faults(BiPredicate<Hold, Hold> stoodStill) {
         List<String> faults = new ArrayList<>();

@@ -44,7 +44,10 @@ final class LockProbe {
         probe.worker.shutdownNow();
     }
 
-    /** Runs a command, and exits if it fails, so that the test does not wait for an answer until it times out. */
+    /**
+     * Runs a command. If the command fails, this program exits, so that the test fails at once instead of waiting for a
+     * timeout.
+     */
     private void obeyOrEnd(List<String> words) {
         try {
             obey(words);

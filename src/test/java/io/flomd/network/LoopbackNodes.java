@@ -75,8 +75,8 @@ public final class LoopbackNodes implements AutoCloseable {
     }
 
     public void start(int node) {
-        // Start the node in its own session, like a system service. Linux gives each session an equal share of the CPU,
-        // so many clients in another session cannot starve it.
+        // Start the node in its own Linux session with setsid, like a system service. Linux gives each session an equal
+        // share of the CPU, so the test's many clients cannot starve the node.
         List<String> command = new ArrayList<>(List.of("setsid", Jvm.program(), "-Xmx128m"));
         command.addAll(Jvm.SHORT_LIVED);
         command.addAll(PackagedService.arguments());
@@ -158,7 +158,7 @@ public final class LoopbackNodes implements AutoCloseable {
                 List.of("kill", "-" + name, Long.toString(processes.get(node).pid())));
     }
 
-    /** Returns one line for each connection to the nodes that its client has not closed. */
+    /** Returns one line for each connection to a node that is still open on the client's side. */
     public List<String> connections() {
         String ports = lockPorts.stream().map(port -> "dport = :" + port).collect(Collectors.joining(" or "));
         return Commands.run(List.of("ss", "-Htnp", "state", "established", "state", "close-wait", ports))

@@ -34,7 +34,8 @@ class MovedNodeIT {
     }
 
     /**
-     * Without intervention, the other nodes would wait 15 minutes for their connections to the old host to time out.
+     * The other nodes must detect the move themselves, because their connections to the old host would take 15 minutes
+     * to time out.
      */
     @Test
     void nodeRejoinsWhenItsHostNameResolvesToNewAddress() {

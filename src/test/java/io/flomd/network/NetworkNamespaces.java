@@ -52,7 +52,7 @@ public final class NetworkNamespaces implements AutoCloseable {
         Runtime.getRuntime().removeShutdownHook(remover);
     }
 
-    /** Returns the existing namespaces that any instance in this process has created. */
+    /** Returns the namespaces that this process has created and not yet removed. */
     public static List<String> leftOver() {
         String own = "flomd-" + ProcessHandle.current().pid() + "-";
         String[] names = new File("/run/netns").list((folder, name) -> name.startsWith(own));

@@ -5,8 +5,8 @@ import io.flomd.testing.ChangedSource.Change;
 import java.util.List;
 
 /**
- * Source changes that simulate a future release. It supports one more table level, and at that level writes a kind of
- * command that the current release cannot read.
+ * Source changes that simulate a future release. That release supports one more table level. At the new level, it
+ * writes a kind of command that the current release cannot read.
  */
 final class NextRelease {
     static final String VERSION = "99.1";
@@ -21,7 +21,7 @@ final class NextRelease {
 
     static final List<Change> CHANGES = List.of(
             Change.value("src/main/java/io/flomd/table/LockTable.java", "NEWEST_LEVEL", LEVEL),
-            // Recompile the classes into which the compiler has inlined the constant.
+            // Recompile these classes without changes, because the compiler has inlined NEWEST_LEVEL into them.
             Change.none("src/main/java/io/flomd/table/SnapshotReader.java"),
             Change.none("src/main/java/io/flomd/cluster/ClusterState.java"),
             Change.none("src/main/java/io/flomd/config/ClusterNode.java"),

@@ -22,14 +22,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Tests rolling upgrades of three nodes under load. Only the clients of the restarted node may notice, and they must
- * fail over to another node. The table level must rise only when every node supports and allows the new level.
+ * Tests rolling upgrades of three nodes under load. Restarting a node must affect only the clients of that node, and
+ * they must fail over to another node. The table level must rise only when every node supports and allows the new
+ * level.
  */
 @Tag("system")
 @Tag("release")
 class NodeByNodeUpgradeIT {
     /**
-     * With more than one round, all nodes are first upgraded and rolled back repeatedly. Use
+     * The number of rounds. If it is more than one, the test first upgrades and rolls back all nodes repeatedly. Use
      * {@code -Dcluster.rounds=10} for a long run.
      */
     private static final int ROUNDS = Integer.getInteger("cluster.rounds", 1);
@@ -199,7 +200,10 @@ class NodeByNodeUpgradeIT {
         assertThat(resources.take(nodes.socket("n3"), SEQUENCE)).isEqualTo(Integer.toString(orders + 1));
     }
 
-    /** Members that run the previous release mistake the new member's id for its name. */
+    /**
+     * The replacement must work even though members that run the previous release mistake the new member's id for its
+     * name.
+     */
     @Test
     void nodeCanBeReplacedWhileAnotherStillRunsPreviousRelease() throws Exception {
         startNodes(OtherBuilds.earlier(LAST_RELEASE));
@@ -209,10 +213,11 @@ class NodeByNodeUpgradeIT {
         install("n3", present);
         replace("n3");
 
-        // Only an upgraded leader finds the new member by its name.
+        // Send this request to n1, because only an upgraded leader can look up the new member by its name.
         operate("n1", "PUT", "/leader?node=n3&reason=test");
 
-        // Stop n1, so that the majority consists of the new member and the old-release node. Each must be able to lead.
+        // Stop n1, so that the majority consists of the new member n3 and of n2, which runs the old release. Each of
+        // the two must be able to be the leader.
         nodes.stop("n1");
         for (String leader : List.of("n3", "n2")) {
             await().atMost(LIMIT)

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the upgrade from release 0.2, which has no table levels. Its nodes must never share a log with current nodes,
- * and its data must survive when all nodes are stopped and upgraded together.
+ * Tests the upgrade from release 0.2, which has no table levels. Nodes of that release must never share a log with
+ * current nodes. Their data must survive when all nodes are stopped and upgraded together.
  */
 @Tag("system")
 @Tag("release")

@@ -47,7 +47,7 @@ final class OtherBuilds {
         return run(Path.of(made.output().strip()));
     }
 
-    /** Passes a system property that Maven has set to the script as an environment variable. */
+    /** If Maven has set the system property, passes its value to the script in an environment variable. */
     private static void pass(String property, String variable, List<String> command) {
         String value = System.getProperty(property);
         if (value != null) {

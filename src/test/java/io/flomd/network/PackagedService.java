@@ -66,8 +66,8 @@ public final class PackagedService {
     }
 
     /**
-     * Returns a checksum of the jar. Its modification time is fixed for reproducible builds, so it does not show
-     * changes.
+     * Returns a checksum of the jar, to detect that the jar has changed. The jar's modification time cannot show that,
+     * because it is fixed for reproducible builds.
      */
     private static long checksum() throws IOException {
         CRC32 checksum = new CRC32();

@@ -15,9 +15,9 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * A network between nodes in one process that can be partitioned. On loopback, only the TLS certificate shows which
- * host a connection comes from. So each host gets a trust manager that refuses hosts beyond the partition, and a new
- * partition closes the connections that cross it. Thread-safe.
+ * An in-process network between nodes that a test can partition. On loopback, only the TLS certificate shows which host
+ * a connection comes from. Each host therefore gets a trust manager that refuses hosts in other partitions. Creating a
+ * partition also closes the connections that cross it. This class is thread-safe.
  */
 final class SplitNetwork {
 
@@ -87,7 +87,7 @@ final class SplitNetwork {
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String keyType, SSLEngine engine)
                 throws CertificateException {
-            // Prevent session resumption, which would bypass this check.
+            // Prevent TLS session resumption, because a resumed session would skip the partition check below.
             engine.getHandshakeSession().invalidate();
             String peer = chain[0].getSubjectX500Principal().getName().substring("CN=".length());
             admit(engine, new Connection(host, peer));

@@ -34,8 +34,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class StoredDataIT {
     private static final Path FORMATS = Path.of("src/test/resources/formats");
     /**
-     * Whether to test every data set at every age. By default, one single-node and one three-node set per release is
-     * tested.
+     * Whether to test every data set at every age. By default, only two data sets per release are tested: one from a
+     * single node and one from three nodes.
      */
     private static final boolean ALL = Boolean.getBoolean("formats.all");
 
@@ -102,16 +102,16 @@ class StoredDataIT {
             }
             resources = new KnownResources(Long.parseLong(was("token")));
             requireElement("nosuch", null);
-            // An unused resource's lifespan counts from its last use. If it was locked when the nodes crashed, it
-            // counts from their restart.
+            // The lifespan of an unused resource counts from its last use. If the resource was locked when the nodes
+            // crashed, its lifespan counts from the restart of the nodes.
             requireUnused(age.equals(SOON));
             requireHeld(age.equals(SOON) || name.endsWith("crashed"));
         }
     }
 
     /**
-     * Checks the stored lease and its locks. Lease time does not advance while no node runs, so they exist at any age
-     * of the data.
+     * Checks the stored lease and its locks. They must exist however old the data is, because a lease does not age
+     * while no node is running.
      */
     private void requireLease(StoredNodes started) {
         for (String content : started.get("/api/v1/lease", "Flom-Lease: sample-of-a-lease-0123456789abcdef")) {
@@ -119,8 +119,8 @@ class StoredDataIT {
                     .contains("\"ttlMillis\":86400000")
                     .containsSubsequence("\"/leased\"", "\"held\"", '"' + was("lease.1") + '"')
                     .containsSubsequence("\"pool[5]\",", "\"quantity\":2", "\"held\"", '"' + was("lease.3") + '"');
-            // Some data sets also contain a request with a priority and a reason, one for several locks, and one for
-            // several elements.
+            // Some data sets contain three more requests: one with a priority and a reason, one for several locks, and
+            // one for several elements.
             for (String request : List.of("lease.5", "lease.6", "lease.7")) {
                 if (was.containsKey(request)) {
                     assertThat(content).as(request).contains('"' + was(request) + '"');

@@ -12,7 +12,10 @@ public record Switch(Host home) {
         home.run("ip", "link", "set", port(host, interfaceName), "down");
     }
 
-    /** Makes the switch drop or forward the frames of a host. Its link stays up, so it keeps its neighbour cache. */
+    /**
+     * Makes the switch drop or forward the frames of a host. The host's link stays up, so the host keeps its neighbour
+     * cache.
+     */
     void setForwarding(Host host, String interfaceName, boolean forwards) {
         home.run("bridge", "link", "set", "dev", port(host, interfaceName), "state", forwards ? "3" : "0");
     }

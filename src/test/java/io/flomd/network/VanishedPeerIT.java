@@ -39,8 +39,8 @@ class VanishedPeerIT {
     }
 
     /**
-     * There are three holders for each IP version: one is idle, and two are sent a grant that they can no longer
-     * acknowledge.
+     * Three holders for each IP version become unreachable. One of them is idle. The server sends each of the other two
+     * a grant, which they can no longer acknowledge.
      */
     @ParameterizedTest(name = "time {0} s, intvl {1} s, probes {2}, {3}")
     @CsvSource({"5, 1, 3, epoll", "2, 1, 2, epoll", "3, 2, 4, epoll", "5, 1, 3, io_uring"})
@@ -96,8 +96,9 @@ class VanishedPeerIT {
     }
 
     /**
-     * An idle holder survives every outage shorter than intvl × (probes − 1), here 4 s. The worst outage begins just
-     * before the first probe. Both outages are shorter than intvl × probes.
+     * An idle holder keeps its lock through every outage that is shorter than intvl × (probes − 1), which is 4 s here.
+     * The test starts each outage at the worst moment, just before the first keepalive probe. Both tested outages are
+     * shorter than intvl × probes, but only the first is shorter than 4 s.
      */
     @ParameterizedTest(name = "an outage of {0} ms")
     @CsvSource({"3500, true", "5500, false"})
@@ -138,7 +139,10 @@ class VanishedPeerIT {
                 .isEqualTo(survives ? "answer job 16 1" : "answer job 16 0");
     }
 
-    /** The duration of an outage is the input of the test, so there is no condition to wait for. */
+    /**
+     * Sleeps for a fixed time. There is no condition to wait for, because the duration of an outage is the input of the
+     * test.
+     */
     private static void sleepUntil(long startNanos, long millis) {
         Duration left = Duration.ofMillis(millis).minusNanos(System.nanoTime() - startNanos);
         if (!left.isNegative()) {
@@ -146,7 +150,10 @@ class VanishedPeerIT {
         }
     }
 
-    /** The kernel keeps accepting events for a client that has vanished, but the client's lease must still expire. */
+    /**
+     * The server's writes to the event stream still succeed after the client has become unreachable, because the kernel
+     * buffers them. The client's lease must expire anyway.
+     */
     @Test
     void expiresLeaseWhenEventStreamClientBecomesUnreachable() {
         Switch lan = networks.network("lan");
@@ -183,7 +190,7 @@ class VanishedPeerIT {
         return host;
     }
 
-    /** Whether and when the server sends to a holder that has vanished. */
+    /** Whether and when the server sends a message to a holder that has become unreachable. */
     private enum Sent {
         NOTHING,
         AT_ONCE,
@@ -191,9 +198,9 @@ class VanishedPeerIT {
     }
 
     /**
-     * One connection that will vanish.
+     * A connection whose client will become unreachable during the test.
      *
-     * @param id name of the connection and of its lock
+     * @param id the name of the connection and of the lock that it holds
      */
     private record Case(String id, String serverAddress, Sent sent) {
         static final List<Case> ALL = List.of(
@@ -206,7 +213,7 @@ class VanishedPeerIT {
 
         void prepare(RunningProcess holder, RunningProcess waiter) {
             if (sent != Sent.NOTHING) {
-                // The healthy host holds a second lock, for which the vanishing host waits.
+                // Let the healthy host hold a second lock. The host that will become unreachable waits for that lock.
                 open(waiter, "other" + id);
                 waiter.tell("lock other" + id + " other" + id);
                 answered(waiter, "other" + id, "16 0");

@@ -79,7 +79,8 @@ class CertificatesTest {
             assertThat(ask(open)).isEqualTo("yes");
             replace(called, later.files("n1"));
             assertThat(ask(open)).isEqualTo("yes");
-            // Wait, because a TLS session can still be resumed for one second.
+            // Retry until a new connection is refused, because the caller can still resume its old TLS session for one
+            // second.
             await().atMost(TIMEOUT)
                     .untilAsserted(
                             () -> assertThatThrownBy(() -> ask(node, tls)).isInstanceOf(StatusRuntimeException.class));

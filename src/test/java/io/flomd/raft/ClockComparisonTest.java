@@ -39,7 +39,10 @@ class ClockComparisonTest {
         assertThat(ofOneThatIsRight.problem("n2", 3, TOLERANCE)).isNull();
     }
 
-    /** No majority can decide which clock is right, and only a clock that is ahead does lasting harm. */
+    /**
+     * With only two clocks, no majority can decide which one is right. The earlier clock is preferred, because only a
+     * clock that is ahead does lasting harm.
+     */
     @Test
     void prefersEarlierClockWhenTwoNodesDisagreeAndThirdIsDown() {
         ClockComparison earlier = new ClockComparison(3, Map.of("n2", DAY));
@@ -51,7 +54,7 @@ class ClockComparisonTest {
         assertThat(later.successors(TOLERANCE)).containsExactly("n1");
     }
 
-    /** The member with the wrong clock would only transfer leadership back. */
+    /** If the member whose clock is far behind became the leader, it would just transfer the leadership back. */
     @Test
     void doesNotTransferLeadershipToMemberWhoseClockIsFarBehind() {
         ClockComparison comparison = new ClockComparison(5, Map.of("n2", -DAY, "n3", 0L, "n4", DAY));

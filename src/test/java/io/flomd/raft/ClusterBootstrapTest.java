@@ -170,7 +170,8 @@ class ClusterBootstrapTest {
                     }
                     nodes.set(self, empty(nodes.get(self).node()));
                     if (nodes.stream().noneMatch(node -> node.state() == State.MEMBER)) {
-                        // No node has a log, so the next cluster is a new one.
+                        // No node has a log any more. The next cluster is therefore a new one, and the logs that were
+                        // lost earlier no longer matter.
                         lostLogs.clear();
                     }
                 } else {
@@ -184,7 +185,10 @@ class ClusterBootstrapTest {
             return handshake(nodes.get(node), nodes.size());
         }
 
-        /** Calls all other nodes, as the service does. Calls may fail, and answers may be lost. */
+        /**
+         * Makes one node send a handshake to every other node, as the service does. Calls may fail, and answers may be
+         * lost.
+         */
         private void round(int self) {
             List<NodeHandshake> answers = new ArrayList<>();
             for (int other = 0; other < nodes.size(); other++) {

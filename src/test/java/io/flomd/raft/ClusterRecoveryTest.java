@@ -31,7 +31,7 @@ class ClusterRecoveryTest {
     @TempDir
     private Path root;
 
-    /** Returns three stopped nodes that all have one entry. */
+    /** Returns three stopped nodes whose logs all contain one committed entry. */
     private TestNodes stoppedCluster() throws IOException {
         TestNodes nodes = new TestNodes(root, 3, null).startAll();
         nodes.commit("before");
@@ -60,8 +60,8 @@ class ClusterRecoveryTest {
                 nodes.emptyDisk(lost);
                 nodes.start(lost);
                 nodes.log("n1").add(lost, nodes.address(lost));
-                // New members need the recovered term, because one of them may become the leader before the leases are
-                // revoked.
+                // A new member must know the term of the recovery, because it may become the leader before the old
+                // leases have been revoked.
                 assertThat(nodes.log(lost).recoveredTerm())
                         .isEqualTo(nodes.log("n1").recoveredTerm());
             }
@@ -90,7 +90,10 @@ class ClusterRecoveryTest {
         }
     }
 
-    /** After an ordinary start, the only voter would become the leader without revoking the leases in its backup. */
+    /**
+     * The next start must repeat the recovery. If it were an ordinary start, the only voter would become the leader
+     * without revoking the leases from its backup.
+     */
     @Test
     void retriesSingleNodeRecoveryAfterFailedStart() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
@@ -151,7 +154,7 @@ class ClusterRecoveryTest {
         }
     }
 
-    /** The two returning nodes would have a majority in the old cluster. */
+    /** The two returning nodes form a majority of the old cluster, but they must not elect a leader. */
     @Test
     void treatsOldNodesAsRemovedWhenTheyReturnAfterRecovery() throws Exception {
         try (TestNodes nodes = stoppedCluster()) {

@@ -119,7 +119,7 @@ class DamagedNodeTest {
         for (int i = 0; i < 60; i++) {
             nodes.commit("a longer entry ".repeat(100) + i);
         }
-        // Keep committing, because snapshots and purges are triggered only by new entries.
+        // Keep committing, because only new entries make the node take snapshots and purge its log.
         nodes.await("two snapshots, and a log without its first entries", () -> {
             nodes.commit("a longer entry ".repeat(100));
             return snapshots().size() == 2
@@ -172,8 +172,8 @@ class DamagedNodeTest {
     }
 
     /**
-     * A crash can lose digest files. On its own, Ratis would prefer an old snapshot with a digest to newer ones
-     * without.
+     * A crash can lose the digest files of snapshots. By default, Ratis would then prefer an old snapshot that has a
+     * digest file to a newer snapshot that has none.
      */
     @Test
     void startsFromNewestSnapshotWhenDigestFilesAreMissing() throws Exception {

@@ -73,7 +73,8 @@ class DataDirectoryTest {
             assertThat(idOf(nodes.settings("n1"))).isEqualTo("n1");
             assertThat(record).content().startsWith("format=2\n");
 
-            // Now that the id is stored, editing the node name does not turn a copy into another member.
+            // The member id is now stored in the node file. Editing the node name in a copy of the directory therefore
+            // does not turn that copy into another member.
             Files.writeString(record, Files.readString(record).replace("node=n1", "node=n2"));
             nodes.copyDisk("n1", "n2");
             assertThatThrownBy(() -> idOf(nodes.settings("n2")))

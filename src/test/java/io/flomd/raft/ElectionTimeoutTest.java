@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Tests elections among nodes whose disks need longer to store a vote than the election timeout. */
+/** Tests elections when storing a vote on disk takes longer than the election timeout. */
 @Isolated("votes of all nodes in this process are slow")
 class ElectionTimeoutTest {
     private static final String REQUEST_VOTE = "RaftServerImpl.requestVote";

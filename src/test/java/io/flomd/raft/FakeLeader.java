@@ -55,7 +55,7 @@ final class FakeLeader implements AutoCloseable, StreamObserver<AppendEntriesRep
         requests = RaftServerProtocolServiceGrpc.newStub(channel).appendEntries(this);
     }
 
-    /** Finds the term of the follower's last entry by trial, and appends an entry with this leader's term. */
+    /** Tries each term to find that of the follower's last entry. Then appends an entry with this leader's term. */
     void begin() {
         long next = nextIndex();
         for (previousTerm = 1; previousTerm < term; previousTerm++) {

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ImmediateCommitAppenderTest {
     private static final int ENTRIES = 200;
     /**
-     * The code injection points in Ratis at which a follower has received a request, and has processed it but not yet
-     * replied. Both are reached on the same thread.
+     * The names of two code injection points in Ratis. A follower reaches the first when it has received a request. It
+     * reaches the second, on the same thread, when it has processed the request but not yet replied.
      */
     private static final String REQUEST_COME = "RaftServerImpl.appendEntries";
 
@@ -56,12 +56,16 @@ class ImmediateCommitAppenderTest {
                 nodes.await(
                         "all at " + name, () -> nodes.journal(name).entries().size() == ENTRIES + 1);
             }
-            // The bound allows one report per entry for each of the two followers, plus heartbeats on a slow machine.
+            // The limit allows the leader to report each commit once to each of the two followers. The remainder is for
+            // heartbeats on a slow machine.
             assertThat(withoutEntries.get()).isLessThan(3 * ENTRIES);
         }
     }
 
-    /** Ratis assigns a call id to every attempt to build a request, even if there is nothing to send. */
+    /**
+     * Ratis assigns a call id to every attempt to build a request, even if there is nothing to send. The call ids
+     * therefore show how often the leader has looped.
+     */
     @Test
     void leaderDoesNotBusyLoopWhileFollowerIsDown() throws Exception {
         List<Long> attempts = new CopyOnWriteArrayList<>();
@@ -85,7 +89,10 @@ class ImmediateCommitAppenderTest {
         }
     }
 
-    /** A leader accepts no further entries until its first one is committed, so no later entry can reveal the loss. */
+    /**
+     * A leader accepts no further entries until its first entry is committed. If the acknowledgements of the first
+     * entry are lost, the leader therefore cannot rely on a later entry to detect the loss.
+     */
     @Test
     void leaderResendsFirstEntryWhenAcknowledgementsAreLost() throws Exception {
         Set<String> lost = ConcurrentHashMap.newKeySet();

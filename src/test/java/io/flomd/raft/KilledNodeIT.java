@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kills a node repeatedly while it writes several snapshots per second. {@code -Dkills} sets how often. */
+/** Kills a node repeatedly while it writes several snapshots per second. {@code -Dkills} sets the number of kills. */
 @Tag("slow")
 class KilledNodeIT {
     private static final int KILLS = Integer.getInteger("kills", 4);
     private static final Duration LIMIT = Duration.ofMinutes(5);
-    /** A snapshot is written every few hundred entries. */
+    /** The minimum number of entries per run. The node writes a snapshot every few hundred entries. */
     private static final int MIN_ENTRIES = 500;
 
     private static final int MORE_ENTRIES = 2_000;
@@ -73,7 +73,10 @@ class KilledNodeIT {
                         Integer.toString(port)));
     }
 
-    /** Waits for a line of counters that has this prefix and at least this sum, and returns the counters. */
+    /**
+     * Waits until the node prints a line of counters that starts with {@code kind} and adds up to at least {@code sum}.
+     * Returns those counters.
+     */
     private static long[] await(RunningProcess node, String kind, long sum) {
         return numbers(node.await(
                         kind + " numbers with the sum " + sum,

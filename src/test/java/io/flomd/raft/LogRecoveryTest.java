@@ -116,7 +116,10 @@ class LogRecoveryTest {
         }
     }
 
-    /** A power failure cannot cause this, because a record is written only after all earlier sectors are on disk. */
+    /**
+     * A power failure cannot leave an unwritten sector in an earlier record, because a record is written only after all
+     * earlier sectors are on disk.
+     */
     @Test
     void reportsDamageWhenEarlierRecordHasUnwrittenSector() throws IOException {
         WrittenLog log = new WrittenLog(3, 2_000, 3_000, 2_000);
@@ -138,7 +141,10 @@ class LogRecoveryTest {
         }
     }
 
-    /** Some checksums end with a zero byte, which makes a complete record resemble an incomplete one. */
+    /**
+     * Some checksums end with a zero byte. A complete record with such a checksum looks as if its end had never been
+     * written.
+     */
     @Test
     void doesNotMistakeFlippedBitInLastRecordForTornWrite() {
         for (int seed = 0; seed < 600; seed++) {
@@ -175,7 +181,7 @@ class LogRecoveryTest {
         }
     }
 
-    /** Ratis would consider such a file empty, and delete it. */
+    /** Ratis would consider a log file without a header to be empty, and would delete it together with its records. */
     @Test
     void reportsDamageWhenFileHasRecordsButNoHeader() throws IOException {
         WrittenLog log = new WrittenLog(7, 190, 380, 570);

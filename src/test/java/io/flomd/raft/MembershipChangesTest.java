@@ -68,7 +68,8 @@ class MembershipChangesTest {
             nodes.stop("n1");
             assertThatThrownBy(() -> change.get(60, TimeUnit.SECONDS))
                     .hasMessageContaining("n2=" + silent.address() + " does not answer")
-                    // A timeout would mean that the shutdown had waited for the response.
+                    // The call must fail without a timeout. A timeout would mean that n1 had delayed its shutdown to
+                    // wait for the response of n2.
                     .hasMessageNotContaining("timed out");
             never.countDown();
         }
@@ -94,7 +95,10 @@ class MembershipChangesTest {
         }
     }
 
-    /** On its own, Ratis would wait ten minutes for the node and refuse other changes during that time. */
+    /**
+     * By default, Ratis would wait ten minutes for the new node to catch up, and would refuse other membership changes
+     * during that time.
+     */
     @Test
     void cancelsAdditionWhenNewNodeLosesItsDisk() throws Exception {
         NodeHandshake empty = StubNode.handshake(NodeRecord.empty("n4@04"));
@@ -125,7 +129,10 @@ class MembershipChangesTest {
         }
     }
 
-    /** Such a node would use its name as its member id, which a previous member may also have used. */
+    /**
+     * A node of an earlier release uses its name as its member id. A previous member with the same name may already
+     * have used that id.
+     */
     @Test
     void refusesToAddEmptyNodeThatRunsEarlierRelease() throws Exception {
         try (StubNode earlier = new StubNode(0, other -> StubNode.earlierHandshake("n3", "NEW", ""));

@@ -81,8 +81,8 @@ class MembershipManagerTest {
             nodes.await(
                     "it to hear so",
                     () -> String.valueOf(nodes.log("n1").problem()).startsWith(EXISTS));
-            // After the removal the other nodes stop calling, so a restarted n1 can know of the cluster only from its
-            // disk.
+            // Once n1 is removed, the other nodes stop contacting it. After a restart, only its own disk can tell n1
+            // that the cluster exists.
             nodes.log(nodes.leader()).remove("n1", "a test");
             restart(nodes, "n1");
             assertThat(NodeRecord.of(Files.readAllBytes(nodes.disk("n1").resolve("node")))
@@ -129,7 +129,7 @@ class MembershipManagerTest {
                         "the old node to learn of it",
                         () -> ("removed from the cluster by its successor at " + address).equals(old.problem()));
             }
-            // Restarted nodes know the address only from the log.
+            // A restarted node can learn the new address of n3 only from the log.
             restart(nodes, "n2");
             nodes.stop("n1");
             nodes.commit("last");
@@ -149,7 +149,7 @@ class MembershipManagerTest {
             nodes.log("n3").add("n1", list.get(0).address());
             nodes.stop("n2");
             nodes.emptyDisk("n2");
-            // The replaced node is still at the old address of n1.
+            // The settings of n2 list the old address of n1, where the replaced node is still running.
             nodes.start("n2");
             nodes.await(
                     "it to hear so",

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class NodeAddressChangeTest {
-    /** Java and gRPC would each cache the old address for 30 s. */
+    /**
+     * The time limit for reconnecting. It is below the 30 s for which Java and gRPC would each cache the old address by
+     * default.
+     */
     private static final long LIMIT_MILLIS = 20_000;
 
     @Test

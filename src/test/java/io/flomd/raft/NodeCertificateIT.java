@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks with OpenSSL the certificate that a node creates for itself. */
+/** Uses OpenSSL to check the certificate that a node creates for itself. */
 @Tag("system")
 @Tag("together")
 class NodeCertificateIT {

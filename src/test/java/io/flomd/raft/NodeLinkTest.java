@@ -30,7 +30,8 @@ class NodeLinkTest {
     void failsEveryMessageWhileNodeIsDown() throws Exception {
         int port = FreePorts.one();
         try (NodeLink link = new NodeLink("127.0.0.1:" + port, null)) {
-            // The first message waits for the connection; later ones fail while their stream is opened.
+            // Send many messages to cover both cases: the first message fails while it waits for the connection, and
+            // later messages fail while their stream is being opened.
             for (int i = 0; i < 100; i++) {
                 assertThatThrownBy(() ->
                                 link.send(new byte[] {1}).toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
@@ -40,7 +41,7 @@ class NodeLinkTest {
         }
     }
 
-    /** By default gRPC would make its sixth attempt after a minute. */
+    /** With its default backoff, gRPC would wait a minute before its sixth connection attempt. */
     @Test
     void reconnectsOnEveryCallWithoutBackoff() throws Exception {
         AtomicInteger tries = new AtomicInteger();
@@ -67,7 +68,10 @@ class NodeLinkTest {
         }
     }
 
-    /** An error left over from the previous attempt would mislead administrators. */
+    /**
+     * Once the node is back, a call must not fail with the error of an earlier connection attempt. That error would
+     * mislead administrators.
+     */
     @Test
     void succeedsOnFirstCallAfterNodeIsBack() throws Exception {
         int port = FreePorts.one();

@@ -29,8 +29,9 @@ class NodeRecordTest {
     }
 
     /**
-     * An earlier release must not open the file, because it would use the node name as the member id. It can still talk
-     * to the node.
+     * The node file has a new format number so that an earlier release refuses it, because that release would use the
+     * node name as the member id. The handshake keeps the old format number so that nodes of an earlier release can
+     * still talk to this node.
      */
     @Test
     void keepsHandshakeBackwardCompatibleWhenFileUsesNewFormat() {

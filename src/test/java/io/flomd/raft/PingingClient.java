@@ -34,7 +34,7 @@ final class PingingClient implements AutoCloseable {
         socket.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
         send(SETTINGS, 0, 0, new byte[0]);
         ByteArrayOutputStream headers = new ByteArrayOutputStream();
-        // :method POST and :scheme http, as indexes of RFC 7541, appendix A.
+        // Write the headers ":method POST" and ":scheme http" as indexes into the static table of RFC 7541, appendix A.
         headers.write(0x83);
         headers.write(0x86);
         add(headers, ":path", "/" + NodeMessages.FORWARD.getFullMethodName());

@@ -28,7 +28,7 @@ class RatisSettingsTest {
                     new NodeSettings.Release("of the test", 2)),
             Path.of("log"));
 
-    /** With other values, Ratis lost acknowledged entries on a full disk or ignored corruption. */
+    /** With other values for these settings, Ratis lost acknowledged entries on a full disk or ignored corruption. */
     @Test
     void usesSettingsThatProtectAcknowledgedEntries() {
         assertThat(Log.appendEntriesComposeEnabled(settings)).isTrue();
@@ -40,8 +40,8 @@ class RatisSettingsTest {
     }
 
     /**
-     * Ratis hangs if it evicts files from the cache while the log is being closed. Each term starts a new file, so
-     * there can be many small ones.
+     * Ratis hangs if it evicts log files from its cache while the log is being closed. A limit on the number of files
+     * would cause frequent evictions, because each term starts a new file.
      */
     @Test
     void limitsLogCacheBySizeNotByNumberOfFiles() {

@@ -43,8 +43,8 @@ class RatisStateMachineTest {
     private Path root;
 
     /**
-     * Pauses Ratis while it steps down. Ratis logs the step-down while it holds its server lock, before it notifies the
-     * state machine.
+     * A log appender that pauses Ratis while a leader steps down. Ratis logs the step-down while it holds its server
+     * lock and before it notifies the state machine, so the appender runs at exactly that point.
      */
     private final class LeadershipLoss extends UnsynchronizedAppenderBase<ILoggingEvent> {
         private final String node;

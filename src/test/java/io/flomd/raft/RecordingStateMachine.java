@@ -24,12 +24,12 @@ class RecordingStateMachine implements ReplicatedStateMachine {
     private final Set<String> entries = new LinkedHashSet<>();
     private long lastIndex = -1;
     int restored;
-    /** The microseconds by which this node's clock is ahead. */
+    /** How far this node's clock is ahead, in microseconds. */
     volatile long clockErrorMicros;
     /** Runs when this node becomes the leader. */
     volatile Runnable onLeading = () -> {};
 
-    /** The last time that the members have confirmed; 0 if there is none. */
+    /** The most recent clock time that the other members have confirmed, in microseconds; 0 if there is none. */
     volatile long confirmedMicros;
 
     /** Whether {@link #setRemoval} takes effect. */
@@ -41,7 +41,10 @@ class RecordingStateMachine implements ReplicatedStateMachine {
         this(new ConcurrentHashMap<>());
     }
 
-    /** @param removals shared by the nodes of a cluster, because the real state machine replicates them */
+    /**
+     * @param removals the reason for the removal of each member; all nodes of a cluster share this map, because the
+     * real state machine replicates it
+     */
     RecordingStateMachine(Map<String, String> removals) {
         this.removals = removals;
     }

@@ -181,7 +181,10 @@ class RemovedNodeTest {
         }
     }
 
-    /** Two of the three remaining voters are active, but that is not a majority of the current four. */
+    /**
+     * The removal of n4 would leave three voters, and two of them are running. The leader must still refuse, because
+     * the change needs a majority of the current four voters.
+     */
     @Test
     void refusesRemovalImmediatelyWhenLeaderHasNoMajority() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 5, null).startAll()) {
@@ -191,7 +194,7 @@ class RemovedNodeTest {
             leader.remove("n5", WHY);
             ScheduledExecutorService clients = Executors.newSingleThreadScheduledExecutor();
             try {
-                // The leader does not step down while n2 acknowledges entries.
+                // Keep proposing entries, because the leader does not step down as long as n2 acknowledges them.
                 clients.scheduleWithFixedDelay(
                         () -> leader.propose(Utf8.encode("entry")), 0, 50, TimeUnit.MILLISECONDS);
                 nodes.stop("n3");
@@ -208,7 +211,10 @@ class RemovedNodeTest {
         }
     }
 
-    /** In earlier releases, a replacement node got the same member id as the node that it replaced. */
+    /**
+     * In earlier releases, a replacement node got the same member id as the node that it replaced. A refused attempt to
+     * add a removed node must therefore leave the voter with that id in the cluster.
+     */
     @Test
     void keepsVoterWithSameIdWhenRemovedNodeIsAddedAgain() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
@@ -257,7 +263,8 @@ class RemovedNodeTest {
     }
 
     /**
-     * If it were not asked, the node would keep its clients and its lease, and the removal would wait for ten minutes.
+     * If the drain request did not reach the new address, the node would keep its clients and its lease, and the
+     * removal would wait for ten minutes.
      */
     @Test
     void sendsDrainRequestToNewAddressWhenNodeMovesDuringRemoval() throws Exception {
@@ -265,7 +272,8 @@ class RemovedNodeTest {
             nodes.commit("before");
             nodes.lead("n1");
             nodes.stop("n3");
-            // Like the real state machine, do not bar the node while it may still have clients.
+            // Like the real state machine, do not record the removal of n3 until n3 has been asked to drain its
+            // clients.
             nodes.journal("n1").mayBar = () -> !nodes.drainRequests.isEmpty();
             CompletableFuture<Void> removal = remove(nodes.log("n1"), "n3");
             nodes.await(
@@ -280,7 +288,7 @@ class RemovedNodeTest {
         }
     }
 
-    /** The node was told to join, and died before it received any entry. */
+    /** Simulates a node that was told to join the cluster, and crashed before it received any log entry. */
     @Test
     void nodeThatCrashedWhileJoiningCanBeAddedAgain() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
@@ -304,7 +312,7 @@ class RemovedNodeTest {
         }
     }
 
-    /** A configuration that removes the node may be in a log and yet never be committed. */
+    /** The log entry that removes a node may be stored in a log and still never be committed. */
     @Test
     void reportsRemovalOnlyAfterItIsCommitted() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll();
@@ -339,7 +347,8 @@ class RemovedNodeTest {
     }
 
     /**
-     * Ratis closes the log as soon as the leader tells it to, but the other nodes may confirm the removal only later.
+     * Ratis closes the log of a removed node as soon as the leader tells it to. The other nodes may confirm the removal
+     * only later, so the removed node has to keep asking them.
      */
     @Test
     void pollsPeersToConfirmRemovalAfterRatisClosesLog() throws Exception {

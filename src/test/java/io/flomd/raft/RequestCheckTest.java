@@ -26,7 +26,7 @@ class RequestCheckTest {
         assertThat(check.problem(new byte[0])).isNull();
     }
 
-    /** This happens when a node takes over the former address of another node. */
+    /** A node receives requests for another node if it has taken over that node's former address. */
     @Test
     void rejectsRequestsAddressedToAnotherNode() {
         assertThat(check.problem(AppendEntriesRequestProto.newBuilder()

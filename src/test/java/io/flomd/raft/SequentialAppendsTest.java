@@ -10,7 +10,10 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that a follower acknowledges only entries that it has written, when requests arrive during a write. */
+/**
+ * Tests that a follower acknowledges only entries that it has written to disk, even if further requests arrive during a
+ * write.
+ */
 @MostlyWaits
 class SequentialAppendsTest {
     @TempDir
@@ -46,7 +49,10 @@ class SequentialAppendsTest {
         }
     }
 
-    /** Otherwise, after a crash during the write, the follower's disk would be mistaken for a stale copy. */
+    /**
+     * If the follower reported an unwritten entry as committed and then crashed, its disk would later be mistaken for a
+     * stale copy.
+     */
     @Test
     void followerDoesNotReportUnwrittenEntryAsCommitted() throws Exception {
         try (TestNodes nodes = follower();

@@ -19,7 +19,10 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 class SharedSecretTest {
     private static final String SECRET = "correct horse battery";
 
-    /** A shared identity. Tests of log output create their own, because an identity warns only once per minute. */
+    /**
+     * An identity that several tests share. Tests that check log output create their own, because an identity warns
+     * only once per minute.
+     */
     private static final NodeIdentity ONE = SharedSecret.identity("n1", SECRET);
 
     @Test
@@ -37,7 +40,7 @@ class SharedSecretTest {
                 .hasMessageContaining("another secret");
     }
 
-    /** On an existing member, this log message is the only sign of the problem. */
+    /** On a node that is already a member, this warning is the only sign that a peer has a different secret. */
     @Test
     void warnsOnlyOncePerMinuteAboutPeerWithDifferentSecret(CapturedOutput output) {
         NodeIdentity member = SharedSecret.identity("n1", SECRET);
@@ -48,7 +51,10 @@ class SharedSecretTest {
         assertThat(output.getAll()).containsOnlyOnce("n7 has another secret (flom.cluster.secret)");
     }
 
-    /** Any program that reaches the port can send a certificate, so its subject could forge log lines. */
+    /**
+     * Any program that reaches the port can send a certificate. If the node logged arbitrary subjects, that program
+     * could forge log lines.
+     */
     @Test
     void doesNotLogCertificateSubjectThatIsNotANodeName(CapturedOutput output) {
         NodeIdentity member = SharedSecret.identity("n1", SECRET);

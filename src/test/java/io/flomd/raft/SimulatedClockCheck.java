@@ -24,7 +24,7 @@ public final class SimulatedClockCheck {
         decide(false);
     }
 
-    /** Adds the answer of another member. */
+    /** Records how far another member's clock is ahead of this node's clock. */
     public void add(String member, long aheadMicros) {
         differences.put(member, aheadMicros);
         decide(differences.size() == members - 1);

@@ -74,7 +74,8 @@ class SnapshotManagerTest {
         };
 
         await().atMost(TIMEOUT).until(() -> {
-            // Stop offering once the second attempt has started, so that no write outlives the test.
+            // Stop requesting snapshots once the second attempt has started, so that no snapshot is still being written
+            // when the test ends.
             if (attempts.get() < 2) {
                 snapshots.offer(APPLIED, 1);
             }

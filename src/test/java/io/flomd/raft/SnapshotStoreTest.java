@@ -48,7 +48,9 @@ class SnapshotStoreTest {
         log(0);
     }
 
-    /** Replaces the log with empty files whose names claim 100 entries, starting at this index. */
+    /**
+     * Replaces the log with empty files. Their names say that they hold 100 entries, starting at index {@code first}.
+     */
     private void log(long first) throws IOException {
         Path current = storage.getStorageDir().getCurrentDir().toPath();
         for (File file : current.toFile().listFiles((directory, name) -> name.startsWith("log_"))) {
@@ -103,8 +105,8 @@ class SnapshotStoreTest {
     }
 
     /**
-     * Ratis requests a cleanup after every batch of entries, possibly when a new snapshot's digest is written but the
-     * snapshot is not yet in place.
+     * Ratis requests a cleanup after every batch of entries. The cleanup may therefore run after the digest of a new
+     * snapshot has been written, but before the snapshot itself is in place.
      */
     @Test
     void keepsDigestDuringCleanupWhileSnapshotIsBeingAdded() throws IOException {
@@ -145,7 +147,10 @@ class SnapshotStoreTest {
                 .hasMessageContaining(last + " is damaged at offset 8");
     }
 
-    /** This can happen when a snapshot was received from the leader and the older log has not been purged yet. */
+    /**
+     * The log may lack the entries between two snapshots if the node received the newer snapshot from the leader and
+     * has not purged its old log yet.
+     */
     @Test
     void failsIfLogDoesNotCoverDamagedSnapshot() throws IOException {
         add(99);

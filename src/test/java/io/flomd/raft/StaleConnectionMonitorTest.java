@@ -37,7 +37,7 @@ class StaleConnectionMonitorTest {
     void nodesElectLeaderAfterAllConnectionsDieSilently() throws Exception {
         try (TestNodes nodes = TestNodes.throughRelays(root, 3, null).startAll()) {
             nodes.commit("before");
-            // Let each node lead once, so that it has connections to all others.
+            // Let each node be the leader once, so that it opens connections to all other nodes.
             nodes.members.forEach(member -> nodes.lead(member.name()));
             nodes.members.forEach(member -> nodes.relay(member.name()).loseConnections());
             nodes.await(

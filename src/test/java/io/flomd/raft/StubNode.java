@@ -49,7 +49,7 @@ final class StubNode implements AutoCloseable {
                         question -> onMeet.apply(NodeHandshake.of(question)).bytes()));
     }
 
-    /** Returns the handshake of a node of this release that lists only itself. */
+    /** Returns a handshake in the current format, from a node whose member list contains only itself. */
     static NodeHandshake handshake(NodeRecord record) {
         NodeAddress own = new NodeAddress(record.node(), "127.0.0.1:1");
         return new NodeHandshake(record, 0, new NodeSettings.Release("of the test", 2), List.of(own), true, -1, "");

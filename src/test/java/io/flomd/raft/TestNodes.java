@@ -51,12 +51,12 @@ final class TestNodes implements AutoCloseable {
 
     final List<String> fatalErrors = new CopyOnWriteArrayList<>();
     final List<NodeAddress> members;
-    /** Names of nodes whose clients do not finish. */
+    /** The names of the nodes whose clients never finish, so that draining these nodes does not complete. */
     final Set<String> busy = ConcurrentHashMap.newKeySet();
     /** Nodes that were asked to drain their clients, with the reason. */
     final Set<String> drainRequests = ConcurrentHashMap.newKeySet();
 
-    /** Microseconds by which the clock of a node is ahead when it starts. */
+    /** How far each node's clock is ahead when the node starts, in microseconds. */
     final Map<String, Long> clockErrors = new ConcurrentHashMap<>();
 
     /** Names of nodes that have {@code flom.cluster.bootstrap=false}. */
@@ -64,10 +64,13 @@ final class TestNodes implements AutoCloseable {
 
     private final Path root;
     private final @Nullable String secret;
-    /** Port on which each node listens, by the port that the other nodes know. */
+    /**
+     * Maps the port that the other nodes connect to, which belongs to a relay, to the port on which the node itself
+     * listens.
+     */
     private final Map<Integer, Integer> listenPorts = new TreeMap<>();
 
-    /** Members in the settings of a node, if they differ from {@link #members}. */
+    /** The member list in each node's settings, for the nodes whose list differs from {@link #members}. */
     final Map<String, List<NodeAddress>> lists = new TreeMap<>();
 
     /** Nodes that are still running although a successor has taken their name. */
@@ -150,7 +153,10 @@ final class TestNodes implements AutoCloseable {
         return list;
     }
 
-    /** Restarts the replaced node of this name with its original disk and member list, alongside its successor. */
+    /**
+     * Restarts a node that has been replaced, with its original disk and member list. The node that replaced it keeps
+     * running.
+     */
     RatisLog startPredecessor(String name) throws IOException {
         NodeSettings settings = new NodeSettings(
                 name, members, root.resolve(name), true, "127.0.0.1", portOf(name), ELECTION, CLOCKS, 16_384, RELEASE);
@@ -165,7 +171,10 @@ final class TestNodes implements AutoCloseable {
         return new NodeAddress(name, address(name)).port();
     }
 
-    /** Starts a node of this name with an empty disk. If its predecessor is running, it keeps running. */
+    /**
+     * Starts a replacement for the node with this name, with an empty disk. If the old node is running, it keeps
+     * running.
+     */
     RatisLog startSuccessor(String name, List<NodeAddress> list) throws IOException {
         RatisLog before = logs.remove(name);
         if (before != null) {
@@ -299,9 +308,10 @@ final class TestNodes implements AutoCloseable {
     }
 
     /**
-     * Makes a membership change, and repeats it if the leader steps down during it, as can happen on a busy machine.
+     * Makes a membership change. If the leader steps down during the change, which can happen on a busy machine, the
+     * change is repeated.
      *
-     * @param alreadyDone the end of the refusal that shows that an interrupted attempt has taken effect
+     * @param alreadyDone how the error message ends if an earlier, interrupted attempt has already made the change
      */
     private void change(String what, Change change, String alreadyDone) {
         AtomicBoolean wasInterrupted = new AtomicBoolean();

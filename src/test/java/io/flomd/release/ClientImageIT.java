@@ -50,7 +50,8 @@ class ClientImageIT {
         String secure = Files.writeString(folder.resolve("Secure.java"), SECURE).toString();
         run("javac", "--release", "17", "-p", LIBRARY, "-d", classes, source.toString(), program, secure);
         Path image = folder.resolve("image");
-        // Until JDK 21, elliptic curves are a provider in a module of its own, which no library requires.
+        // Up to JDK 21, the provider for elliptic curves is in a separate module. No library requires that module, so
+        // it must be added explicitly.
         String modules = Runtime.version().feature() < 22 ? "example,jdk.crypto.ec" : "example";
         run("jlink", "-p", LIBRARY + ":" + classes, "--add-modules", modules, "--output", image.toString());
         assertThat(Files.readString(image.resolve("release")))

@@ -76,7 +76,8 @@ class DeployedLibrariesIT {
                         "--module",
                         "example/example.Application",
                         "--flom.test.embedded=true",
-                        // The working directory contains the application.yml of the service.
+                        // Do not load application.yml from the working directory, because that file configures the
+                        // flomd service.
                         "--spring.config.location=optional:classpath:/"))
                 .contains("module io.flomd.client\n", "module io.flomd.spring\n", "module io.flomd.embedded\n")
                 .contains("locked true\n");

@@ -46,20 +46,24 @@ class JarsIT {
             List<String> libraries = jar.names().stream()
                     .filter(name -> name.startsWith("BOOT-INF/lib/"))
                     .map(name -> name.substring("BOOT-INF/lib/".length()))
-                    // Spring Boot's plugin adds this tool by itself.
+                    // Skip this tool, because Spring Boot's Maven plugin adds it to the jar although it is not a
+                    // dependency.
                     .filter(name -> !name.startsWith("spring-boot-jarmode-tools-"))
                     .toList();
             Set<String> files = components(jar).stream()
                     .filter(library -> library.shadedIn().isEmpty())
                     .map(BillOfMaterials.Component::file)
                     .collect(Collectors.toSet());
-            // Starters are lists of dependencies; Spring Boot leaves their empty jars out.
+            // Skip the starters. They only list dependencies, so Spring Boot does not package their empty jars.
             files.removeIf(file -> file.startsWith("spring-boot-starter"));
             assertThat(libraries).containsExactlyInAnyOrderElementsOf(files).hasSizeGreaterThan(50);
         }
     }
 
-    /** Scanners find advisories only for the libraries that the bill of materials names. */
+    /**
+     * Vulnerability scanners check only the libraries that the bill of materials lists, so it must list the shaded ones
+     * too.
+     */
     @Test
     void billOfMaterialsListsTheLibrariesShadedInRatis() throws Exception {
         Path shaded = Path.of(
@@ -73,7 +77,8 @@ class JarsIT {
                     .results()
                     .filter(library -> !pom.contains("<exclude>" + library.group(1) + "</exclude>"))
                     .forEach(library -> inside.add(library.group(1) + ":" + library.group(2)));
-            // Netty shades one library itself, which only its pom.properties reveals.
+            // Also collect the libraries that have a pom.properties file in the jar. Netty itself shades one library,
+            // and only such a file reveals it.
             for (String name : ratis.names()) {
                 if (name.endsWith("/pom.properties") && !name.contains("/org.apache.ratis/")) {
                     Properties library = new Properties();
@@ -112,7 +117,10 @@ class JarsIT {
         }
     }
 
-    /** A version override in pom.xml must not hold a library back once Spring Boot manages a newer version. */
+    /**
+     * If Spring Boot starts to manage a newer version of a library, an override in pom.xml must not keep the older
+     * version.
+     */
     @Test
     void versionOverridesNeverDowngradeSpringBootDependencies() throws IOException {
         String pom = Files.readString(Path.of("pom.xml"));
@@ -172,7 +180,7 @@ class JarsIT {
                             .map(JavaClass::getBaseComponentType)
                             .filter(one -> !one.isPrimitive() && !inside.contains(one.getName()))
                             .map(JavaClass::getName)
-                            // The JVM ignores annotations whose classes are missing.
+                            // Skip these annotations, because the JVM ignores annotations whose classes are missing.
                             .filter(name -> !name.equals("com.google.errorprone.annotations.concurrent.GuardedBy"))
                             .filter(name -> !name.startsWith("org.jspecify.annotations.") && !isInJdk(name)))
                     .isEmpty();
@@ -185,7 +193,10 @@ class JarsIT {
         }
     }
 
-    /** javac warns when a program uses a class that has an annotation with a value and cannot find that annotation. */
+    /**
+     * If a public class had an Error Prone annotation with a value, javac would print a warning for every program that
+     * uses the class without having Error Prone on its class path.
+     */
     @Test
     void publicClientClassesHaveNoErrorProneAnnotations() throws IOException {
         try (JarContents jar = new JarContents(Path.of("target", "flomd-client.jar"))) {
@@ -222,7 +233,8 @@ class JarsIT {
                             || name.contains("AutoConfiguration.imports")
                             || name.contains("spring-integration")
                             || name.contains("shedlock")
-                            // The POM describes all jars and would mislead scanners.
+                            // The jar must not contain the project's POM, which lists the dependencies of all jars and
+                            // would mislead vulnerability scanners.
                             || name.startsWith("META-INF/maven/"));
         }
         try (JarContents starter = new JarContents(Path.of("target", "flomd-spring-boot-starter.jar"))) {

@@ -125,7 +125,7 @@ final class ManualPage extends AbstractVisitor {
             }
         }
         String last = row.get(row.size() - 1);
-        // The meaning of an option comes first, and its default and key follow.
+        // If the last column holds the meaning of an option, print it first, and add the other columns in parentheses.
         if (head.get(row.size() - 1).equals("meaning")) {
             out.append("\n" + begun(last) + (notes.isEmpty() ? "" : " (" + String.join("; ", notes) + ")"));
         } else {
@@ -142,7 +142,10 @@ final class ManualPage extends AbstractVisitor {
         return cells;
     }
 
-    /** Returns the text of a block. Only the text of a link is kept, because its target is not installed. */
+    /**
+     * Returns the text of a block. A link is reduced to its text, because the linked page is not installed with the
+     * manual page.
+     */
     private static String words(Node parent) {
         StringBuilder words = new StringBuilder();
         for (Node child = parent.getFirstChild(); child != null; child = child.getNext()) {
@@ -175,7 +178,7 @@ final class ManualPage extends AbstractVisitor {
         return text.replace("\\", "\\e").replace("-", "\\-");
     }
 
-    /** roff would treat a line that starts with a period or an apostrophe as a request. */
+    /** Escapes a leading period or apostrophe, because roff would treat such a line as a formatting command. */
     private static String begun(String line) {
         return line.startsWith(".") || line.startsWith("'") ? "\\&" + line : line;
     }

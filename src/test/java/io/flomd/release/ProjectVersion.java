@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-/** The version in pom.xml, which is the only one that is set by hand. */
+/** Reads the project's version from pom.xml, which is the only place where the version is set by hand. */
 final class ProjectVersion {
     private ProjectVersion() {}
 

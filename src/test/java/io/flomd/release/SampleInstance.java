@@ -34,7 +34,8 @@ final class SampleInstance implements AutoCloseable {
                 "--flom.client.lease=" + lease,
                 "--flom.client.leader.role=reports"));
         process = new ProcessBuilder(command)
-                // In the project directory, the application would read the application.yml of the service.
+                // Run the application in the log's folder. In the project directory, it would read the application.yml
+                // of the flomd service.
                 .directory(log.getParent().toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
@@ -54,7 +55,8 @@ final class SampleInstance implements AutoCloseable {
     }
 
     /**
-     * Returns the times at which it wrote reports. Seconds are precise enough, because reports are five seconds apart.
+     * Returns the times, truncated to seconds, at which this instance wrote reports. Seconds are precise enough,
+     * because reports are five seconds apart.
      */
     List<String> reports() {
         return log().lines()

@@ -54,7 +54,10 @@ class SampleProjectsIT {
         runAllLocks("4.2.0", "7.10.1");
     }
 
-    /** Runs the sample with these versions, both as it is and processed ahead of time, as for a native image. */
+    /**
+     * Runs the sample with these versions of Spring Boot and ShedLock. It runs once normally, and once with the
+     * ahead-of-time processing that a native image needs.
+     */
     private static void runAllLocks(String springBoot, String shedLock) throws Exception {
         Path sample = work.resolve("sample-boot-" + springBoot);
         MavenBuild.copy(Path.of("src", "test", "sample-boot-3").toAbsolutePath(), sample);
@@ -87,7 +90,7 @@ class SampleProjectsIT {
     }
 
     private static String runSample(String classPath, String property, String program) throws Exception {
-        // The working directory contains the application.yml of the service.
+        // Do not load application.yml from the working directory, because that file configures the flomd service.
         return JavaProgram.run("-cp", classPath, property, program, "--spring.config.location=optional:classpath:/");
     }
 }

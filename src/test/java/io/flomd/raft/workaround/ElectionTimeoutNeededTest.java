@@ -18,13 +18,18 @@ import org.junit.jupiter.api.io.TempDir;
 class ElectionTimeoutNeededTest {
     private static final Duration ELECTION = Duration.ofMillis(40);
     private static final Duration SLOW_VOTE = ELECTION.multipliedBy(10);
-    /** Number of elections after which {@link ElectionTimeout} would wait longer than {@link #SLOW_VOTE}. */
+    /**
+     * After this many failed elections, {@link ElectionTimeout} would have raised the timeout above {@link #SLOW_VOTE}.
+     */
     private static final int FAILED_ELECTIONS = 25;
 
     @TempDir
     private Path directory;
 
-    /** The voter never responds at all, because on a busy host a delayed candidate could still count a late vote. */
+    /**
+     * The test simulates a slow voter with one that never responds. If the voter responded late, a candidate on a busy
+     * host could be delayed enough to count the vote after all.
+     */
     @Test
     void ratisDoesNotIncreaseTimeoutAfterFailedElections() throws Exception {
         try (FakePeer voter = new FakePeer("n2")) {
@@ -33,7 +38,8 @@ class ElectionTimeoutNeededTest {
                     directory, List.of(member("n1"), voter.member), ElectionTimeoutNeededTest::shortElections)) {
                 DivisionInfo info = candidate.division.getInfo();
                 await("the first request for a vote").until(() -> voter.voteRequests.get() > 0);
-                // A busy host only makes elections longer, so a single short election proves the fault.
+                // A busy host can only make elections longer, so a single short election proves that Ratis has not
+                // increased the timeout.
                 await(fixed("gives repeated elections more time", "ElectionTimeout"))
                         .until(() -> info.getCurrentTerm() > FAILED_ELECTIONS
                                 && timeOfNextElection(info).compareTo(SLOW_VOTE) < 0);
@@ -41,7 +47,10 @@ class ElectionTimeoutNeededTest {
         }
     }
 
-    /** Returns an upper bound for the duration of the next election. It includes the rest of the current one. */
+    /**
+     * Returns an upper bound for the duration of the next election. The measured time also includes the remainder of
+     * the current election.
+     */
     private static Duration timeOfNextElection(DivisionInfo info) {
         long start = System.nanoTime();
         long term = info.getCurrentTerm();
@@ -52,7 +61,7 @@ class ElectionTimeoutNeededTest {
     private static void shortElections(RaftProperties settings) {
         RaftServerConfigKeys.Rpc.setTimeoutMin(settings, time(ELECTION.dividedBy(2)));
         RaftServerConfigKeys.Rpc.setTimeoutMax(settings, time(ELECTION));
-        // Without the pre-vote, each election begins a term.
+        // Turn off the pre-vote, so that each election starts a new term.
         RaftServerConfigKeys.LeaderElection.setPreVote(settings, false);
     }
 }

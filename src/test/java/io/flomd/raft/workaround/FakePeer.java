@@ -27,7 +27,10 @@ final class FakePeer extends RaftServerProtocolServiceImplBase implements AutoCl
 
     private final Server server;
 
-    /** Answers a leader. A failure ends the stream with the status that gRPC reports for a broken connection. */
+    /**
+     * Answers the AppendEntries requests of a leader. If an answer fails, the stream is closed with the status that
+     * gRPC reports for a broken connection.
+     */
     interface Appends {
         CompletableFuture<AppendEntriesReplyProto> answer(AppendEntriesRequestProto request) throws IOException;
     }
@@ -61,7 +64,10 @@ final class FakePeer extends RaftServerProtocolServiceImplBase implements AutoCl
         return new AppendStream(replies);
     }
 
-    /** Without a handler, gRPC throws an exception for a reply to a cancelled call. */
+    /**
+     * Installs an empty cancellation handler. Without a handler, gRPC throws an exception when a reply is sent to a
+     * cancelled call.
+     */
     private static void ignoreCancellation(StreamObserver<?> replies) {
         ((ServerCallStreamObserver<?>) replies).setOnCancelHandler(() -> {});
     }

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 class ImmediateCommitAppenderNeededTest {
     private static final Duration SHORT_HEARTBEAT = Duration.ofMillis(200);
     private static final Duration LONG_HEARTBEAT = Duration.ofSeconds(1);
-    /** The number of send attempts between two heartbeats above which the leader must be in a busy loop. */
+    /** If the leader makes more send attempts than this between two heartbeats, it is in a busy loop. */
     private static final int BUSY_ATTEMPTS = 1_000;
 
     private final RaftPeer leaderMember = member("n1");
@@ -82,7 +82,7 @@ class ImmediateCommitAppenderNeededTest {
         };
         PlainRatis leader = startLeader(LONG_HEARTBEAT);
         await("a commit").until(() -> committedIndex(leader) >= 0);
-        // A busy host only makes the delay longer.
+        // A busy host can only make the delay longer, so load cannot cause this assertion to fail.
         assertThat(Duration.ofNanos(resultOf(reportedNanos) - resultOf(confirmedNanos)))
                 .as(fixed(
                         "reports a commit at once",
@@ -90,7 +90,10 @@ class ImmediateCommitAppenderNeededTest {
                 .isGreaterThan(LONG_HEARTBEAT.dividedBy(2));
     }
 
-    /** Ratis numbers each attempt to build a request, including the attempts that find nothing to send. */
+    /**
+     * Ratis assigns a call id to every attempt to build a request, even if there is nothing to send. A large gap
+     * between two call ids therefore reveals a busy loop.
+     */
     @Test
     void ratisBusyLoopsWhileFollowerIsUnreachable() throws Exception {
         List<Long> callIds = new CopyOnWriteArrayList<>();
@@ -105,13 +108,17 @@ class ImmediateCommitAppenderNeededTest {
             }
             return true;
         });
-        // One busy interval is enough, because on a loaded host the loop may not be scheduled between some heartbeats.
+        // Require many attempts in only one heartbeat interval, because on a busy host the leader's thread may get no
+        // CPU time in some intervals.
         await(fixed("pauses while it has no connection", "ImmediateCommitAppender.getWaitTimeMs"))
                 .until(() -> IntStream.range(1, callIds.size())
                         .anyMatch(i -> callIds.get(i) - callIds.get(i - 1) > BUSY_ATTEMPTS));
     }
 
-    /** The follower stores the entry, so the answers to heartbeats do not show that anything was lost. */
+    /**
+     * The follower stores the entry, and only its acknowledgement is lost. Its answers to later heartbeats therefore
+     * give the leader no reason to resend the entry.
+     */
     @Test
     void ratisDoesNotResendEntryWhoseAcknowledgementWasLost() throws Exception {
         AtomicBoolean isLost = new AtomicBoolean();
@@ -154,9 +161,11 @@ class ImmediateCommitAppenderNeededTest {
     private PlainRatis startLeader(Duration heartbeat) throws IOException {
         PlainRatis leader = new PlainRatis(directory, List.of(leaderMember, relay.member), settings -> {
             PlainRatis.campaign(settings);
-            // Ratis sends a heartbeat after half of this time.
+            // Ratis sends a heartbeat after half of the minimum timeout, so set that timeout to twice the heartbeat
+            // interval.
             RaftServerConfigKeys.Rpc.setTimeoutMin(settings, time(heartbeat.multipliedBy(2)));
-            // The default pause after a failure grows beyond a heartbeat, and would hide the busy loop.
+            // Retry after 1 ms. The default pause after a failure grows longer than the heartbeat interval, and would
+            // hide the busy loop.
             RaftServerConfigKeys.Log.Appender.setRetryPolicy(settings, "1ms," + Integer.MAX_VALUE);
         });
         nodes.add(0, leader);

@@ -47,12 +47,15 @@ final class PlainRatis implements AutoCloseable {
     final RaftServer.Division division;
     private volatile CompletableFuture<Void> disk = CompletableFuture.completedFuture(null);
 
-    /** Starts the first of the members as a follower. Servers with the same directory belong to one group. */
+    /**
+     * Starts a server for the first member in the list, as a follower. Servers with the same directory belong to one
+     * Raft group.
+     */
     PlainRatis(Path directory, List<RaftPeer> members) throws IOException {
         this(directory, members, settings -> {});
     }
 
-    /** Starts the first of the members with changed settings. */
+    /** Starts a server for the first member in the list, after applying {@code changes} to the default settings. */
     PlainRatis(Path directory, List<RaftPeer> members, Consumer<RaftProperties> changes) throws IOException {
         ExitUtils.disableSystemExit();
         if (LoggerFactory.getLogger("org.apache.ratis") instanceof Logger log) {
@@ -122,7 +125,10 @@ final class PlainRatis implements AutoCloseable {
                 .build();
     }
 
-    /** Returns a builder for a request to this server from a leader that has committed nothing. */
+    /**
+     * Returns a builder for an AppendEntries request to this server. The request says that the leader has not committed
+     * anything yet.
+     */
     AppendEntriesRequestProto.Builder requestFrom(RaftPeer leader, long term) {
         return AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(header(leader, division.getPeer()))
@@ -130,7 +136,7 @@ final class PlainRatis implements AutoCloseable {
                 .setLeaderCommit(RaftLog.INVALID_LOG_INDEX);
     }
 
-    /** Returns the message for an assertion that fails because Ratis has been corrected. */
+    /** Returns the message for an assertion that fails once the bug has been fixed in Ratis. */
     static String fixed(String behaviour, String workaround) {
         return "Ratis now " + behaviour + ". Delete " + workaround + " and this test.";
     }

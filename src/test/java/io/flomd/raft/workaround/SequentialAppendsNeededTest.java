@@ -25,7 +25,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Fails when Ratis no longer needs a part of {@link SequentialAppends}. The tests act as the leaders of a follower. */
+/**
+ * Fails when Ratis no longer needs a part of {@link SequentialAppends}. Each test plays the role of a leader and sends
+ * requests to a real follower.
+ */
 @MostlyWaits
 class SequentialAppendsNeededTest {
     private final RaftPeer firstLeader = member("n2");
@@ -65,7 +68,10 @@ class SequentialAppendsNeededTest {
         assertThat(log.getTermIndex(0).getTerm()).as(message).isEqualTo(1);
     }
 
-    /** Ratis makes this mistake only if the heartbeat also commits an entry that is already written. */
+    /**
+     * Ratis reports an unwritten entry as committed only if the same heartbeat also commits an entry that is already
+     * written.
+     */
     @Test
     void ratisReportsUnwrittenEntryAsCommitted() throws Exception {
         resultOf(send(follower.requestFrom(firstLeader, 1).addEntries(entry(1, 0))));
