@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the engine back on a thread of its own. Reads the engine's clock repeatedly, because it may run faster or
+ * Calls the engine from a dedicated thread when a deadline is reached. The timer reads the engine's clock repeatedly, because that clock may run faster or
  * slower than the JDK's timers. Thread-safe.
  */
 public final class DeadlineTimer implements EngineTimer {
@@ -30,7 +30,7 @@ public final class DeadlineTimer implements EngineTimer {
             try {
                 due = wake(this);
             } catch (Throwable failure) {
-                // Call the engine anyway. It reads the same clock, so it will hit the failure and report it.
+                // Reading the clock has failed, but call the engine anyway. The engine reads the same clock, so it will get the same failure and report it.
                 due = true;
             }
             if (due) {
@@ -58,7 +58,7 @@ public final class DeadlineTimer implements EngineTimer {
 
     @Override
     public void set(long nextMicros) {
-        // Keep an earlier deadline: an early call is harmless, but rescheduling at every lock is slow.
+        // Reschedule only if the new deadline is earlier. Calling the engine too early is harmless, whereas rescheduling for every lock would be slow.
         if (nextMicros < deadlineMicros) {
             reschedule(nextMicros);
         }

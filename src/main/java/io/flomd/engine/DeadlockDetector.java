@@ -17,8 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects deadlocks and breaks them. A background thread checks each request shortly after it begins to wait, by which
- * time most waits are already over. Uncontended locks cause no work.
+ * Detects deadlocks and breaks them. A background thread checks each request a short time after it begins to wait. Most requests have been granted by then. Uncontended locks cause no work.
  */
 public final class DeadlockDetector implements EngineObserver, AutoCloseable {
     /** Maximum number of queued events. If the queue overflows, the next search checks all waiting requests. */
@@ -40,7 +39,7 @@ public final class DeadlockDetector implements EngineObserver, AutoCloseable {
     private @Nullable Thread thread;
 
     public enum Action {
-        /** Breaks a certain deadlock by refusing its newest request, and only reports a possible deadlock. */
+        /** If a deadlock is certain, the detector breaks it by refusing its newest request. If a deadlock is only possible, the detector just reports it. */
         END,
         REPORT,
         IGNORE
@@ -50,7 +49,7 @@ public final class DeadlockDetector implements EngineObserver, AutoCloseable {
         /** Called when the deadlock's latest request was refused. */
         void onEnded(Deadlock deadlock);
 
-        /** Called once for a possible deadlock, and for one that the detector is configured not to break. */
+        /** Called once for each deadlock that is reported but not broken. Either the deadlock is not certain, or the detector is configured not to break deadlocks. */
         void onReported(Deadlock deadlock);
 
         /** Called when the search for a request's deadlock took too many steps. */
@@ -139,8 +138,7 @@ public final class DeadlockDetector implements EngineObserver, AutoCloseable {
     }
 
     /**
-     * Waits for an event, or until the next candidate is due. Pauses at least as long as the last search took, because
-     * clients need the lock table, too.
+     * Waits for an event, or until the next candidate is due. The pause lasts at least as long as the last search took, so that searches do not keep clients from using the lock table.
      */
     private void pause(long nanos, long workedNanos) {
         long begun = System.nanoTime();

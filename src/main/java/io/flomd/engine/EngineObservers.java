@@ -7,7 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notifies observers, in order. Stops notifying one after its first failure, so that neither clients nor the other
+ * Notifies observers, in order. If an observer throws an exception, it is not notified again, so that neither clients nor the other
  * observers are affected. The caller must hold the engine's lock.
  */
 public final class EngineObservers implements EngineObserver {

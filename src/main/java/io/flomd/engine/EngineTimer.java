@@ -1,15 +1,14 @@
 package io.flomd.engine;
 
 /**
- * Calls the engine back at the earliest deadline, without the engine's lock. The engine holds its lock when it calls
- * the timer.
+ * Calls the engine when its earliest deadline is reached. The timer does not hold the engine's lock during that callback. In contrast, the engine holds its lock whenever it calls a method of the timer.
  */
 public interface EngineTimer extends AutoCloseable {
     /** Sets the callback; called once, before {@link #set}. */
     void start(Runnable onDue);
 
     /**
-     * Replaces the time of the callback, which may come a little early.
+     * Sets the time of the next callback, replacing any earlier setting. The callback may happen slightly early.
      *
      * @param deadlineMicros microseconds since the epoch; {@link Long#MAX_VALUE} for never
      */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record LeaseBounds(Duration minTtl, Duration maxTtl, Duration maxHold) {
     /**
-     * Returns null if this minimum hold time is allowed, or else the allowed values for an error message.
+     * Checks a minimum hold time. Returns null if it is allowed, and otherwise a description of the allowed values for use in an error message.
      *
      * @param holdMillis time after which the lock ends; 0 for never
      */

@@ -6,7 +6,7 @@ import io.flomd.table.SessionInfo;
 import java.time.Duration;
 
 /**
- * One client's access to a lease, which may have several handles, on any node.
+ * Gives one client access to a lease. A lease may have several handles, which may be on different nodes.
  *
  * <p>Calls do not block. Each call except {@link #close} is answered by one
  * {@link io.flomd.table.LockEffect.LeaseReply} to this handle, on any thread and perhaps before the call returns. Other
@@ -34,7 +34,7 @@ public interface LeaseHandle extends AutoCloseable {
 
     Validity validity();
 
-    /** Closes this handle. The lease continues. */
+    /** Closes this handle. The lease itself stays open. */
     @Override
     void close();
 }

@@ -20,18 +20,18 @@ public interface LockSession {
      */
     void identify(@Nullable String peerId, @Nullable String process);
 
-    /** Returns the number of the next request, unless another command comes first. */
+    /** Returns the number that the next command of this session will get. If that command is a lock request, this is its request number. */
     long nextNumber();
 
     /**
-     * Requests a lock, which an effect grants or refuses.
+     * Requests a lock. The grant or refusal is delivered as an effect.
      *
      * @return the number of the request, greater than all earlier ones
      */
     long acquire(AcquireRequest request);
 
     /**
-     * Releases a lock or withdraws its request, without an answer.
+     * Releases a lock, or cancels the request if it is still waiting. The client receives no answer.
      *
      * @param rollback whether the value of a transactional sequence is issued again
      */
@@ -41,8 +41,7 @@ public interface LockSession {
     Validity validity();
 
     /**
-     * Drains the session of a server that shuts down: refuses its waiting requests, and ends it if it holds nothing. To
-     * be called again after each release. {@link #acquire} must not be called afterwards.
+     * Drains the session because the server is shutting down: refuses its waiting requests, and closes the session if it holds no lock. The caller must call this method again after each release, and must not call {@link #acquire} afterwards.
      */
     void drain();
 

@@ -8,8 +8,7 @@ import java.util.function.LongSupplier;
  * the wall clock by at most one part in {@link #SLEW_PARTS}. Timeouts therefore keep approximately their length when
  * the wall clock is set.
  *
- * <p>It jumps only if the wall clock is ahead by more than {@link #STEP} for {@link #CONFIRM_TIME}: the host slept or
- * started with a wrong time, and slewing would take days. In a cluster the other members must also confirm the new
+ * <p>It jumps only if the wall clock is ahead by more than {@link #STEP} for {@link #CONFIRM_TIME}. That happens if the host was suspended or started with a wrong time, and slewing would then take days. In a cluster the other members must also confirm the new
  * time, because a jump cannot be undone. Thread-safe.
  */
 public class SlewingClock implements EngineClock {
@@ -22,31 +21,31 @@ public class SlewingClock implements EngineClock {
 
     private static final long STEP_MICROS = STEP.toMillis() * 1_000;
     /**
-     * Maximum difference between a confirmed time and the wall clock. It allows for the round trip of the confirmation.
+     * Maximum difference between the wall clock and a time that the cluster has confirmed. The tolerance covers the network round trip of the confirmation.
      */
     private static final long CONFIRMATION_MICROS = 5_000_000;
 
     private static final long MICRO_NANOS = 1_000;
-    /** Minimum time between two readings of the wall clock, because a reading at each call would double the cost. */
+    /** Minimum time between two readings of the wall clock. Reading the wall clock on every call would double the cost of this clock. */
     private static final long READ_INTERVAL_NANOS = 1_000_000;
 
     private final EngineClock wall;
     private final LongSupplier monotonic;
     private final long startNanos;
     private long micros;
-    /** Nanoseconds beyond {@link #micros}, below 1,000. */
+    /** The fraction of a microsecond that {@link #micros} omits, in nanoseconds (0 to 999). */
     private long fractionNanos;
 
     private long seenNanos;
     private long lastReadNanos;
-    /** How far the wall clock was ahead at the last reading, less the correction since. */
+    /** How far this clock still lags behind the wall clock: the difference at the last reading, minus the correction applied since then. */
     private long behindNanos;
 
     private boolean farAhead;
     private long farAheadSinceNanos;
     private boolean needsConfirmation;
 
-    /** @param monotonic nanoseconds that never go back, as of {@link System#nanoTime()} */
+    /** @param monotonic source of monotonic time in nanoseconds, such as {@link System#nanoTime()} */
     public SlewingClock(EngineClock wall, LongSupplier monotonic) {
         this.wall = wall;
         this.monotonic = monotonic;
@@ -94,7 +93,7 @@ public class SlewingClock implements EngineClock {
         }
         farAhead = isFarAhead;
         if (isFarAhead && needsConfirmation) {
-            // Do not slew either, because the wall-clock time is not confirmed yet.
+            // Neither jump nor slew towards the wall clock, because the cluster has not confirmed its time yet.
             behindMicros = 0;
         } else if (isJumpDue()) {
             micros += behindMicros;
@@ -128,7 +127,7 @@ public class SlewingClock implements EngineClock {
         }
     }
 
-    /** Advances the clock to the given time if that is later. It is used for times that clients have already seen. */
+    /** Advances the clock to the given time, unless it is already later. This keeps the clock from reporting a time earlier than one that clients have already seen. */
     public synchronized void advanceTo(long laterMicros) {
         micros = Math.max(nowMicros(), laterMicros);
     }

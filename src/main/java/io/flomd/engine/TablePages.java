@@ -7,7 +7,7 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over all pages of a query, first over resources and then over awaited creations. Reads each page on demand,
+ * Iterates over all pages of a query: first the resources, and then the requests that wait for a resource to be created. Reads each page on demand,
  * so that other clients are served between pages. Changes made meanwhile may be missed. There is at least one page,
  * which may be empty.
  */

@@ -50,7 +50,7 @@ public final class ZoneTables {
         return new TableZone(zone.getId(), periods);
     }
 
-    /** Adds one period, or several if the name changes while the offset stays. */
+    /** Adds the periods for a time span that has a single UTC offset. There is more than one period if the zone's abbreviation changes during the span. */
     private static void addPeriods(
             long start,
             long end,
@@ -73,7 +73,7 @@ public final class ZoneTables {
         }
     }
 
-    /** Returns the names of each offset, by the second from which they apply. */
+    /** Returns the zone's abbreviations for each UTC offset. The inner map is keyed by the epoch second from which each abbreviation applies. */
     private static Map<Integer, NavigableMap<Long, String>> names(String zone) {
         Map<Integer, NavigableMap<Long, String>> names = new HashMap<>();
         for (String line : lines()) {

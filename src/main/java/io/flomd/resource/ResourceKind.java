@@ -5,7 +5,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kind of resource that a caller asks for explicitly, so that the form of the name does not decide it.
+ * A kind of resource that a caller chooses explicitly, instead of letting the syntax of the name determine the kind.
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */

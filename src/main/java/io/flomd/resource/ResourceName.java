@@ -7,13 +7,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Name of a resource: bytes that match one of the six patterns of FLoM's grammar, compared byte by byte.
  *
- * <p>Unlike in the original FLoM, the whole name must match and not only one of its lines, and a number in brackets
- * must fit in 32 bits.
+ * <p>Unlike in the original FLoM, the pattern must match the whole name, not just one line of it. In addition, a number in brackets must fit in 32 bits.
  */
 public final class ResourceName implements Comparable<ResourceName> {
     /**
-     * Order in which a client acquires several locks. The paths below a path come directly after it, so two clients
-     * that name related paths never wait for each other.
+     * Order in which a client acquires several locks. Each path is directly followed by its descendants, so two clients that lock related paths in this order cannot deadlock.
      */
     public static final Comparator<ResourceName> ACQUISITION_ORDER = new Comparator<>() {
         // This is not a lambda, because the flom command loads this class at startup and would have to wait for the JVM
@@ -86,7 +84,7 @@ public final class ResourceName implements Comparable<ResourceName> {
         return bytes.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    /** Decodes the bytes as UTF-8 and replaces invalid ones. */
+    /** Returns the name as text, decoded from UTF-8. Invalid bytes become replacement characters. */
     public String text() {
         return new String(toBytes(), StandardCharsets.UTF_8);
     }
@@ -123,7 +121,7 @@ public final class ResourceName implements Comparable<ResourceName> {
                         bytes.substring(0, secondSlash), ResourceType.HIERARCHICAL, bytes.substring(1, secondSlash), 0);
     }
 
-    /** Returns the lowest possible name with this prefix, for comparisons. It need not be valid. */
+    /** Returns a name that sorts before or equal to every name with this prefix. It is meant only for comparisons, and may not be a valid resource name. */
     public static ResourceName lowerBound(String prefix) {
         String bytes = bytesOf(prefix);
         return new ResourceName(bytes, ResourceType.SIMPLE, bytes, 0);
@@ -142,11 +140,10 @@ public final class ResourceName implements Comparable<ResourceName> {
     }
 
     /**
-     * Returns the internal name of a child lock on this name, given its parent lock on the same name or an ancestor
-     * path. For example, if the lock on {@code /prod} has token 17, then {@code /prod/db} becomes {@code /prod~17/db}.
+     * Returns the internal name under which a child lock on this name is stored. The parent lock must be on the same name or on an ancestor path. For example, if the lock on {@code /prod} has token 17, then {@code /prod/db} becomes {@code /prod~17/db}.
      */
     public ResourceName under(ResourceName lock, long token) {
-        // A timestamp format may contain a backslash, but a path may not.
+        // Replace backslashes, because the name of a timestamp resource may contain them, but the path that is built here may not.
         String outer = (lock.bytes.startsWith("/") ? "" : "/") + lock.bytes.replace('\\', '_');
         return ofPath(outer + "~" + token + bytes.substring(lock.bytes.length()));
     }

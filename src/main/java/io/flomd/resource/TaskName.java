@@ -3,7 +3,7 @@ package io.flomd.resource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Name of a task, by which the server detects deadlocks. A task is a thread, or a command of {@code flom} with all its
+ * The name of a task. The server uses task names to detect deadlocks. A task is a thread, or a command of {@code flom} with all its
  * processes. A task is assumed to release no locks while one of its requests is waiting.
  *
  * <p>The name of a nested task consists of the name of the enclosing task, a colon, and its own name.
@@ -14,7 +14,7 @@ public final class TaskName {
     /** Maximum length in characters. A longer name is treated as unknown. */
     public static final int MAX_LENGTH = 200;
 
-    /** Environment variable in which {@code flom} passes the name of its task to its command. */
+    /** Environment variable through which {@code flom} passes its task name to the command that it runs. */
     public static final String VARIABLE = "FLOM_COMMAND_MARK";
 
     public static final char SEPARATOR = ':';

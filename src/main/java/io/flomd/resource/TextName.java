@@ -24,7 +24,7 @@ public final class TextName {
 
     private static final String FORBIDDEN = "%/\\";
     /**
-     * Separates the truncated text from its hash. It cannot occur elsewhere, because a percent sign in the text is
+     * Separates the truncated text from its hash. This marker cannot occur elsewhere in a name, because a percent sign in the text is
      * escaped as {@code %25}.
      */
     private static final String CUT = "%~";
@@ -50,7 +50,7 @@ public final class TextName {
     }
 
     /**
-     * Returns the path with these levels, each of which may be any text, also with slashes.
+     * Returns the path with these levels. Each level may be any text, and may even contain slashes.
      *
      * @throws IllegalArgumentException if a level is empty, or if the levels before the last are too long
      */

@@ -59,7 +59,7 @@ final class AcquireHandler {
         return null;
     }
 
-    /** Returns why the table does not accept the name, or null if it does. */
+    /** Returns the reason why the table refuses this resource name, or null if the name is acceptable. */
     private @Nullable Refusal checkName(ResourceName name, boolean exists) {
         if (name.levels() > table.state.limits.get(TableLimit.PATH_LEVELS)) {
             return Refusal.PATH_TOO_DEEP;
@@ -104,8 +104,7 @@ final class AcquireHandler {
     }
 
     /**
-     * If the request is compound, records that its client has been answered, and fails the request if this part was
-     * refused.
+     * If the request is compound, records that its client has been answered, and fails the whole request if this part was refused.
      *
      * @param refusal null if the part waits
      */
@@ -120,8 +119,7 @@ final class AcquireHandler {
     }
 
     /**
-     * When a session requests a different resource, detaches it from the previous one unless it holds or waits for a
-     * lock there.
+     * Detaches the session from the resource that it requested last, if it now requests a different one. The session stays attached if it still holds or waits for a lock on the previous resource.
      */
     private void forgetLastRequested(Session session, ResourceName name) {
         Attachment last = session.lastRequested;
@@ -151,7 +149,7 @@ final class AcquireHandler {
     void decideCreationWaits(Resource resource) {
         for (CreationWait wait : table.creationWaits.take(resource)) {
             CompoundRequest compound = wait.session.compound(wait.number);
-            // A request that was decided earlier in this loop may have replaced this one or made it step back.
+            // Check the state of the compound request first. Deciding an earlier request in this loop may have replaced it, or forced it to release its locks and start again.
             if (compound == null || compound.state == CompoundRequest.State.ACQUIRING) {
                 decide(wait.session, resource, wait.number, wait.request, wait.sinceMicros, false);
             } else {
@@ -206,7 +204,7 @@ final class AcquireHandler {
         }
     }
 
-    /** Returns null if the claim was granted or queued. Otherwise the caller must refuse it for the returned reason. */
+    /** Grants or queues the claim and returns null. If neither is possible, returns the reason, and the caller must then refuse the claim. */
     private @Nullable Refusal grantOrEnqueue(
             Claim claim, @Nullable CompoundRequest compound, boolean mayWait, boolean immediate) {
         Resource resource = claim.attachment.resource;
@@ -224,13 +222,13 @@ final class AcquireHandler {
         return null;
     }
 
-    /** Offers the capacity that a takeover has freed but not used to the other waiters. */
+    /** Grants other waiters after a takeover, because the revoked locks may have freed more capacity than the new holder needs. */
     private void finishTakeover(Claim claim, @Nullable CompoundRequest compound, List<Claim> revoked) {
         Resource resource = claim.attachment.resource;
         if (compound == null) {
             table.sessionCleanup.afterRevoking(revoked, resource, claim.takeOverReason());
         } else {
-            // Deferred, so that no waiter is granted a lock that the next part of the request is about to take over.
+            // Defer granting the waiters. Otherwise a waiter could get a lock that the next part of this compound request is about to take over.
             table.defer(() -> table.sessionCleanup.afterRevoking(revoked, resource, claim.takeOverReason()));
         }
     }
@@ -284,8 +282,7 @@ final class AcquireHandler {
     }
 
     /**
-     * Refuses a new claim. If it is blocked by another part of its own compound request, that request steps back
-     * instead.
+     * Refuses a new claim. If the claim is blocked by another part of its own compound request, that request releases its locks and starts again instead of being refused.
      */
     private void refuse(Claim claim, Refusal refusal, boolean immediate) {
         Resource resource = claim.attachment.resource;
@@ -300,8 +297,7 @@ final class AcquireHandler {
     }
 
     /**
-     * Returns the locks that a claim must revoke to be granted at once. Returns null if these and their children are
-     * more than {@link LockTable#MAX_LOST_PER_COMMAND}, or if the claim could not be granted without them either.
+     * Returns the locks that must be revoked so that the claim can be granted at once. Returns null if revoking them would not be enough, or if the number of these locks and their child locks exceeds {@link LockTable#MAX_LOST_PER_COMMAND}.
      */
     @Nullable
     List<Claim> revocable(Claim claim) {
@@ -317,12 +313,11 @@ final class AcquireHandler {
         boolean hasParent = false;
         for (Claim blocker : blockers) {
             int children = table.families.childrenOf(blocker.token);
-            // Do not count a child lock twice. Its parent also blocks the claim, and is counted together with all its
-            // children.
+            // Count a child lock as 0 here to avoid counting it twice. Its parent lock also blocks the claim, and the count for the parent includes all children.
             ending += table.families.isChild(blocker) ? 0 : 1 + children;
             hasParent |= children > 0;
         }
-        // Allow one more, so that a parent with the maximum number of children can still be revoked.
+        // If one of the locks is a parent, raise the limit by one, so that a parent with the maximum number of children can still be revoked.
         return ending > LockTable.MAX_LOST_PER_COMMAND + (hasParent ? 1 : 0) ? null : blockers;
     }
 

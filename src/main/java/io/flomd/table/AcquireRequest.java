@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param quantity number of units, 0 or more; used for numeric resources only
  * @param mayWait whether the request is queued if the lock is not free
  * @param mayCreate whether the request creates the resource if it does not exist
- * @param lifespanMillis how long the created resource is kept unused; 0 or less means one second
+ * @param lifespanMillis how long the created resource is kept while nobody uses it; 0 or less means one second
  * @param task task that is blocked while the request waits, as a {@link TaskName}; null if unknown or invalid
  * @param options options that are extensions of the FLoM protocol
  * @param compound all locks of a compound request, or null for a plain request. If it is set, the other components
@@ -95,7 +95,7 @@ public record AcquireRequest(
         return compound == null ? List.of(RequestPart.of(this, null)) : compound.parts();
     }
 
-    /** Returns a plain request for each lock, with its requested name. Access rules check these. */
+    /** Returns a separate single-lock request for each lock of this request, under the name that the client requested. The access rules are checked against these requests. */
     public List<AcquireRequest> locks() {
         if (compound == null) {
             return List.of(this);

@@ -69,7 +69,7 @@ final class ApplyContext {
     }
 
     /**
-     * Counts one waiter against the work limit of the command.
+     * Counts one waiter against the work limit of the command, and returns whether that waiter may still be granted.
      *
      * @param isFirst whether the waiter is the first of its queue, which is served even if the limit is reached
      * @return false if the command has reached {@link LockTable#MAX_SERVED_PER_COMMAND}

@@ -26,7 +26,7 @@ final class Attachment {
     private @Nullable ModeCounts heldModes;
     /** Entry in {@link Resource#holdingAndWaiting}, or null if the session is not in that list. */
     private DoublyLinkedList.@Nullable Link<Attachment> holdingAndWaiting;
-    /** Whether {@link Resource#refuseSelfBlockedWaits} must check this session. */
+    /** Whether {@link Resource#refuseSelfBlockedWaits} must check if a request of this session is blocked by one of the session's own locks. */
     boolean isSuspect;
     /** Number of units or slots that the session holds. */
     long heldUnits;
@@ -47,7 +47,7 @@ final class Attachment {
         }
 
         /**
-         * Returns the claims by path, sorted so that the paths below a path follow it. The resource must be
+         * Returns the claims by path, sorted so that each path is followed by its descendants. The resource must be
          * hierarchical.
          */
         NavigableMap<ResourceName, DoublyLinkedList<Claim>> byPath() {
@@ -172,8 +172,7 @@ final class Attachment {
     }
 
     /**
-     * Whether the session holds a lock here and waits for another. Always false for leases, whose requests are
-     * independent.
+     * Whether the session holds a lock on this resource and also waits for another lock on it. Always false for a lease, because the requests of a lease are independent of each other.
      */
     boolean isHoldingAndWaiting() {
         return holdingAndWaiting != null;

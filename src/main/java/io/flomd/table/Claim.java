@@ -8,17 +8,15 @@ import io.flomd.table.collection.DoublyLinkedList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table's record of one lock request, first while it waits and then while it holds the lock. A claim moves to
- * another session when its lock is kept after the release.
+ * The table's record of one lock request, first while it waits and then while it holds the lock. If the lock must stay locked after its client has released it, the claim moves to an internal session.
  */
 final class Claim extends AppendList.Entry implements Groups.Member {
-    /** Highest priority that a request inherits from a waiter that it blocks ({@link PriorityRules}). */
+    /** Highest priority that a request can inherit. A request inherits a priority when a lock of its client blocks a high-priority waiter ({@link PriorityRules}). */
     static final int MAX_INHERITED_PRIORITY = AcquireOptions.MAX_PRIORITY + 1;
     /** Priority of a takeover in tables below {@link LockTable#LEVEL_4}. */
     static final int LEVEL_3_TAKEOVER_PRIORITY = MAX_INHERITED_PRIORITY + 1;
     /**
-     * Added to the priority of a child lock. Children go first, because the other waiters may be waiting for their
-     * parent.
+     * Offset that is added to the priority of a child lock. Child locks are granted first, because the other waiters may be waiting for the parent lock, which stays locked until its children have finished.
      */
     static final int CHILD_PRIORITY_OFFSET = LEVEL_3_TAKEOVER_PRIORITY + 1;
     /** Priority of a takeover. It is the highest, so that no waiter gets the revoked lock first. */
@@ -32,7 +30,7 @@ final class Claim extends AppendList.Entry implements Groups.Member {
     Attachment attachment;
     long request;
     final ResourceName name;
-    /** Changes only by {@link Resource#changeMode}. */
+    /** The lock mode. Only {@link Resource#changeMode} may change it. */
     LockMode mode;
 
     final int quantity;
@@ -45,13 +43,12 @@ final class Claim extends AppendList.Entry implements Groups.Member {
      */
     long order;
 
-    /** Task that made the request and releases the lock; null if it is unknown or has abandoned the request. */
+    /** The task that made the request and will release the lock. Null if the task is unknown or has abandoned the request. */
     @Nullable
     String task;
 
     /**
-     * The outermost enclosing task that is known to wait for this request, or null if all tasks that enclose
-     * {@link #task} wait for it.
+     * Among the tasks that enclose {@link #task}, the outermost one that is known to wait for this request. Null if all enclosing tasks wait for the request.
      */
     @Nullable
     String outermostWaiting;
@@ -75,9 +72,9 @@ final class Claim extends AppendList.Entry implements Groups.Member {
     int[] moreValues = NONE;
 
     DoublyLinkedList.@Nullable Link<Claim> linkInSession;
-    /** Link among the session's holders or waiters on the same path. */
+    /** This claim's entry in the list of its session's holders or waiters for the same path. */
     DoublyLinkedList.@Nullable Link<Claim> linkAtPath;
-    /** Link among the holders at {@link #node}; null while the claim waits. */
+    /** This claim's entry in the list of holders of {@link #node}; null while the claim waits. */
     DoublyLinkedList.@Nullable Link<Claim> linkAtNode;
 
     Claim(
@@ -108,12 +105,12 @@ final class Claim extends AppendList.Entry implements Groups.Member {
         return (int) -Math.floorDiv(order, ARRIVAL_BOUND);
     }
 
-    /** Returns the smallest {@link #order} of this priority. */
+    /** Returns the smallest {@link #order} that a claim with the given priority can have. */
     static long firstOrder(int priority) {
         return -priority * ARRIVAL_BOUND;
     }
 
-    /** Whether the claim comes before requests without a priority, which must not overtake it. */
+    /** Whether the claim has a priority. Such a claim is queued before all requests without a priority, and they must not overtake it. */
     boolean hasPriority() {
         return order < 0;
     }
@@ -167,7 +164,7 @@ final class Claim extends AppendList.Entry implements Groups.Member {
         return attachment.session;
     }
 
-    /** Returns the client as it is shown to other clients, without the reason that it gave for the request. */
+    /** Returns the description of this claim's client that is shown to other clients. It omits the reason that the client gave for the request. */
     SessionInfo owner() {
         SessionInfo info = attachment.session.info;
         return attachment.session.id.isKept() ? info.asKeeper() : info;

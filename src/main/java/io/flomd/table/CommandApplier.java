@@ -102,7 +102,7 @@ final class CommandApplier implements LockCommand.Handler {
         } else if (claim == null && attachment != null) {
             claim = attachment.waiters.oldest(name);
         }
-        // A child lock can be released only by its requested name, not by the internal name under which it is filed.
+        // Release the claim only if it is not part of a compound request. This keeps clients from releasing a child lock by its internal name instead of the name that they requested.
         if (claim != null && claim.compound() == null) {
             sessionCleanup.release(claim, rollback);
         }
@@ -195,7 +195,7 @@ final class CommandApplier implements LockCommand.Handler {
 
     @Override
     public void onLoseNode(LockCommand.LoseNode command) {
-        // A duplicate is harmless, because the sessions have already ended. Leases belong to no node.
+        // Applying this command twice is harmless, because the node's sessions have already ended by then. The check on the id excludes leases, which belong to no node.
         if (begin(command, command.nodeId() < SessionId.LEASES)) {
             table.sessions.markLost(command.nodeId(), command.lastCounter());
             sessionCleanup.endLostSessions();
@@ -215,8 +215,7 @@ final class CommandApplier implements LockCommand.Handler {
     @Override
     public void onRaiseLevel(LockCommand.RaiseLevel command) {
         if (begin(command, command.level() == state.level + 1)) {
-            // Higher tokens may have been issued by other nodes, or by this cluster after the backup from which it was
-            // restored.
+            // Raise the next fencing token to the current time. Other nodes may already have issued tokens above the table's counter. If this cluster was restored from a backup, it may also have issued such tokens itself.
             state.nextToken = Math.max(state.nextToken, context.nowMicros);
             state.level = command.level();
             grantAll();
@@ -244,7 +243,7 @@ final class CommandApplier implements LockCommand.Handler {
     @Override
     public void onTick(LockCommand.Tick command) {
         table.begin(command);
-        // Deadlines of resources have already taken effect, as before every command.
+        // Only leases and lost sessions remain to be handled. begin has already processed the deadlines of resources, as it does before every command.
         table.leases.runDeadlines(command.endsLeases());
         sessionCleanup.endLostSessions();
     }

@@ -5,8 +5,7 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Binary form of commands: a version, a kind and the fields in order. Equal commands have equal bytes. Kinds and fields
- * of a version never change.
+ * Encodes and decodes commands. An encoded command consists of a format version, a command kind and the fields of the command. Equal commands produce equal bytes. The kinds and fields of an existing version must never change.
  */
 public final class CommandCodec {
     private static final int VERSION = 1;

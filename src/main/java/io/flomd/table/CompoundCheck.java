@@ -10,8 +10,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates all parts of a new compound request before the first one is acquired. This prevents a request from waiting
- * for one lock only to be refused another, and a takeover from revoking locks unless it will get all of them.
+ * Validates all parts of a new compound request before the first one is acquired. Without this check, a request could wait for one lock and then be refused another. A takeover could also revoke locks and then fail to get the rest.
  */
 record CompoundCheck(LockTable table, Session session, long number, AcquireRequest request, List<Part> parts) {
 
@@ -48,8 +47,7 @@ record CompoundCheck(LockTable table, Session session, long number, AcquireReque
     }
 
     /**
-     * Returns an error message if the request names another task's lock as its own, or null. The token of a released
-     * lock is accepted, because that lock blocks nothing.
+     * Returns an error message if the request claims to own a lock that belongs to another task, and null otherwise. The request may list the token of a lock that has been released, because that lock no longer blocks anything.
      */
     private @Nullable String whyNotOwn(Part part) {
         Resource resource = table.resources.get(part.filedName.resource());
@@ -90,8 +88,7 @@ record CompoundCheck(LockTable table, Session session, long number, AcquireReque
     }
 
     /**
-     * Whether the part overlaps another part. The requested names never overlap, but one of them may overlap the
-     * internal name under which a child lock is filed.
+     * Whether this part overlaps another part of the same request. The requested names never overlap each other, but a requested name may overlap the internal name of a child lock.
      */
     private boolean overlapsAnother(Part part) {
         for (Part other : parts) {

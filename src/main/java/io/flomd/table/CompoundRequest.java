@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class CompoundRequest implements Groups.Member {
     enum State {
         ACQUIRING,
-        /** The request releases its provisional parts before the command ends, and then acquires them again. */
+        /** The request will release the locks that it has acquired so far before the current command ends, and will then start again. */
         STEPPING_BACK,
         HELD,
-        /** The request releases its remaining parts before the command ends. */
+        /** The request is finished. Any locks that it still holds will be released before the current command ends. */
         ENDED
     }
 
@@ -33,7 +33,7 @@ final class CompoundRequest implements Groups.Member {
     final List<Part> parts;
 
     State state = State.ACQUIRING;
-    /** Null if the task is unknown or has abandoned the request. */
+    /** The task that made the request. Null if the task is unknown or has abandoned the request. */
     @Nullable
     String task;
 
@@ -43,11 +43,11 @@ final class CompoundRequest implements Groups.Member {
 
     int stepsBack;
 
-    /** Whether the request must step back as soon as the work limit of a command allows it. */
+    /** Whether the request must release the locks that it has acquired so far and start again. It does so as soon as a command has not used up its work limit. */
     boolean mustStepBack;
     /** Whether the client has received a first answer to the request. */
     boolean isAnswered;
-    /** The kind of loss if a granted request has lost one of its locks or its parent lock, otherwise null. */
+    /** If the request was granted and has since lost one of its locks or its parent lock, the kind of that loss. Otherwise null. */
     @Nullable
     LeaseStatus loss;
     /** Why the request was refused; null if it was not. */
@@ -78,14 +78,14 @@ final class CompoundRequest implements Groups.Member {
     static final class Part {
         RequestPart requested;
         /**
-         * Internal name under which the table files the lock. It differs from the requested name only for a child lock.
+         * Internal name under which the table stores the lock. It differs from the requested name only for a child lock.
          */
         final ResourceName filedName;
         /** Element that a child gets from its parent; null for none. */
         final @Nullable String inherited;
         /** Fencing token of the parent lock, or 0 if the part has no parent or is no longer linked to it. */
         long parentToken;
-        /** Null unless the part waits in a queue or is held. */
+        /** The claim of this part while the part waits in a queue or holds its lock; null at other times. */
         @Nullable
         Claim claim;
 
@@ -113,8 +113,7 @@ final class CompoundRequest implements Groups.Member {
         }
 
         /**
-         * Returns the plain request for this part. A child lock is filed under an internal path, which it may always
-         * create.
+         * Returns a single-lock request for this part. The request for a child lock uses an internal path, and is always allowed to create that resource.
          */
         AcquireRequest request(AcquireRequest original, @Nullable String task) {
             return new AcquireRequest(
@@ -137,7 +136,7 @@ final class CompoundRequest implements Groups.Member {
         return state == State.ACQUIRING || state == State.STEPPING_BACK;
     }
 
-    /** Whether the request may still release its provisional parts for another request. */
+    /** Whether this request may still release the locks that it has acquired so far, to let another request go first. */
     boolean canStepBack() {
         return isIncomplete() && stepsBack < LockTable.MAX_STEPS_BACK;
     }
@@ -220,21 +219,19 @@ final class CompoundRequest implements Groups.Member {
     }
 
     /**
-     * Wraps the effect so that the client does not see it if the request is stepping back. From the client's point of
-     * view, the request is still waiting.
+     * If the request is releasing its locks in order to start again, wraps the effect so that it is not sent to the client. From the client's point of view, the request is still waiting.
      */
     static LockEffect ofWaitEnded(@Nullable CompoundRequest compound, LockEffect.WaitEnded effect) {
         return compound != null && compound.state == State.STEPPING_BACK ? new LockEffect.OfPart(effect) : effect;
     }
 
-    /** Makes the request release its provisional parts before the command ends. */
+    /** Makes the request release the locks that it has acquired so far and start again. The locks are released before the current command ends. */
     void stepBack() {
         all.stepBack(this);
     }
 
     /**
-     * Steps back if the request holds a provisional lock on this resource, which may be what blocks it. Returns whether
-     * the request is stepping back.
+     * If this incomplete request already holds a lock on the resource, makes the request step back, because that lock may be blocking one of its other parts. To step back is to release all parts and start again. Returns whether the request is stepping back.
      */
     boolean stepsBackFrom(Resource resource) {
         for (Claim holder : canStepBack() ? holders() : List.<Claim>of()) {
@@ -258,7 +255,7 @@ final class CompoundRequest implements Groups.Member {
         all.onEnded(this, part, claim, outcome);
     }
 
-    /** Called when a part was refused at once, or no longer waits for the creation of its resource. */
+    /** Called when a part was refused without being queued, or when it stops waiting for its resource to be created. */
     void onNotQueued(RequestOutcome outcome) {
         if (state == State.ACQUIRING) {
             all.end(this, outcome);

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /** Requests that wait until another client creates the resource. */
 final class CreationWaits {
-    /** Requests by resource. */
+    /** The waiting requests, by the name of the resource that they are waiting for. */
     private final NavigableMap<ResourceName, AppendList<CreationWait>> awaited = new TreeMap<>();
 
     private final LockTable table;
@@ -49,8 +49,7 @@ final class CreationWaits {
     }
 
     /**
-     * Whether requests wait for the creation of the resource. This can still be true after the creation, if there were
-     * too many requests for one command.
+     * Whether any requests are still recorded as waiting for this resource to be created. This can be true even after the creation, if there were more such requests than one command may handle.
      */
     boolean areAwaited(Resource resource) {
         return !awaited.isEmpty() && awaited.containsKey(resource.name);
@@ -67,7 +66,7 @@ final class CreationWaits {
         return MemoryEstimate.ofRequest(wait.request.resource()) + MemoryEstimate.ofOptions(wait.request.options());
     }
 
-    /** Removes the session's request for exactly this name, if any, and emits the end of its wait. */
+    /** If the session is waiting for exactly this name to be created, removes that request and emits a {@code WaitEnded} effect. */
     boolean cancel(Session session, ResourceName name) {
         CreationWait wait = session.removeCreationWait(name);
         if (wait != null) {

@@ -8,8 +8,7 @@ import java.util.List;
  * A cycle of requests that wait for each other, so that none can be granted until one is cancelled or refused.
  *
  * @param waits requests of the cycle, the latest one first; each waits for the next
- * @param isCertain whether the tasks of all requests are known, and none waits for its own lock. Otherwise the cycle
- *     may resolve without help: another thread may release a lock, or the connection that holds it may be lost
+ * @param isCertain whether the tasks of all requests are known, and no task waits for its own lock. If false, the cycle may resolve by itself: another thread may release a lock, or the connection that holds it may be lost
  */
 public record Deadlock(List<Wait> waits, boolean isCertain) {
     /**
@@ -55,7 +54,7 @@ public record Deadlock(List<Wait> waits, boolean isCertain) {
         return text.toString();
     }
 
-    /** Describes the rest of the cycle to the client of the first request. */
+    /** Describes the cycle for the client that made the first request in {@code waits}, leaving out that request. */
     public String describeToFirst() {
         Wait first = waits.get(0);
         StringBuilder text = new StringBuilder(first.blockerClient).append(first.isAhead ? " comes first" : " has it");

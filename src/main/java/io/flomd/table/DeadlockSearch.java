@@ -32,14 +32,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeadlockSearch {
     private enum Edges {
-        /** Uses only named tasks. A task waits for the latest request that it or one of its nested tasks has made. */
+        /** Follows only edges between requests whose tasks are known. A task is assumed to wait for the latest request that it or one of its nested tasks has made. */
         CERTAIN,
         /**
-         * Also assumes that a connection without tasks releases nothing while it waits, and that a task can wait for
-         * its own lock.
+         * Extends {@code CERTAIN} with two assumptions: a connection that names no tasks releases nothing while it waits, and a task can wait for its own lock.
          */
         POSSIBLE,
-        /** Also assumes that all earlier waiters have reached the overtaking limit. */
+        /** Extends {@code POSSIBLE} by assuming that all earlier waiters have reached the overtaking limit, and so must be granted first. */
         FUTURE
     }
 
@@ -53,7 +52,7 @@ final class DeadlockSearch {
 
     private Edges edges = Edges.CERTAIN;
     private Deque<Claim> queue = new ArrayDeque<>();
-    /** Edge over which each request was reached, by arrival number. */
+    /** The edge through which the search reached each request, keyed by the request's arrival number. */
     private ShrinkingMap<Long, Edge> reached = new ShrinkingMap<>();
 
     private int steps;
@@ -69,7 +68,7 @@ final class DeadlockSearch {
         this.latestArrival = latestArrival;
     }
 
-    /** Returns the search, or null if the request does not wait. */
+    /** Creates a search that starts at the given request. Returns null if that request is not waiting. */
     static @Nullable DeadlockSearch from(LockTable table, SessionId id, ResourceName resource, long request) {
         Claim waiter = waiter(table, id, resource, request);
         return waiter == null
@@ -98,7 +97,7 @@ final class DeadlockSearch {
     }
 
     private WaitStatus checkWait() {
-        // Nearly every search ends here, however long the queue is.
+        // Run the cheap search over all edges that could ever exist first. It nearly always finds no cycle, regardless of the length of the queue.
         if (find(Edges.FUTURE) == null && !reachedStepLimit) {
             Session session = first.attachment.session;
             boolean isShared = session.lease == null && session.locks() > 1;
@@ -116,7 +115,7 @@ final class DeadlockSearch {
         return first.task == null && first.compound() == null ? null : find(Edges.CERTAIN);
     }
 
-    /** Returns the newest compound request that can break the cycle just found by stepping back, or null. */
+    /** Returns the newest compound request that can break the cycle just found by releasing its locks and starting again. Returns null if there is none. */
     @Nullable
     CompoundRequest latestAbleToStepBack() {
         CompoundRequest latest = null;
@@ -190,8 +189,7 @@ final class DeadlockSearch {
 
     private boolean blocks(Claim holder, Claim waiter) {
         return (edges == Edges.FUTURE || holder.blocks(waiter))
-                // A task that requests its own lock again has probably lost the connection that holds it, so that lock
-                // will be released soon.
+                // Do not treat a task that waits for its own lock as a certain deadlock. The task has probably lost the connection that holds the lock, so the lock will be released soon.
                 && !(edges == Edges.CERTAIN && holder.task != null && holder.task.equals(waiter.task))
                 && !table.sessions.isLost(holder.session());
     }
@@ -210,15 +208,14 @@ final class DeadlockSearch {
                 reach(next, edge);
             }
         }
-        // The remaining edges apply only to connections. A waiting request of a lease does not keep it from releasing
-        // other locks.
+        // The edges below apply only to connections, not to leases. A lease can release its locks even while one of its requests is waiting.
         if (edges == Edges.CERTAIN || session.lease != null) {
             return;
         }
         for (Attachment attachment : session.attachments().values()) {
             steps++;
             for (Claim next : attachment.waiters) {
-                // A request that is older than the lock is not assumed to keep its connection from releasing that lock.
+                // Follow only requests that the connection made after it requested the held lock. An older request is assumed not to keep the connection from releasing that lock.
                 if (next.arrival > holder.arrival && (next.task == null || holder.task == null)) {
                     reach(next, edge);
                 }

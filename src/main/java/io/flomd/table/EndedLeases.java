@@ -10,7 +10,7 @@ import java.util.Map;
  */
 final class EndedLeases {
     static final long MEMORY_MICROS = 3_600_000_000L;
-    /** Maximum number of leases that one call forgets. */
+    /** Maximum number of old leases that are removed from this record in one call. */
     private static final int MAX_AT_ONCE = 1_000;
 
     /** The monotonic time in microseconds at which each lease ended, oldest first. */

@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the outcomes of the most recent requests of a lease, so that a repeated command gets the same answer and
- * does not acquire a lock twice. For older requests, it remembers only which numbers were never used. Below table level
- * 3, all numbers up to the highest forgotten one count as used. Not thread-safe.
+ * does not acquire a lock twice. For older requests, it remembers only which numbers were never used. Below table level 3, it does not track unused numbers, and treats every older number as used. Not thread-safe.
  */
 final class EndedRequests {
     /** Maximum number of outcomes. */
@@ -21,7 +20,7 @@ final class EndedRequests {
     /** Request numbers in the order in which the requests ended. */
     private long[] numbers = SkippedNumbers.NONE;
     /**
-     * Outcomes, parallel to {@link #numbers}. The time of a kept lock is stored in {@link #keptUntilMicros} instead.
+     * Outcomes, parallel to {@link #numbers}. The expiry time of a kept lock is stored in {@link #keptUntilMicros} instead.
      */
     private @Nullable RequestOutcome[] outcomes = NO_OUTCOMES;
     /**
@@ -30,7 +29,7 @@ final class EndedRequests {
     private long[] keptUntilMicros = SkippedNumbers.NONE;
 
     private int size;
-    /** Highest number that is no longer remembered; 0 if there is none. */
+    /** The highest request number whose outcome is no longer remembered; 0 if there is none. */
     private long forgotten;
 
     /** Numbers below {@link #forgotten} that were never used. */
@@ -53,7 +52,7 @@ final class EndedRequests {
     }
 
     /**
-     * Returns the numbers of the recent requests that were revoked, expired or lost their parent, oldest outcome first.
+     * Returns the numbers of the recent requests whose locks were revoked, expired or lost their parent lock, in the order in which the requests ended.
      */
     List<Long> lost() {
         List<Long> lost = new ArrayList<>();
@@ -70,7 +69,7 @@ final class EndedRequests {
         return skipped.ranges();
     }
 
-    /** Records the outcome of a request and replaces an earlier one. */
+    /** Records the outcome of a request, replacing any earlier outcome of the same request. */
     void add(long number, RequestOutcome outcome) {
         int index = indexOf(number);
         if (index < 0) {
@@ -121,14 +120,14 @@ final class EndedRequests {
             }
             forgotten = number;
         }
-        // A release can also create skipped ranges, and it must not fail. If memory is short, drop ranges instead.
+        // If there is not enough memory for the new ranges of skipped numbers, drop the shortest ranges instead of failing. This code also runs during a release, which must never fail.
         while (skipped.ranges() > before && !lease.leases.hasRoomForSkipped(skipped.ranges() - before)) {
             skipped.dropShortest();
         }
         lease.leases.countSkipped(lease, skipped.ranges() - before);
     }
 
-    /** Records the unused numbers between {@link #forgotten} and this one. */
+    /** Records the request numbers between {@link #forgotten} and the given number that the lease has never used. */
     private void skip(long number) {
         long used = forgotten;
         while (used < number) {
@@ -139,8 +138,7 @@ final class EndedRequests {
     }
 
     /**
-     * Returns the lowest active or remembered request number that is greater than {@code above}, but at most
-     * {@code max}.
+     * Returns the lowest request number greater than {@code above} that belongs to an active request or a remembered outcome. Returns {@code max} if there is no such number below {@code max}.
      */
     private long nextUsed(long above, long max) {
         Long open = lease.requests.higherKey(above);
@@ -196,7 +194,7 @@ final class EndedRequests {
     }
 
     /**
-     * Ranges of request numbers that were never used and are lower than the highest forgotten number. A delayed request
+     * Ranges of old request numbers that the lease has never used. A delayed request
      * with such a number is still treated as new. Not thread-safe.
      */
     static final class SkippedNumbers {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Manages parent locks and their child locks. A holder can let other requests run under its lock; the held lock is then
  * the <i>parent</i>, those requests are its <i>children</i>, and together they are a <i>family</i>.
  *
- * <p>A child is filed under an internal name that only its siblings share ({@link ResourceName#under}), so it competes
+ * <p>A child is stored under an internal name that only its siblings share ({@link ResourceName#under}), so it competes
  * only with them. The parent must be at least as strong as the child, and it stays locked while any child is running.
  * No other client can therefore conflict with a child.
  */
@@ -27,14 +27,14 @@ final class Families {
     private final LockTable table;
     /** Families by the token of the parent. */
     private final NavigableMap<Long, Family> byParent = new TreeMap<>();
-    /** Families by the token of each kept child. */
+    /** Families by the fencing token of each child lock that is being kept for its minimum hold time. */
     private final NavigableMap<Long, Family> byKeptChild = new TreeMap<>();
 
     Families(LockTable table) {
         this.table = table;
     }
 
-    /** A child that waits or runs. */
+    /** A child lock that is waiting or held. */
     private record Child(CompoundRequest request, Part part) {
         boolean isRunning() {
             return request.state == State.HELD;
@@ -44,7 +44,7 @@ final class Families {
     /**
      * A child that was released before the end of its minimum hold time.
      *
-     * @param name requested name, which stays locked after the parent has ended
+     * @param name the name that the client requested. The lock moves to this name when the parent is removed
      */
     record KeptChild(Claim claim, ResourceName name, int quantity) {}
 
@@ -55,9 +55,9 @@ final class Families {
          * children.
          */
         boolean hasEnded;
-        /** Whether the parent's value of a transactional sequence is rolled back when the parent is finally removed. */
+        /** Whether the sequence value that the parent holds is rolled back when the parent is finally removed. It applies only to transactional sequences. */
         boolean rollsBack;
-        /** Kept children by token. */
+        /** Child locks that were released but are kept for their minimum hold time, by fencing token. */
         final NavigableMap<Long, KeptChild> kept = new TreeMap<>();
         /** Waiting and running children, ordered by the arrival of their request and the index of their part. */
         private final NavigableMap<Long, Child> children = new TreeMap<>();
@@ -66,7 +66,7 @@ final class Families {
             this.parent = parent;
         }
 
-        /** Returns the sessions of the children that wait or run. */
+        /** Returns the sessions of the child locks that are waiting or held. */
         List<Session> childSessions() {
             List<Session> sessions = new ArrayList<>(children.size());
             children.values().forEach(child -> sessions.add(child.request.session));
@@ -98,7 +98,7 @@ final class Families {
         return Collections.unmodifiableCollection(byParent.values());
     }
 
-    /** Returns the parent lock for the part, or null if the part names no parent or none that is strong enough. */
+    /** Returns the parent lock for the part. Returns null if the part names no parent, or if no matching lock is strong enough to be its parent. */
     @Nullable
     Claim parentOf(RequestPart part) {
         for (Claim candidate : candidates(part)) {
@@ -137,8 +137,7 @@ final class Families {
     }
 
     /**
-     * Returns the possible parents of the part: the locks that its token or lease identifies, on the same name or an
-     * ancestor path.
+     * Returns the locks that could be the parent of the part. These are the locks that match the token or lease named by the part, and that are held on the part's name or on an ancestor path.
      */
     private List<Claim> candidates(RequestPart part) {
         Parent named = part.parent();
@@ -165,8 +164,7 @@ final class Families {
     }
 
     /**
-     * Whether the lock may have children. An upgraded lock may not, because it can conflict with the lock that it
-     * upgrades, and so could their children.
+     * Whether the lock may have child locks. A lock that was acquired as an upgrade may not. Its mode can conflict with the original lock that it upgrades, so the children of the two locks could conflict as well.
      */
     private boolean canBeParent(Claim holder) {
         CompoundRequest compound = holder.compound();
@@ -212,7 +210,7 @@ final class Families {
                 : child.element();
     }
 
-    /** Whether adding the children among these parts would exceed the limit of the parent with this token. */
+    /** Whether the parent lock with this token would have too many children if the given parts that name it were added. */
     boolean isFull(long parentToken, List<Part> parts) {
         int children = childrenOf(parentToken);
         for (Part part : parts) {
@@ -226,13 +224,13 @@ final class Families {
         return family == null ? 0 : family.children.size() + family.kept.size();
     }
 
-    /** Returns the family in which the lock is a kept child, or null. */
+    /** If the lock is a child lock that is being kept for its minimum hold time, returns its family. Otherwise returns null. */
     @Nullable
     Family ofKeptChild(Claim holder) {
         return byKeptChild.get(holder.token);
     }
 
-    /** Whether the lock is a child, which may be provisional or kept. */
+    /** Whether the lock is a child lock. This includes the locks of incomplete requests, and locks that are kept after their release. */
     boolean isChild(Claim holder) {
         CompoundRequest compound = holder.compound();
         return compound == null
@@ -272,7 +270,7 @@ final class Families {
     }
 
     /**
-     * Returns the family of the lock with this token, which is held on this name or above it.
+     * Returns the family of the lock that has this token and is held on this name or on an ancestor path.
      *
      * @throws IllegalStateException if there is no such lock
      */
@@ -340,7 +338,7 @@ final class Families {
         }
     }
 
-    /** Called before a lock moves to a session that keeps it. */
+    /** Called before a released lock moves to the internal session that keeps it locked. */
     void onKept(Claim claim) {
         CompoundRequest compound = claim.compound();
         Part part = compound == null ? null : compound.partOf(claim);
@@ -372,8 +370,7 @@ final class Families {
     }
 
     /**
-     * Removes a lock, unless children are still running under it, in which case it is kept for them. The caller must
-     * grant waiters afterwards.
+     * Removes a lock. If child locks are still held under it, the lock stays in place until they are released. The caller must grant waiters afterwards.
      */
     void release(Claim holder, boolean rollback) {
         forgetKept(holder);
@@ -394,8 +391,7 @@ final class Families {
     }
 
     /**
-     * Moves a kept child to its requested name when the parent is removed. This cannot conflict with another lock,
-     * because the parent has covered that name until now.
+     * Moves a kept child lock from its internal name to the name that its client requested. This is done when the parent is removed. It cannot cause a conflict, because the parent has locked that name until now.
      */
     private void keepOnOwnName(KeptChild child, Resource resource) {
         Claim filed = child.claim;

@@ -16,8 +16,7 @@ import java.util.TreeMap;
  */
 final class Groups {
     /**
-     * Two requests from one process whose start times differ by at most this much may be the same request, sent again
-     * after a failover.
+     * If two requests from one process started at most this many microseconds apart, the second may be a copy of the first that was sent again after a failover.
      */
     static final long SAME_REQUEST_MICROS = 1_000_000;
 
@@ -35,7 +34,7 @@ final class Groups {
     }
 
     private final LockTable table;
-    /** Incomplete compound requests, once for each requested name. */
+    /** Incomplete compound requests. Each request has one entry for every name that it requests. */
     private final GroupIndex<CompoundRequest> compounds = new GroupIndex<>();
 
     Groups(LockTable table) {
@@ -120,8 +119,7 @@ final class Groups {
     }
 
     /**
-     * Whether the waiter is newer than the arriving request. Returns false if the waiter may be the same request, left
-     * over from a failed server, because a request must not be replaced by its own copy.
+     * Whether the waiter is newer than the arriving request. If the waiter may be a copy of the arriving request that was left over from a failed server, returns false, so that a request is never replaced by its own copy.
      */
     private static boolean isLater(Member waiter, Member arriving) {
         String process = waiter.client().process();

@@ -43,7 +43,7 @@ final class HierarchicalResource extends Resource {
     private final AppendList<Claim> waiters = new AppendList<>();
     /** Estimated bytes for the paths of all holders and waiters. */
     private long claimedBytes;
-    /** Number of nodes without the root, and the bytes of their names. */
+    /** The number of path nodes, excluding the root. The next field is the total size of their names in bytes. */
     private int levels;
 
     private long bytesOfLevels;
@@ -140,8 +140,7 @@ final class HierarchicalResource extends Resource {
     }
 
     /**
-     * Whether there is a barrier on, above or below a path that the session holds. This cheap test rules out most
-     * sessions.
+     * Whether a barrier (a waiter that must not be overtaken) is queued on a path that the session holds, or on an ancestor or descendant of such a path. This cheap test shows for most sessions that they cannot block themselves.
      */
     private static boolean holdsAroundBarrier(Attachment attachment) {
         for (DoublyLinkedList<Claim> onPath : attachment.holders.byPath().values()) {
@@ -261,8 +260,7 @@ final class HierarchicalResource extends Resource {
     }
 
     /**
-     * Recomputes the next waiters for the previously changed node, and remembers the given node, which may be null, in
-     * its place.
+     * Recomputes the next waiters for the node that changed previously, and then records the given node as the most recently changed one. The node may be null.
      */
     private void recordChange(@Nullable PathNode node) {
         if (changed != null && changed != node) {
@@ -352,8 +350,7 @@ final class HierarchicalResource extends Resource {
     }
 
     /**
-     * Counts the grant as an overtake on descendant paths, up to the limit per grant. The paths with the earliest
-     * waiters come first.
+     * Records that a grant has overtaken the waiters on descendant paths. Only a limited number of paths is updated for each grant, starting with the paths that have the earliest waiters.
      */
     private void overtakeBelow(PathNode top, long order, ApplyContext context, List<PathNode> barriers) {
         PathNode first = top.firstAwaitedChild();

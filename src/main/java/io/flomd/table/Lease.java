@@ -7,10 +7,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Lease of a session that belongs to no connection. It expires if its client does not renew it in time. */
+/** The lease of a session that does not depend on a connection. The lease expires if its client does not renew it in time. */
 final class Lease extends DeadlineQueue.Item {
     final Session session;
-    /** Null if this is an internal lease that holds a kept lock. Clients cannot address such a lease. */
+    /** The key by which clients address the lease. It is null for an internal lease, which only keeps a released lock in place and cannot be addressed. */
     final @Nullable LeaseKey key;
     /** Time to live after each renewal. */
     long ttlMicros;
@@ -40,8 +40,7 @@ final class Lease extends DeadlineQueue.Item {
      */
     static final class Request extends DeadlineQueue.Item {
         /**
-         * A {@link Claim} or a {@link CompoundRequest}. One field is used for both to stay within the
-         * {@link MemoryEstimate}.
+         * A {@link Claim} or a {@link CompoundRequest}. A single field stores either one, so that this object is no larger than {@link MemoryEstimate} assumes.
          */
         private final Object subject;
 
@@ -90,7 +89,7 @@ final class Lease extends DeadlineQueue.Item {
             return isHeld() ? LeaseStatus.HELD : LeaseStatus.WAITING;
         }
 
-        /** Returns the locks that the client holds by this request. */
+        /** Returns the locks that this request holds, or an empty list if it has not been granted. */
         List<Claim> holders() {
             if (!isHeld()) {
                 return List.of();
@@ -120,7 +119,7 @@ final class Lease extends DeadlineQueue.Item {
             return isSame;
         }
 
-        /** Whether the other request, which is for the same locks, has the same modes. */
+        /** Whether the other request asks for the same modes as this one. Both requests must be for the same locks. */
         boolean hasModesOf(AcquireRequest other) {
             if (!(subject instanceof CompoundRequest compound)) {
                 return claim().mode == Resource.effectiveMode(other);

@@ -21,7 +21,7 @@ public enum LeaseStatus {
     EXPIRED,
     /** An operator revoked the lock. */
     REVOKED,
-    /** The parent lock was released or has expired. Other clients stay blocked until this request is released. */
+    /** The parent lock was released or has expired. Other clients still cannot acquire the lock until the client releases this child request. */
     PARENT_ENDED,
     REFUSED,
     /**

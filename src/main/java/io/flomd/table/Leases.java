@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Idempotence.</b> After a timeout or failover, a client resends its command, possibly through another node.
  * Commands can therefore arrive twice, late or out of order, and each is answered with the current status. The client
  * numbers its requests. Repeating an active request can extend its times or weaken its modes, and repeating a finished
- * request returns its outcome from {@link EndedRequests}. A release that overtakes its request is recorded, so that the
- * request acquires nothing. {@link EndedLeases} keeps a closed lease from being opened again.
+ * request returns its outcome from {@link EndedRequests}. If a release arrives before its request, the release is recorded, so that the request acquires nothing. {@link EndedLeases} keeps a closed lease from being opened again.
  *
  * <p><b>Time.</b> All lease deadlines use monotonic time, which only a {@link LockCommand.Tick} advances. They take
  * effect only in ticks that have {@code endsLeases} set. A new leader leaves that flag off at first, so that clients
@@ -45,7 +44,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     private final EndedLeases ended = new EndedLeases();
     /** Number of open leases by source. */
     private final SourceCounts bySource = new SourceCounts();
-    /** Whether the last tick was allowed to expire leases. It is not part of the snapshot. */
+    /** Whether the most recent tick command was allowed to expire leases. This field is not part of the snapshot. */
     private boolean mayEndLeases;
     /** The leases of clients, without the internal leases of kept locks. */
     private final NavigableMap<SessionId, Lease> byId = new TreeMap<>();
@@ -159,7 +158,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         return table.memory.hasRoomFor(MemoryEstimate.SKIPPED_NUMBERS * ranges);
     }
 
-    /** Adjusts the total number of skipped ranges, unless the lease is being closed. */
+    /** Adjusts the total number of ranges of skipped request numbers across all leases. Does nothing if the lease is being closed. */
     void countSkipped(Lease lease, int change) {
         if (change != 0 && table.sessions.contains(lease.session.id)) {
             skipped += change;
@@ -225,14 +224,13 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     }
 
     /**
-     * Whether the other request repeats the known one. If it differs only by weaker modes, this method downgrades the
-     * held locks and returns true.
+     * Whether {@code other} is a repetition of the {@code known} request. If {@code other} asks for the same locks in weaker modes, this method downgrades the held locks and returns true.
      */
     private boolean isRepeatedBy(Lease.Request known, AcquireRequest other) {
         if (!known.isFor(other)) {
             return false;
         }
-        // If the request has lost a lock, the reply must report that loss, even if the modes differ.
+        // If the known request has lost a lock, treat the other request as a repetition even if the modes differ, so that the reply reports the loss.
         return known.hasModesOf(other)
                 || (known.isHeld()
                         && (known.status() != LeaseStatus.HELD
@@ -261,7 +259,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         if (request != null) {
             release(request, command.rollback());
         } else if (lease.ended.of(command.number()) == null) {
-            // The request may arrive after its release, and must not take a lock then.
+            // Record the release even though the request is unknown. The request may still arrive later, and must not acquire a lock then.
             lease.ended.add(command.number(), RequestOutcome.RELEASED);
         }
         return views.reply(lease, command.number());
@@ -323,8 +321,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     }
 
     /**
-     * Whether the lease holds a kept parent lock that still has running children. It is then closed after the last of
-     * them.
+     * Whether this is an internal lease that keeps a released parent lock in place for child locks that are still held. Such a lease is closed when the last child is released.
      */
     private boolean keepsParent(Lease lease) {
         Map.Entry<Long, Lease.Request> only = lease.key == null ? lease.requests.firstEntry() : null;
@@ -389,7 +386,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     }
 
     /**
-     * Turns the lock into a kept lock by moving it to a new internal lease. The caller must update the resource
+     * Keeps a released lock in place by moving it to a new internal lease. The caller must update the resource
      * afterwards.
      *
      * @param untilMicros when that lease expires; {@link Long#MAX_VALUE} if it ends with the lock's last running child
@@ -419,7 +416,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         }
         claim.attachment = keeper.attachTo(resource);
         claim.request = claim.token;
-        // A kept lock expires regardless of what its task does, so it cannot be part of a deadlock.
+        // Clear the task to exclude the lock from deadlock detection. A kept lock expires regardless of what its task does, so it cannot be part of a deadlock.
         claim.task = null;
         resource.updateSessionUsage(claim, 1);
         claim.attachment.addHolder(claim);
@@ -434,7 +431,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         deadlines.schedule(request, micros == 0 ? Long.MAX_VALUE : fromNow(micros));
     }
 
-    /** Extends the times of a request, counted from now. Never shortens them, because the command may be late. */
+    /** Extends the minimum and maximum hold times of a request, measured from now. It never shortens them, because the command may be a delayed duplicate. */
     private void extend(Lease.Request request, LockTimes named) {
         if (!request.isHeld()) {
             request.times = request.times.orLonger(named);
@@ -443,7 +440,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         if (named.keepMicros() > 0) {
             request.keptUntilMicros = Math.max(request.keptUntilMicros, fromNow(named.keepMicros()));
         }
-        // An unlimited hold time stays unlimited, and a lock never expires before its minimum hold time has passed.
+        // Only ever move the deadline later, so that an unlimited hold time stays unlimited. The deadline must also not come before the end of the minimum hold time.
         long micros = Math.max(named.holdMicros(), request.keptUntilMicros - now());
         if (micros > 0) {
             deadlines.schedule(request, Math.max(request.deadlineMicros(), fromNow(micros)));

@@ -14,7 +14,7 @@ final class LiveCounts {
     /** Number of waiting requests by the time at which they were made. */
     private final TreeMap<Long, Integer> waitingSince = new TreeMap<>();
 
-    /** Waiters with a group that are not parts of compound requests. */
+    /** Waiting single-lock requests that belong to a group. Parts of compound requests are not included. */
     final GroupIndex<Claim> groupWaiters = new GroupIndex<>();
 
     final WaitingTasks waitingTasks = new WaitingTasks();

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An input of the {@link LockTable}. Commands may arrive late or more than once. The table applies each command once
- * and ignores duplicates, including their time. A {@link LeaseCommand} is always applied, because it is idempotent.
+ * and ignores duplicates, which do not even advance its time. A {@link LeaseCommand} is always applied, because it is idempotent.
  */
 public sealed interface LockCommand
         permits LockCommand.OpenSession,
@@ -115,8 +115,7 @@ public sealed interface LockCommand
     }
 
     /**
-     * Drains a session because its server is shutting down: refuses its waiting requests, and closes it if it holds no
-     * lock. The table does not remember that the session is draining. The server must therefore repeat the command
+     * Drains a session because its server is shutting down: refuses its waiting requests, and closes the session if it holds no lock. The table does not remember that the session is draining. The server must therefore repeat the command
      * after each release, and must not send new requests.
      */
     record RetireSession(SessionId session, long number, long nowMicros) implements SessionCommand {
@@ -143,8 +142,7 @@ public sealed interface LockCommand
     }
 
     /**
-     * Revokes one lock or one waiting request on behalf of an operator. Names the request, so that a late duplicate
-     * does not revoke a lock that was granted since.
+     * Revokes one lock or one waiting request on behalf of an operator. The command includes the request number, so that a delayed duplicate cannot revoke a lock that was granted later.
      *
      * @param resource requested name or path
      * @param request number of the {@link Acquire}
@@ -162,7 +160,7 @@ public sealed interface LockCommand
         }
     }
 
-    /** Breaks a deadlock, if the given request is in a cycle whose tasks are all known. */
+    /** Breaks a deadlock. The command takes effect only if the given request is part of a cycle in which the task of every request is known. */
     record EndDeadlock(SessionId session, ResourceName resource, long request, long nowMicros) implements LockCommand {
         @Override
         public void accept(Handler handler) {
@@ -173,7 +171,7 @@ public sealed interface LockCommand
     /**
      * Ends the sessions of a lost node.
      *
-     * @param lastCounter last session to end; later ones were opened after the node came back
+     * @param lastCounter counter of the last session to close. Sessions with a higher counter were opened after the node rejoined
      */
     record LoseNode(int nodeId, long lastCounter, long nowMicros) implements LockCommand {
         @Override
@@ -195,7 +193,7 @@ public sealed interface LockCommand
     }
 
     /**
-     * Raises the table level when all nodes of the cluster know the next one.
+     * Raises the table level by one, once all nodes of the cluster support the new level.
      *
      * @param level must be the next level, or the table ignores the command
      */
@@ -207,8 +205,7 @@ public sealed interface LockCommand
     }
 
     /**
-     * Marks the point at which a cluster was recovered or restored, so that the preceding log entries may be
-     * incomplete. Fencing tokens continue above the current time. Every lease is revoked, because its client may hold
+     * Marks the point in the log at which a cluster was recovered or restored. Entries before this point may have been lost. Fencing tokens continue above the current time. Every lease is revoked, because its client may hold
      * locks that the table has no record of. The known locks of a lease are kept for one more time to live, which gives
      * the client time to learn of the revocation.
      *
@@ -225,7 +222,7 @@ public sealed interface LockCommand
      * Advances the time, so that due deadlines take effect.
      *
      * @param monotonicMicros monotonic time for leases; 0 if unknown
-     * @param endsLeases whether due leases and timeouts of their requests take effect
+     * @param endsLeases whether this tick may expire leases and time out their requests
      */
     record Tick(long nowMicros, long monotonicMicros, boolean endsLeases) implements LockCommand {
         /** Advances the time for resources, but not for leases. */

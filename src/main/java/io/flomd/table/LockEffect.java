@@ -83,7 +83,7 @@ public sealed interface LockEffect {
     }
 
     /**
-     * A compound request has lost a lock or its parent. It holds its other locks until the client releases it.
+     * A compound request has lost a lock or its parent. The other locks of the request stay held until the client releases the request.
      *
      * @param loss {@link LeaseStatus#REVOKED} or {@link LeaseStatus#PARENT_ENDED}
      * @param reason human-readable details
@@ -171,7 +171,7 @@ public sealed interface LockEffect {
         }
     }
 
-    /** An operator revoked the lock. {@link Released} follows. A waiting request gets {@link Refused} instead. */
+    /** An operator revoked the lock. A {@link Released} effect follows. If the request was still waiting, the table emits {@link Refused} instead of this effect. */
     record Revoked(SessionId session, long request, ResourceName resource, LockMode mode, String reason)
             implements SessionEffect {
         @Override
@@ -181,7 +181,7 @@ public sealed interface LockEffect {
     }
 
     /**
-     * The session has ended, and its locks were released before. This is always its last effect.
+     * The session has ended. Its locks have already been released, and this is always the last effect for the session.
      *
      * @param resource the resource named in the protocol violation that closed the session, or null
      * @param reason the operator's reason, or null
@@ -204,7 +204,7 @@ public sealed interface LockEffect {
      * @param lock lock that the request holds or waits for, or null
      * @param leftMicros time until the lease expires, the wait times out, the lock ends or a kept lock is free; 0 if
      *     there is no such deadline
-     * @param parts all locks of a compound request, of which {@code lock} is the first; empty for a plain request
+     * @param parts all locks of a compound request, starting with {@code lock}; empty for a plain request
      */
     record LeaseReply(
             SessionId session,
@@ -257,7 +257,7 @@ public sealed interface LockEffect {
      *
      * @param keeper the new session
      * @param heldMicros time for which the lease held the lock
-     * @param leftMicros time until the lock is free; 0 if it is kept for as long as requests run under it
+     * @param leftMicros time until the lock is free; 0 if it is kept until its child locks are released
      */
     record Kept(
             SessionId session,

@@ -4,8 +4,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page of the table contents. Immutable. A resource with many holders and waiters can continue on the next pages,
- * which repeat its name.
+ * A page of the table contents. Immutable. The holders and waiters of one resource may be spread over several pages, each of which lists the resource again.
  *
  * @param view resources in order of name, and requests that wait for creation, in order of resource
  * @param sessions clients of the sessions in the view

@@ -42,26 +42,22 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LockTable {
     /**
-     * Maximum amount of deadline work that is done before a command, not counting the resource that the command names.
-     * Removing a resource counts as 1, and other work counts as more ({@link Resource#serviceWork}).
+     * Maximum amount of work that is spent on expired deadlines before each command. The deadline of the resource that the command names is always processed, and does not count. Removing a resource is one unit of work, and granting its waiters costs more ({@link Resource#serviceWork}).
      */
     public static final int MAX_DEADLINES_PER_COMMAND = 200;
 
     /**
-     * Maximum number of waiters that one command grants, apart from the first of each queue. The next commands grant
-     * the others. This bounds the pause for other clients when thousands wait for one lock.
+     * Maximum number of waiters that one command grants. The first waiter of each queue is granted even if the limit has been reached, and later commands grant the rest. This bounds the pause for other clients when thousands of requests wait for one lock.
      */
     public static final int MAX_SERVED_PER_COMMAND = 200;
 
     /**
-     * Maximum number of descendant paths whose waiters count one grant as an overtake, from {@link #LEVEL_3} on. The
-     * paths with the earliest waiters are counted first. This bounds the cost of granting a path that has thousands of
-     * descendants with waiters.
+     * Maximum number of descendant paths on which one grant is recorded as having overtaken the waiters. The limit applies from {@link #LEVEL_3} on, and the paths with the earliest waiters are updated first. It bounds the cost of granting a path that has thousands of descendants with waiters.
      */
     public static final int MAX_OVERTAKEN_PER_GRANT = 200;
 
     /**
-     * Maximum number of locks of lost sessions that one command frees; the next {@link LockCommand.Tick} continues.
+     * Maximum number of locks that one command releases for the sessions of a lost node. The next {@link LockCommand.Tick} releases more of them.
      * This bounds the pause for other clients when a node with a million locks is lost. A single session is never split
      * across commands.
      */
@@ -83,8 +79,7 @@ public final class LockTable {
     static final int TASKS_LEVEL = 2;
 
     /**
-     * First table level that remembers which request numbers a lease has skipped, and that assumes a task to wait only
-     * for its latest request.
+     * First table level at which the table remembers the request numbers that a lease has skipped. From this level on, the table also assumes that a task waits only for its latest request.
      */
     public static final int LEVEL_3 = 3;
 
@@ -92,8 +87,7 @@ public final class LockTable {
     public static final int LEVEL_4 = 4;
 
     /**
-     * Maximum number of times that an incomplete compound request releases the locks it already has in favor of other
-     * requests.
+     * Maximum number of times that an incomplete compound request must release the locks that it has acquired so far, to let other requests go first.
      */
     public static final int MAX_STEPS_BACK = 16;
 
@@ -120,7 +114,7 @@ public final class LockTable {
     final MemoryAccount memory;
     final DeadlineQueue<Resource> deadlines = new DeadlineQueue<>();
 
-    // The rules. These call each other through the table, and some of them own an index.
+    // The components that implement the locking rules. They call each other through this table, and some of them maintain their own index.
     final CreationWaits creationWaits = new CreationWaits(this);
     final Leases leases = new Leases(this);
     final AcquireHandler acquireHandler = new AcquireHandler(this);
@@ -132,7 +126,7 @@ public final class LockTable {
 
     /** Work that is deferred to the end of the current command. The queue is empty between commands. */
     private final Deque<Runnable> followUps = new ArrayDeque<>();
-    /** Number of accepted commands. It is not replicated, and only shows whether the table has changed. */
+    /** Number of accepted commands. The counter is not replicated, and is used only to detect that the table has changed. */
     long acceptedCommands;
 
     final ApplyContext context;
@@ -164,8 +158,7 @@ public final class LockTable {
     }
 
     /**
-     * Restores a table from {@link #segments()} of this or an earlier release, reading one at a time. Its settings are
-     * those of the snapshot. To change them, the caller applies a {@link LockCommand.Configure} with a version above
+     * Restores a table from the {@link #segments()} that this or an earlier release has written. The segments are read one at a time. The restored table uses the settings stored in the snapshot. To change them, the caller applies a {@link LockCommand.Configure} with a version above
      * {@link #settingsVersion()}.
      *
      * @throws IllegalArgumentException if the segments are not complete and in order, or of an unknown version
@@ -197,7 +190,7 @@ public final class LockTable {
         return context.effects();
     }
 
-    /** Defers work until no resource is in the middle of a change, at the latest to the end of the command. */
+    /** Postpones the work until no resource is in the middle of a change. The work runs before the current command ends. */
     void defer(Runnable work) {
         followUps.add(work);
     }
@@ -220,7 +213,7 @@ public final class LockTable {
         }
     }
 
-    /** Advances the time to that of an accepted command, and lets due deadlines take effect. */
+    /** Advances the table's time to the time of an accepted command, and processes the deadlines that have passed. */
     void begin(LockCommand command) {
         acceptedCommands++;
         state.nowMicros = Math.max(state.nowMicros, command.nowMicros());
@@ -248,8 +241,7 @@ public final class LockTable {
     }
 
     /**
-     * Whether the last command left due work, because it reached {@link #MAX_DEADLINES_PER_COMMAND},
-     * {@link #MAX_SERVED_PER_COMMAND} or {@link #MAX_LOST_PER_COMMAND}. A {@link LockCommand.Tick} continues it.
+     * Whether the last command left work unfinished because it reached {@link #MAX_DEADLINES_PER_COMMAND}, {@link #MAX_SERVED_PER_COMMAND} or {@link #MAX_LOST_PER_COMMAND}. A {@link LockCommand.Tick} continues that work.
      */
     public boolean hasOverdueWork() {
         return deadlines.isDue(state.nowMicros)
@@ -331,7 +323,7 @@ public final class LockTable {
         return PageBuilder.page(this, query);
     }
 
-    /** Whether any request waits for the resource; for a path, whether any waits in its tree. */
+    /** Whether any request is waiting for the resource. If the name is a path, all requests in the same path tree count. */
     public boolean isAwaited(ResourceName name) {
         Resource resource = resources.get(name.resource());
         return resource != null && (resource.waiterCount() > 0 || creationWaits.areAwaited(resource));
@@ -412,7 +404,7 @@ public final class LockTable {
     }
 
     /**
-     * Whether the lease is open and has seen the request, which may be finished by now.
+     * Whether the lease is open and has received the request with this number. The request may have finished since.
      *
      * @param request 0 to check only the lease
      */
@@ -423,8 +415,7 @@ public final class LockTable {
     }
 
     /**
-     * Checks whether a waiting request is the newest request of a deadlock cycle, or could become that without any new
-     * request.
+     * Checks whether a waiting request is the newest request in a deadlock cycle. Also checks whether such a cycle could still form among the existing requests.
      */
     public WaitStatus checkWait(SessionId session, ResourceName resource, long request) {
         return DeadlockSearch.checkWait(this, session, resource, request);

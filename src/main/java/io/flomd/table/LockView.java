@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Contents of a table at one moment, by name. Immutable.
+ * The contents of a table at one moment, sorted by resource name. Immutable.
  *
  * @param atMicros time of the table, in microseconds since the epoch
  * @param awaitingCreation requests that wait until another client creates the resource
@@ -16,8 +16,8 @@ public record LockView(long atMicros, List<Resource> resources, List<Waiter> awa
     /**
      * A resource.
      *
-     * @param name name; of a hierarchical resource the first level, for example {@code /a}
-     * @param lifespanMillis how long the resource is kept unused, as its creator requested
+     * @param name name of the resource. For a hierarchical resource, this is the first level of the path, for example {@code /a}
+     * @param lifespanMillis how long the resource is kept while nobody uses it, as its creator requested
      */
     public record Resource(
             ResourceName name, ResourceType type, int lifespanMillis, List<Holder> holders, List<Waiter> waiters) {}

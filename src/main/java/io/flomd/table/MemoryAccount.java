@@ -8,7 +8,7 @@ final class MemoryAccount {
     private final TableState state;
     private final Leases leases;
 
-    /** Excludes the bytes that {@link Leases} computes from its own counters. */
+    /** The estimated size of the table, excluding leases. {@link Leases} computes their size from its own counters. */
     private long bytes;
 
     MemoryAccount(TableState state, Leases leases) {

@@ -7,17 +7,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For one subtree of paths, tracks the earliest waiter of each mode that is not blocked within the subtree. Locks and
- * waiters above the subtree may still block it. Not thread-safe.
+ * For one subtree of paths, tracks the earliest waiter of each mode that is not blocked within the subtree. Locks and waiters on ancestor paths may still block that waiter. Not thread-safe.
  */
 final class NextWaiters {
-    /** A map key has the waiter's order in this many low bits, and its mode in the bits above. */
+    /** Number of low bits of a map key that hold the waiter's order. The bits above them hold the waiter's mode. */
     private static final int ORDER_BITS = 60;
     /** Less than the order of any waiter. */
     private static final long FIRST = -1L << (ORDER_BITS - 1);
 
     private final @Nullable Claim[] byMode = new Claim[LockMode.count()];
-    /** Next waiters of all children, by mode and order; null if there are none. */
+    /** The next grantable waiters of all child paths, keyed by mode and then by order; null if there are none. */
     private @Nullable NavigableMap<Long, Claim> ofChildren;
 
     private int modes;
@@ -47,7 +46,7 @@ final class NextWaiters {
         return first == null || first.getValue().mode != mode ? null : first.getValue();
     }
 
-    /** Sets the next waiter with this mode, here and in the parent. */
+    /** Sets the next grantable waiter with this mode for this subtree, and updates the parent node's index to match. */
     void set(LockMode mode, @Nullable Claim waiter, @Nullable NextWaiters parent) {
         Claim before = byMode[mode.code()];
         if (before != waiter) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds one page of a view, starting at the cursor of the query. Every examined item counts against the page limit,
- * even if it is filtered out, so the limit also bounds the time.
+ * even if it is filtered out, so the limit also bounds the time needed to build the page.
  */
 final class PageBuilder {
     private static final NavigableSet<ResourceName> NO_NAMES = Collections.emptyNavigableSet();
@@ -117,7 +117,7 @@ final class PageBuilder {
         return new TreeSet<>(List.of(name));
     }
 
-    /** Returns the next existing or awaited name with the prefix, or null. */
+    /** Returns the next name after {@code last} that has the query's prefix, or null if there is none. Both existing resources and resources whose creation is awaited are considered. */
     private @Nullable ResourceName next(@Nullable ResourceName last) {
         ResourceName start = ResourceName.lowerBound(query.prefix());
         boolean begins = last == null || last.compareTo(start) < 0;
@@ -197,7 +197,7 @@ final class PageBuilder {
         return List.copyOf(waiters);
     }
 
-    /** Returns the number of the last item of this kind on earlier pages; {@link Long#MIN_VALUE} if there is none. */
+    /** If the previous page ended at an item of this kind, returns the number of that item. Otherwise returns {@link Long#MIN_VALUE}. */
     private static long numberIn(@Nullable ViewCursor from, Kind kind) {
         return from != null && from.kind() == kind ? from.number() : Long.MIN_VALUE;
     }
@@ -210,8 +210,7 @@ final class PageBuilder {
     }
 
     /**
-     * Returns the items with a greater number, in order. This is fast enough, because the number of locks per session
-     * is limited.
+     * Returns the items whose number is greater than the given one, sorted by number. Scanning all items is fast enough, because the number of locks per session is limited.
      */
     private static <T> List<T> after(Iterable<T> items, long number, ToLongFunction<T> numberOf) {
         List<T> after = new ArrayList<>();
@@ -224,7 +223,7 @@ final class PageBuilder {
         return after;
     }
 
-    /** Counts an item and moves the cursor to it; returns false if the page is full. */
+    /** Counts an item against the page limit and moves the cursor to it. Returns false if the page is already full. */
     private boolean count(ResourceName group, Kind kind, long number, ResourceName counted) {
         if (remaining <= 0) {
             full = true;

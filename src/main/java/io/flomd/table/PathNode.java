@@ -32,7 +32,7 @@ final class PathNode {
 
     private @Nullable WaitQueue queue;
     private @Nullable TreeSet<PathNode> awaitedChildren;
-    /** {@linkplain Claim#order Order} of the first waiter here and below; {@link Long#MAX_VALUE} if there is none. */
+    /** The {@linkplain Claim#order order} of the first waiter on this node or any descendant; {@link Long#MAX_VALUE} if there is none. */
     private long firstAwaited = Long.MAX_VALUE;
     /** The {@link Claim#order} of each barrier that is at the head of its queue, for this node and its descendants. */
     private NavigableSet<Long> barriers = Collections.emptyNavigableSet();
@@ -60,7 +60,7 @@ final class PathNode {
         return children.get(childLevel);
     }
 
-    /** Returns the children with waiters at or below them, earliest waiter first. */
+    /** Returns the child nodes whose subtrees have waiters, sorted by their earliest waiter. */
     Iterable<PathNode> awaitedChildren() {
         return awaitedChildren == null ? List.of() : awaitedChildren;
     }
@@ -141,12 +141,12 @@ final class PathNode {
         }
     }
 
-    /** Returns the modes that are compatible with all locks above, here and below, as a bit set. */
+    /** Returns the modes that are compatible with all locks on this node, its ancestors and its descendants, as a bit set. */
     int grantableModes() {
         return compatibleHereAndAbove() & heldBelow.compatibleModes();
     }
 
-    /** Returns the modes that are compatible with all locks above and here, as a bit set. */
+    /** Returns the modes that are compatible with all locks on this node and its ancestors, as a bit set. */
     int compatibleHereAndAbove() {
         return compatibleAbove() & held.compatibleModes();
     }
@@ -160,7 +160,7 @@ final class PathNode {
     }
 
     /**
-     * Whether this node or an ancestor has a barrier before the given order. Such a barrier blocks requests for all
+     * Whether this node or an ancestor has a barrier (a waiter that must not be overtaken) that is queued before the given order. Such a barrier blocks requests for all
      * descendants.
      */
     boolean blocksBelow(long order) {
@@ -180,7 +180,7 @@ final class PathNode {
     }
 
     /**
-     * Whether this node or a descendant has a barrier before the given order. Such a barrier blocks requests for this
+     * Whether this node or a descendant has a barrier (a waiter that must not be overtaken) that is queued before the given order. Such a barrier blocks requests for this
      * node.
      */
     boolean isBlockedBelow(long order) {
@@ -192,17 +192,17 @@ final class PathNode {
         return barriers.headSet(order, false).descendingSet();
     }
 
-    /** Whether there is a barrier above, here or below. */
+    /** Whether this node, an ancestor or a descendant has a barrier, which is a waiter that must not be overtaken. */
     boolean isAroundBarrier() {
         return isBlockedBelow(Long.MAX_VALUE) || blocksBelow(Long.MAX_VALUE);
     }
 
-    /** Whether the first waiter here is a barrier. */
+    /** Whether the first waiter of this node is a barrier, which means that it must not be overtaken. */
     boolean isBarrier() {
         return barrierHere() < Long.MAX_VALUE;
     }
 
-    /** Returns the order of the first waiter here if it is a barrier, else {@link Long#MAX_VALUE}. */
+    /** If the first waiter of this node must not be overtaken, returns its order. Otherwise returns {@link Long#MAX_VALUE}. */
     private long barrierHere() {
         Claim head = barriers.isEmpty() || queue == null ? null : queue.first();
         return head != null && barriers.contains(head.order) ? head.order : Long.MAX_VALUE;
@@ -283,7 +283,7 @@ final class PathNode {
         if (children == null) {
             children = new TreeSet<>(Comparator.comparingLong(PathNode::firstAwaited));
         }
-        // The set is sorted by this value, so the node must leave it during the change.
+        // children is sorted by firstAwaited, so remove this node before changing that field, and add it back afterwards.
         children.remove(this);
         firstAwaited = first;
         if (first < Long.MAX_VALUE) {
@@ -292,13 +292,13 @@ final class PathNode {
         parent.awaitedChildren = children.isEmpty() ? null : children;
     }
 
-    /** Returns whether the first waiter has just become a barrier. */
+    /** Updates whether the first waiter of this node is a barrier, which must not be overtaken. Returns true if the waiter has just become one. */
     boolean updateBarrier(ApplyContext context) {
         Claim head = queue == null ? null : queue.first();
         return head != null && setBarrier(head.order, queue().hasBarrier(context));
     }
 
-    /** Returns whether the waiter has just become a barrier. */
+    /** Adds the waiter's order to the barriers of this node and its ancestors, or removes it. Returns true if the waiter has just become a barrier. */
     private boolean setBarrier(long order, boolean isBarrier) {
         if (barriers.contains(order) == isBarrier) {
             return false;
@@ -315,7 +315,7 @@ final class PathNode {
     }
 
     /**
-     * Removes this node and those above it, as long as they have no locks, waiters and children.
+     * Removes this node and then each ancestor, stopping at the first node that has a lock, a waiter or a child.
      *
      * @param onPruned receives the name of each removed node
      */

@@ -14,10 +14,10 @@ abstract sealed class QueuedResource extends Resource permits SimpleResource, Sl
         this.demand = demand;
     }
 
-    /** Returns what can be granted now, as an offer for {@link Demand}. */
+    /** Returns what the resource can grant now: a bit set of lock modes or a number of units (see {@link Demand}). */
     abstract int offer(ApplyContext context);
 
-    /** Returns what the claim needs, in terms of {@link Demand}. */
+    /** Returns what the claim needs: the bit of its lock mode or a number of units (see {@link Demand}). */
     abstract int demandOf(Claim claim);
 
     /** Whether the queue has a barrier that must be granted before a claim with the given order. */
@@ -38,7 +38,7 @@ abstract sealed class QueuedResource extends Resource permits SimpleResource, Sl
         return fits(claim, context) && !hasBarrierBefore(claim.order, context);
     }
 
-    /** Returns what could be granted if this were the only session with locks. */
+    /** Returns the modes or units that could be granted if the given session were the only one that holds locks. */
     abstract int offerIfOnlyHolder(Attachment holder);
 
     @Override
@@ -108,7 +108,7 @@ abstract sealed class QueuedResource extends Resource permits SimpleResource, Sl
         if (waiting != null) {
             boolean isNew = !waiting.hasBarrier(context);
             waiting.overtake(claim.order);
-            // Nothing overtakes a barrier, so further barriers can only appear at the same time as the first one.
+            // Report new barriers (waiters that must not be overtaken) only if the queue had none before. Once the queue has a barrier, no request can overtake, so no further waiter can become one.
             if (isNew && waiting.hasBarrier(context)) {
                 onNewBarriers();
             }

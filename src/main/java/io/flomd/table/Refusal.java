@@ -7,15 +7,14 @@ public enum Refusal {
     /** The lock is not free, and the request may not wait. */
     BUSY(Kind.BUSY),
     /**
-     * The request would wait for a lock of its own session, either directly or through an earlier waiter that needs
-     * that lock.
+     * The request would wait for a lock that its own session holds. It would do so either directly, or by being queued after an earlier waiter that needs that lock.
      */
     WAITS_FOR_ITSELF(Kind.BUSY),
     /** The resource does not exist, and the request may neither create it nor wait for it. */
     NO_SUCH_RESOURCE(Kind.ABSENT),
     /** The resource can never satisfy the request. */
     IMPOSSIBLE(Kind.IMPOSSIBLE),
-    /** The format of a timestamp resource changes less than once an hour. */
+    /** The text that the format of a timestamp resource produces changes less often than once an hour. */
     FORMAT_TOO_COARSE(Kind.BAD_NAME),
     /** The format of a timestamp resource has too many codes, or can produce text that is too long. */
     FORMAT_TOO_LONG(Kind.BAD_NAME),
@@ -41,7 +40,7 @@ public enum Refusal {
     DEADLOCK(Kind.WAIT_ENDED),
     /** A later request of the same {@linkplain AcquireOptions#group() group} has replaced this one. */
     REPLACED(Kind.WAIT_ENDED),
-    /** The held lock that the request names does not exist or does not allow the request. */
+    /** The request refers to a held lock, such as its parent, and that lock does not exist or does not allow the request. */
     NOT_COVERED(Kind.IMPOSSIBLE),
     /** The parent has {@link LockTable#MAX_CHILDREN} children. */
     TOO_MANY_CHILDREN(Kind.BUSY),

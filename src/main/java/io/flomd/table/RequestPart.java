@@ -6,7 +6,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the locks of a {@link Compound} request. See {@link AcquireRequest} for the components that both have.
+ * One of the locks of a {@link Compound} request. See {@link AcquireRequest} for the components that are not described here.
  *
  * @param element element of a set that the part needs; null for any
  * @param parent lock under which the part runs; null for none
@@ -45,7 +45,7 @@ public record RequestPart(
         return new RequestPart(resource, other, quantity, element, mayCreate, lifespanMillis, parent);
     }
 
-    /** Whether both ask for the same lock, apart from its mode. */
+    /** Whether this part and the other one ask for the same lock, ignoring the mode. */
     boolean isSameLock(RequestPart other) {
         return resource.equals(other.resource)
                 && Resource.effectiveQuantity(resource, quantity)

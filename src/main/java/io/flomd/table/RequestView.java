@@ -21,7 +21,7 @@ public record RequestView(List<Part> parts, boolean isComplete) {
      * @param name requested name
      * @param filedName name under which views list the lock; differs from the requested one for a child
      * @param parent lock under which this one runs, or null
-     * @param children number of locks that wait, run or are kept under this one
+     * @param children number of child locks of this lock, whether they are waiting, held or kept after their release
      */
     public record Part(
             ResourceName name,
@@ -40,7 +40,7 @@ public record RequestView(List<Part> parts, boolean isComplete) {
         throw new IllegalArgumentException("the request has no lock on " + filedName);
     }
 
-    /** Returns the request of the claim; null if it is for one lock without parent and children. */
+    /** Returns a view of the request to which the claim belongs. Returns null if the request is for a single lock that has no parent and no children. */
     static @Nullable RequestView of(Families families, Claim claim) {
         CompoundRequest compound = claim.compound();
         if (compound != null) {

@@ -42,13 +42,12 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     @Nullable
     DoublyLinkedList<Attachment> holdingAndWaiting;
 
-    /** Sessions that {@link #refuseSelfBlockedWaits} must check. */
+    /** Sessions that may be blocked by their own locks, and that {@link #refuseSelfBlockedWaits} must therefore check. */
     private List<Attachment> suspects = List.of();
-    /** Whether {@link #refuseSelfBlockedWaits} must check all sessions, because there are new barriers. */
+    /** Whether {@link #refuseSelfBlockedWaits} must check all sessions, because some waiters have just become barriers, which must not be overtaken. */
     private boolean allAreSuspects;
     /**
-     * The {@linkplain SessionInfo#source() client address} that created the resource, or null if it does not count
-     * against a limit.
+     * The {@linkplain SessionInfo#source() client address} that created the resource. Null if the resource does not count against a per-source limit.
      */
     @Nullable
     String source;
@@ -60,7 +59,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     /** Whether {@link LockTable#serveLater} is pending; false between commands. */
     boolean isServedLater;
 
-    /** Bytes that the table has counted for this resource with its holders and waiters. */
+    /** The size of this resource with its holders and waiters, in bytes, as last recorded in the table's memory total. */
     long countedBytes;
 
     /** @param order position in the order of creation */
@@ -83,7 +82,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
         };
     }
 
-    /** Returns why no resource can have this name, or null. */
+    /** Returns the reason why a resource cannot have this name, or null if the name is acceptable. */
     static @Nullable Refusal refusalOf(ResourceName name) {
         return switch (name.type()) {
             case SET -> SetResource.refusalOf(name);
@@ -172,7 +171,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
             }
             if (blockers.size() > LockTable.MAX_LOST_PER_COMMAND + 1
                     && name.type().hasModes()) {
-                // Stop early, because a takeover is not allowed to revoke this many locks.
+                // Stop collecting locks, because there are already more than a takeover is allowed to revoke.
                 break;
             }
         }
@@ -183,10 +182,10 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     /** Whether the locks of this session alone block the claim. */
     abstract boolean excludes(Attachment holder, Claim claim);
 
-    /** Whether an earlier barrier that blocks the claim needs a lock of the claim's own session. */
+    /** Whether the claim is queued after a barrier (a waiter that must not be overtaken) that is waiting for a lock of the claim's own session. */
     abstract boolean isBehindBarrierForOwnLock(Claim claim, ApplyContext context);
 
-    /** Whether the claim would wait for locks of its own session, or for a barrier that needs one of those. */
+    /** Whether the claim would be blocked by a lock of its own session. This includes being queued after a waiter that needs such a lock and must not be overtaken. */
     final boolean waitsForItself(Claim claim, ApplyContext context) {
         return claim.attachment.session.lease == null
                 && !claim.attachment.holders.isEmpty()
@@ -195,8 +194,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     }
 
     /**
-     * Adds to {@code selfBlocked} each waiter of these sessions that is queued after a barrier that waits for a lock of
-     * the same session.
+     * Adds to {@code selfBlocked} the waiters of these sessions that are blocked by their own session. Such a waiter is queued after a barrier (a waiter that must not be overtaken), and that barrier waits for a lock of the same session.
      */
     abstract void addSelfBlocked(Iterable<Attachment> sessions, ApplyContext context, List<Claim> selfBlocked);
 
@@ -215,8 +213,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     }
 
     /**
-     * Refuses each waiter that is queued after a barrier that waits for a lock of the waiter's own session, because it
-     * could never be granted. Then grants any waiters that the refused ones were blocking.
+     * Refuses the waiters that are blocked by their own session and so can never be granted. Such a waiter is queued after a barrier (a waiter that must not be overtaken), and that barrier waits for a lock of the same session. Then grants any waiters that the refused ones were blocking.
      *
      * <p>This situation arises after a grant, which either gives the session a lock or turns a waiter into a barrier.
      */
@@ -229,8 +226,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
             suspects.forEach(attachment -> attachment.isSuspect = false);
             suspects = List.of();
             allAreSuspects = false;
-            // Skip upgrades, which may pass the barrier. Also skip compound requests that can step back instead of
-            // being refused.
+            // Do not refuse upgrades, because they may overtake the waiter that blocks them. Do not refuse compound requests either if they can release their locks and start again instead.
             selfBlocked.removeIf(claim -> Upgrades.namesLocks(claim.compound()) || stepsBack(claim));
             if (!selfBlocked.isEmpty()) {
                 selfBlocked.sort(Comparator.comparingLong(claim -> claim.order));
@@ -241,15 +237,14 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     }
 
     /**
-     * Makes the claim's compound request step back if it is blocked by its own provisional lock here. Returns whether
-     * it steps back.
+     * If the claim is blocked by a lock that its own incomplete compound request holds on this resource, makes that request release its locks and start again. Returns whether the request does so.
      */
     final boolean stepsBack(Claim claim) {
         CompoundRequest compound = claim.compound();
         return compound != null && compound.stepsBackFrom(this);
     }
 
-    /** Marks the session for {@link #refuseSelfBlockedWaits}, if it holds a lock here and waits for another. */
+    /** If the session holds a lock on this resource and waits for another, marks it to be checked by {@link #refuseSelfBlockedWaits}. */
     final void suspect(Attachment attachment) {
         if (attachment.isHoldingAndWaiting() && !attachment.isSuspect) {
             attachment.isSuspect = true;
@@ -261,8 +256,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     }
 
     /**
-     * Returns the client with the oldest lock that blocks the claim; null if it is not among the first
-     * {@link #MAX_HOLDERS_CHECKED} holders.
+     * Returns the client that holds the oldest lock that blocks the claim. Only the first {@link #MAX_HOLDERS_CHECKED} holders are checked, and the result is null if none of them blocks the claim.
      */
     final @Nullable SessionInfo blockingHolder(Claim claim) {
         int left = MAX_HOLDERS_CHECKED;
@@ -278,9 +272,9 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     }
 
     /**
-     * Returns locks in order of grant, including all that block the waiter.
+     * Returns the locks that may block the waiter, in the order in which they were granted. The result includes every lock that does block it.
      *
-     * @param withEarlierWaiters whether to include those that block earlier waiters, if these may block the waiter
+     * @param withEarlierWaiters whether to also include the locks that block earlier waiters, since an earlier waiter may in turn block this one
      * @return null if more than {@link LockTable#MAX_DEADLOCK_STEPS} holders and paths must be checked
      */
     abstract @Nullable Iterable<Claim> holdersAround(Claim waiter, boolean withEarlierWaiters);
@@ -292,8 +286,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     }
 
     /**
-     * Returns earlier barriers that must be granted before the waiter. Of those in one queue, only the last is
-     * included, because the others are granted before it. Stops after {@link LockTable#MAX_DEADLOCK_STEPS}.
+     * Returns the earlier barriers (waiters that must not be overtaken) that must be granted before this waiter. Only the last barrier of each queue is included, because the others in that queue are granted before it. The search stops after {@link LockTable#MAX_DEADLOCK_STEPS} steps.
      */
     abstract Iterable<Claim> waitersBefore(Claim waiter, ApplyContext context);
 
@@ -309,16 +302,14 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     abstract void countOvertaking(Claim claim, ApplyContext context);
 
     /**
-     * Whether a deadline has passed, or a command could not grant all waiters. The resource stays due until all its
-     * waiters have been checked.
+     * Whether the waiters must be checked because a deadline has passed or an earlier command could not grant all of them. This stays true until all waiters have been checked.
      */
     final boolean isDue(ApplyContext context) {
         return DeadlineQueue.isDue(deadlineMicros(), context.nowMicros);
     }
 
     /**
-     * Grants waiters in queue order if any claims were removed or the resource is due. The resource stays due if the
-     * command reaches its work limit.
+     * Grants waiters in queue order, provided that {@code ended} is not empty or {@code isDue} is true. If the command reaches its work limit, the resource stays due, so that a later command continues.
      */
     final void serve(Collection<Claim> ended, ApplyContext context) {
         if (isDue(context)) {
@@ -359,7 +350,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     }
 
     /**
-     * Adds a lock to the totals of its session, or subtracts it. This is separate from the totals of the resource,
+     * Adds a lock to the usage totals of its session, or subtracts it. These totals are updated separately from the totals of the resource,
      * because a lock can move to another session.
      *
      * @param sign 1 to add, -1 to remove
@@ -383,7 +374,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
         return LockTable.MAX_DEADLINES_PER_COMMAND;
     }
 
-    /** Returns the waiters after this order, in {@linkplain Claim#order order}. */
+    /** Returns the waiters whose {@linkplain Claim#order order} is greater than the given value, in queue order. */
     abstract Iterable<Claim> waitersAfter(long order);
 
     /** Returns how often the waiter was overtaken. */
@@ -394,10 +385,10 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
         return waitersAfter(order - 1).iterator().next();
     }
 
-    /** Restores how often the waiter, which is the last in its queue, was overtaken. */
+    /** Restores the number of times that a waiter was overtaken, from a snapshot. The waiter must be the last one in its queue. */
     abstract void restoreOvertakes(Claim claim, int overtakes, ApplyContext context);
 
-    /** Updates what depends on settings. The caller must call {@link #serveAll} afterwards. */
+    /** Updates the state that depends on the table's settings. The caller must call {@link #serveAll} afterwards. */
     void settingsChanged(ApplyContext context) {}
 
     final void onNewBarriers() {
@@ -423,7 +414,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
                 + ownBytes();
     }
 
-    /** Returns the bytes for names of holders and waiters and for the state of the type. */
+    /** Returns the bytes used by the names of the holders and waiters, and by the state that is specific to this resource type. */
     long ownBytes() {
         return claimedBytes * (holders.size() + waiterCount());
     }
@@ -457,7 +448,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
         CompoundRequest compound = claim.compound();
         context.emit(compound == null ? granted : new LockEffect.OfPart(granted));
         if (Upgrades.namesLocks(compound)) {
-            // An upgrade can pass existing barriers, so it may have turned the waiters after them into new barriers.
+            // An upgrade may overtake even barriers (waiters that other requests must not overtake). Waiters further back in the queue may therefore have reached the overtaking limit and become barriers too.
             onNewBarriers();
         }
         if (context.state.limits.get(TableLimit.OVERTAKES) >= 0) {

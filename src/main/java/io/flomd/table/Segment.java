@@ -3,8 +3,7 @@ package io.flomd.table;
 import java.util.zip.CRC32;
 
 /**
- * A part of a snapshot: the length of its body and the CRC-32 of the body (four bytes each, highest byte first), then
- * the body. The body begins with the number of the segment, so that missing or swapped segments are detected.
+ * One part of a snapshot. A segment consists of the length of its body, the CRC-32 of its body, and the body itself. The length and the CRC are four-byte big-endian numbers. The body begins with the number of the segment, so that missing or swapped segments are detected.
  */
 public final class Segment {
     public static final int HEADER_BYTES = 8;
@@ -40,7 +39,7 @@ public final class Segment {
     /**
      * Returns the body after the segment number.
      *
-     * @throws IllegalArgumentException if the segment is damaged or has another number
+     * @throws IllegalArgumentException if the segment is damaged or does not have the expected number
      */
     public static SnapshotReader body(byte[] segment, long number, int version) {
         if (lengthOf(segment) != segment.length || readInt(segment, 4) != checksum(segment, HEADER_BYTES)) {

@@ -64,7 +64,7 @@ final class Session {
                 && (attachment.holders.of(name, number) != null || attachment.waiters.of(name, number) != null);
     }
 
-    /** Returns the attachments by resource, in order of attachment. Must not be changed. */
+    /** Returns the attachments by resource, in order of attachment. The caller must not modify the map. */
     Map<ResourceName, Attachment> attachments() {
         return attachments.all();
     }
@@ -129,7 +129,7 @@ final class Session {
         }
     }
 
-    /** Records why a request was refused or lost, if this is a lease and there is a reason. */
+    /** Records why a request was refused or lost its lock. Does nothing if the session is not a lease or the reason is null. */
     void noteEndReason(long number, @Nullable String reason) {
         if (lease != null && reason != null) {
             lease.leases.noteEndReason(lease, number, reason);

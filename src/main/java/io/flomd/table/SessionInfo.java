@@ -28,7 +28,7 @@ public record SessionInfo(
      */
     public static final int MAX_PROCESS_LENGTH = 100;
 
-    /** Maximum number of characters of a reason in the name of a client. */
+    /** Maximum number of characters of a lock's reason that are included in the display name of its client. */
     private static final int MAX_SHOWN_REASON_LENGTH = 60;
 
     private static final String ENDED = ", which has ended and keeps it,";
@@ -55,8 +55,7 @@ public record SessionInfo(
 
     /**
      * Returns the address to which limits per client apply. For IPv6, this is the first 64 bits, because a client
-     * usually has all addresses of that network. Null for clients of the Unix domain socket and for unknown addresses,
-     * which have no such limits.
+     * usually has all addresses of that network. Returns null if the client uses the Unix domain socket or its address is unknown. Such clients have no per-client limits.
      */
     public @Nullable String source() {
         int port = peerAddress.lastIndexOf(':');

@@ -19,8 +19,7 @@ final class SetResource extends SlotResource {
     private final String[] elements;
     private final BitSet held;
     /**
-     * Index at which the search for a free element starts. It advances by one with each grant, whichever element is
-     * chosen.
+     * Index at which the search for a free element starts. It advances by one with each grant, regardless of which element was granted.
      */
     private int index;
     /** Waiters that have asked for a specific element. */
@@ -297,7 +296,7 @@ final class SetResource extends SlotResource {
             return first;
         }
 
-        /** Merges these waiters with the other waiters of the set, and returns those after the given order. */
+        /** Returns the waiters whose order is greater than the given value, merging the waiters for specific elements with {@code others}. */
         Iterable<Claim> after(long order, Iterable<Claim> others) {
             return () ->
                     new Merged(List.of(all.after(order, claim -> claim.order).iterator(), others.iterator()));

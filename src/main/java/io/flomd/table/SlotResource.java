@@ -4,12 +4,11 @@ import io.flomd.resource.ResourceName;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A resource with a fixed number of units, of which each holder takes some. */
+/** A resource with a fixed number of units. Each holder takes some of these units. */
 abstract sealed class SlotResource extends QueuedResource
         permits NumericResource, SetResource, SequenceResource, TimestampResource {
     /**
-     * Maximum bytes of an element in a reply. Together with the other attributes, the reply then stays within the 1,023
-     * bytes that FLoM clients read.
+     * Maximum size of an element in a reply, in bytes. This limit keeps the whole reply within the 1,023 bytes that FLoM clients read.
      */
     static final int MAX_ELEMENT_LENGTH = 400;
 

@@ -20,7 +20,7 @@ final class SnapshotLoader {
 
     private @Nullable Session lastSession;
     private @Nullable Claim lastClaim;
-    /** Task of the next request. */
+    /** The task that belongs to the next request in the snapshot. */
     private @Nullable String nextTask;
 
     private @Nullable String outermostWaiting;
@@ -191,7 +191,7 @@ final class SnapshotLoader {
         long orderBefore = resources.isEmpty() ? -1 : resources.get(resources.size() - 1).order;
         Resource resource = Resource.create(in.readName(), in.readLong(), in.readInt());
         if (resource.order <= orderBefore || resource.order >= table.state.nextOrder) {
-            // Later records, in this snapshot or the next one, refer to the resource by this number.
+            // The creation number must be valid and unique, because later records use it to refer to the resource. This also applies to the records of the next snapshot that the table writes.
             throw in.damaged(resource.name + " cannot have been created as number " + resource.order);
         }
         resource.idleDeadlineMicros = in.readLong();

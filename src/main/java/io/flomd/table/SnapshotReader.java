@@ -18,7 +18,7 @@ public final class SnapshotReader {
     private final int version;
     private int position;
 
-    /** @param version version of the data, for callers that depend on it */
+    /** @param version format version of the data, which callers can query to decide what to read */
     public SnapshotReader(byte[] bytes, int version) {
         this.bytes = bytes;
         this.version = version;
@@ -137,7 +137,7 @@ public final class SnapshotReader {
         return new SessionInfo(readText(), readText(), readOptional(), readOptional(), readOptional(), readLong());
     }
 
-    /** Reads a client description of earlier versions, without principal and process. */
+    /** Reads a client description in the format of earlier versions, which has no principal and no process name. */
     SessionInfo readShortInfo() {
         return new SessionInfo(readText(), readText(), readOptional(), readLong());
     }
@@ -188,7 +188,7 @@ public final class SnapshotReader {
         return readLimits(readCount());
     }
 
-    /** Reads the given number of limits. Earlier formats do not store that number. */
+    /** Reads the given number of limits. The caller supplies that number, because earlier formats do not store it. */
     LockLimits readLimits(int count) {
         long[] numbers = new long[count];
         for (int i = 0; i < count; i++) {

@@ -23,7 +23,7 @@ public record TableCounts(
         byType = copies;
     }
 
-    /** Holders and waiters are counted by the code of their mode. */
+    /** The counts for one resource type. Holders and waiters are counted in arrays that are indexed by the code of the lock mode. */
     static final class OfType {
         int resources;
         final int[] holders = new int[LockMode.count()];
@@ -42,12 +42,12 @@ public record TableCounts(
         return of(byType, type).resources;
     }
 
-    /** Returns the number of locks with this type and mode; EX for types without modes. */
+    /** Returns the number of locks with this type and mode. Locks of types without modes are counted as EX. */
     public int holders(ResourceType type, LockMode mode) {
         return of(byType, type).holders[mode.code()];
     }
 
-    /** Returns the number of waiting requests, including waits for creation; EX for types without modes. */
+    /** Returns the number of waiting requests with this type and mode, including those that wait for a resource to be created. Requests for types without modes are counted as EX. */
     public int waiters(ResourceType type, LockMode mode) {
         return of(byType, type).waiters[mode.code()];
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A copy of the part of a table that the release of one lock can affect. A dry run applies real commands to the copy,
- * so it does not have to duplicate the rules. Immutable.
+ * and therefore needs no separate implementation of the locking rules. Immutable.
  */
 public final class TableExcerpt {
     private final List<byte[]> segments = new ArrayList<>();
@@ -47,11 +47,11 @@ public final class TableExcerpt {
     }
 
     /**
-     * Copies a resource, and all that is connected to it through compound requests, parents and children. Does not
+     * Copies a resource and everything that is connected to it through compound requests, parents and children. Does not
      * change the table.
      *
      * @param entireSession whether to copy the other resources of the session, too
-     * @param max maximum number of resources, holders and waiters, which also bounds the time
+     * @param max maximum number of resources, holders and waiters to copy. This also bounds the time that copying takes
      * @return null if the session does not exist, or if the copy would be larger than the maximum
      */
     public static @Nullable TableExcerpt of(
@@ -68,7 +68,7 @@ public final class TableExcerpt {
         return search.run() ? new TableExcerpt(table, session, search.contents()) : null;
     }
 
-    /** Returns a new table with the copied contents, whose limits leave as much free capacity as the original has. */
+    /** Returns a new table with the copied contents. Its limits and counters are adjusted so that it has as much free capacity as the original table. */
     public LockTable restore() {
         LockTable copy = LockTable.restore(segments.iterator());
         LockLimits limits = copy.state.limits;
@@ -106,7 +106,7 @@ public final class TableExcerpt {
             this.remaining = max;
         }
 
-        /** Returns false if there is more than the maximum. */
+        /** Collects the resources and sessions. Returns false if there are more items than the maximum allows. */
         boolean run() {
             while (remaining >= 0 && !open.isEmpty()) {
                 read(open.remove());
@@ -144,8 +144,7 @@ public final class TableExcerpt {
             if (own != null) {
                 families.put(holder.token, own);
                 visit(holder.name.under(holder.name, holder.token));
-                // Include the sessions of all children: a child that is still waiting for another lock has no claim
-                // under its parent yet.
+                // Include the sessions of all children explicitly. A child request that is still waiting for another lock has no claim under its parent yet, so visiting the parent's internal path would miss it.
                 own.childSessions().forEach(this::expand);
             }
             Families.Family ofKept = table.families.ofKeptChild(holder);

@@ -1,8 +1,7 @@
 package io.flomd.table;
 
 /**
- * Limits of the lock table. Commands and snapshots contain the values in this order, so it never changes. A new limit
- * comes last, and its {@link #initial} value stands for the behaviour of releases that do not know it.
+ * Limits of the lock table. Commands and snapshots store the values in the order of these constants, so that order must never change. Add a new limit at the end, and choose its {@link #initial} value to match the behavior of releases that do not have the limit.
  */
 public enum TableLimit {
     /** Number of resources. */
@@ -17,8 +16,7 @@ public enum TableLimit {
      */
     OVERTAKES("max-overtakes", -1, Integer.MAX_VALUE, 16),
     /**
-     * Number of issued values that a timestamp resource remembers in order to avoid duplicates, if its format can
-     * repeat. The resource grants nothing more once it reaches this limit.
+     * Maximum number of issued values that a timestamp resource remembers. If its format can produce the same value again, the resource remembers values to avoid duplicates. It grants no more locks once it reaches this limit.
      */
     TIMESTAMP_ELEMENTS("max-timestamp-elements", 1, Integer.MAX_VALUE, 100_000),
     /** Bytes of heap for all resources, holders and waiters, as {@link MemoryEstimate} computes them. */
@@ -29,11 +27,10 @@ public enum TableLimit {
      */
     PATH_LEVELS("max-path-levels", 1, 1_000, 64),
     /**
-     * Number of resources created from one {@linkplain SessionInfo#source() source}, even if others use them now; 0 for
-     * no limit.
+     * Maximum number of resources that one {@linkplain SessionInfo#source() source} may have created; 0 for no limit. A resource counts against its creator even if only other clients use it now.
      */
     RESOURCES_PER_SOURCE("max-resources-per-source", 0, Integer.MAX_VALUE, 0),
-    /** Maximum number of open leases, and separately of remembered closed leases. 0 disables leases. */
+    /** Maximum number of open leases. The same limit applies separately to the closed leases that the table remembers. 0 disables leases. */
     LEASES("max-leases", 0, Integer.MAX_VALUE, 0),
     /** Number of open leases from one {@linkplain SessionInfo#source() source}; 0 for no limit. */
     LEASES_PER_SOURCE("max-leases-per-source", 0, Integer.MAX_VALUE, 0);
@@ -50,7 +47,7 @@ public enum TableLimit {
         this.initial = initial;
     }
 
-    /** Returns the last part of the setting's name, which meters use, too. */
+    /** Returns the last part of the name of this limit's setting. Metrics use the same key. */
     public String key() {
         return key;
     }
@@ -63,7 +60,7 @@ public enum TableLimit {
         return max;
     }
 
-    /** Returns the value of a table that is not configured yet. */
+    /** Returns the value that this limit has in a table that is not configured yet. */
     public long initial() {
         return initial;
     }

@@ -47,8 +47,7 @@ final class TableSnapshot implements Iterator<byte[]> {
 
     static final int ENDED_LEASE = 15;
     /**
-     * Record with the task of the next holder, waiter or creation wait. If there are two in a row, the first is
-     * {@link Claim#outermostWaiting}.
+     * Record with the task of the next holder, waiter or creation wait. If two of these records follow each other, the first one holds {@link Claim#outermostWaiting} and the second one holds the task.
      */
     static final int TASK = 16;
     /**
@@ -71,7 +70,7 @@ final class TableSnapshot implements Iterator<byte[]> {
 
     static final int FAMILY = 23;
 
-    /** A segment ends after the first record that reaches this length. */
+    /** Target size of a segment in bytes. A segment ends after the record that brings it to this size or beyond. */
     private static final int SEGMENT_BYTES = 64 * 1024;
 
     private final LockTable table;

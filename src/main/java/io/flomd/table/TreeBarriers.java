@@ -10,7 +10,7 @@ import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the barriers in a path tree that are waiting for locks of one session. It caches its results per path, so an
+ * Finds the barriers (waiters that must not be overtaken) in a path tree that are waiting for locks of one session. It caches its results per path, so an
  * instance must not be used after the tree has changed.
  */
 final class TreeBarriers {
@@ -18,7 +18,7 @@ final class TreeBarriers {
 
     private final HeldPaths held;
     private final ApplyContext context;
-    /** For each visited path, the {@link Claim#order} of the first barrier that waits for the session. */
+    /** For each visited path, the {@link Claim#order} of the first barrier that waits for a lock of the session. */
     private final ShrinkingMap<PathNode, Long> firstAt = new ShrinkingMap<>();
 
     TreeBarriers(Attachment holder, ApplyContext context) {
@@ -27,8 +27,7 @@ final class TreeBarriers {
     }
 
     /**
-     * Returns the order of the first barrier that waits for the session on the path, an ancestor or a descendant. The
-     * result is at most {@code before}.
+     * Returns the order of the first barrier that waits for a lock of the session. Barriers on the path, its ancestors and its descendants are considered. Returns {@code before} if no such barrier comes earlier.
      */
     long firstAround(PathNode path, long before) {
         long first = Math.min(before, firstAtOrAbove(path));
@@ -37,7 +36,7 @@ final class TreeBarriers {
             first = Math.min(first, firstAt(node));
             for (PathNode child : node.awaitedChildren()) {
                 if (child.firstAwaited() >= first) {
-                    // The remaining children have only later waiters.
+                    // The children are sorted by their earliest waiter, so the remaining ones cannot contain an earlier barrier.
                     break;
                 }
                 if (child.isBlockedBelow(first)) {
@@ -49,8 +48,7 @@ final class TreeBarriers {
     }
 
     /**
-     * Returns the order of the first barrier that waits for the session on or above the path; {@link Long#MAX_VALUE} if
-     * there is none.
+     * Returns the order of the first barrier on the path or an ancestor that waits for a lock of the session; {@link Long#MAX_VALUE} if there is none.
      */
     long firstAtOrAbove(PathNode path) {
         long first = NONE;
@@ -101,7 +99,7 @@ final class TreeBarriers {
                 ResourceName above = ResourceName.ofPath(text.substring(0, end));
                 modes &= compatibleWith(above, holders.get(above));
             }
-            // The character '0' follows '/', so this range contains all paths below.
+            // The character '0' directly follows '/' in ASCII, so the range from path + "/" to path + "0" contains exactly the descendants of the path.
             NavigableMap<ResourceName, DoublyLinkedList<Claim>> below =
                     holders.subMap(ResourceName.ofPath(text + '/'), true, ResourceName.ofPath(text + '0'), false);
             for (Map.Entry<ResourceName, DoublyLinkedList<Claim>> entry : below.entrySet()) {

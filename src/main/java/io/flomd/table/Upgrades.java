@@ -7,8 +7,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Grants upgrade requests. An upgrade names locks that its task already holds ({@link Compound#beside}), and these
- * locks do not block it. It waits in the ordinary queue, which is unaware of this exception. This class therefore
+ * Grants upgrade requests. An upgrade names locks that its task already holds ({@link Compound#beside}), and these locks do not block the upgrade. The upgrade waits in the ordinary queue, which does not know about this special rule. This class therefore
  * tracks the waiting upgrades, and they are checked in addition to the queue whenever waiters are granted.
  */
 final class Upgrades {
@@ -18,7 +17,7 @@ final class Upgrades {
     /** Waiting upgrades, by the creation number of their resource and then by arrival. */
     private final NavigableMap<Long, NavigableMap<Long, Claim>> waiters = new TreeMap<>();
 
-    /** Whether a request of the task may upgrade the lock, which requires that the same task holds it. */
+    /** Whether a request of the given task may upgrade this lock. Only the task that holds a lock may upgrade it. */
     static boolean isOwn(Claim holder, @Nullable String task) {
         return task != null && task.equals(holder.task) && holder.name.type().hasModes();
     }
@@ -55,8 +54,7 @@ final class Upgrades {
     }
 
     /**
-     * Returns the first barrier that the claim must wait for, or null. The claim passes a barrier that its own locks
-     * block, and all waiters after it, because these may wait for that barrier.
+     * Returns the first barrier (a waiter that must not be overtaken) that the upgrade has to wait for, or null. If the first barrier is blocked by the locks in {@code own}, the upgrade may overtake it. The upgrade may then also overtake all later waiters, because they may be waiting for that barrier.
      */
     static @Nullable Claim barrierOf(Claim claim, List<Claim> own, ApplyContext context) {
         Resource resource = claim.attachment.resource;
@@ -103,7 +101,7 @@ final class Upgrades {
         }
     }
 
-    /** Returns the first waiter of the resource that {@link #isGrantable}, or null. */
+    /** Returns the first waiting upgrade on the resource for which {@link #isGrantable} is true, or null. */
     @Nullable
     Claim next(Resource resource, ApplyContext context) {
         NavigableMap<Long, Claim> ofResource = waiters.isEmpty() ? null : waiters.get(resource.order);

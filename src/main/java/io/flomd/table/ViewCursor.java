@@ -9,7 +9,7 @@ import io.flomd.resource.ResourceName;
  * @param number ascending number of the item among those of its kind
  */
 public record ViewCursor(ResourceName name, Kind kind, long number) {
-    /** Items of a resource, in the order of a view. */
+    /** The kinds of items that a resource has, in the order in which a view lists them. */
     public enum Kind {
         RESOURCE,
         HOLDER,
@@ -24,7 +24,7 @@ public record ViewCursor(ResourceName name, Kind kind, long number) {
         return new ViewCursor(name, Kind.END, 0);
     }
 
-    /** Whether the resource may have more items. */
+    /** Whether the cursor is in the middle of a resource, so that the next page may list more items of the same resource. */
     public boolean isInside() {
         return kind != Kind.END;
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * Selects a part of a table. Resources are sorted by the bytes of their names.
  *
  * @param part resources, requests that wait for creation, or both
- * @param name only this resource and requests for its creation, or null; for a path, also those above and below it
+ * @param name if not null, selects only this resource and the requests that wait for its creation. For a path, its ancestors and descendants are selected too
  * @param prefix only resources whose names begin with this text; hierarchical ones are named by their first level
  * @param session only what this session holds or waits for, or null
  * @param after position after which the page begins; null for the first page
@@ -45,7 +45,7 @@ public record ViewQuery(
         return new ViewQuery(Part.EVERYTHING, null, "", null, null, limit);
     }
 
-    /** Selects one resource, or one path with those above and below it. */
+    /** Selects one resource. If the name is a path, selects that path with its ancestors and descendants. */
     public static ViewQuery ofName(ResourceName name, int limit) {
         return new ViewQuery(Part.EVERYTHING, name, "", null, null, limit);
     }

@@ -19,8 +19,7 @@ public final class EscapedText {
     }
 
     /**
-     * Replaces the characters that {@link #of} would escape with question marks. Escaping the result again does not
-     * change it.
+     * Replaces the characters that {@link #of} would escape with question marks. The result therefore contains nothing that needs escaping.
      */
     public static String plain(String text) {
         return converted(text, false);

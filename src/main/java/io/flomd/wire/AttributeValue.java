@@ -48,7 +48,7 @@ record AttributeValue(byte[] bytes, int from, int to) {
         return negative ? value : -value;
     }
 
-    /** Returns {@link LeaseRequestAttributes#NO_NUMBER} unless the whole value is a 64-bit number. */
+    /** Returns the value as a number. If the whole value is not a valid 64-bit number, returns {@link LeaseRequestAttributes#NO_NUMBER}. */
     long exact() {
         try {
             return Long.parseLong(new String(bytes, from, to - from, StandardCharsets.ISO_8859_1));

@@ -11,7 +11,7 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locks of a request that has several, or that refers to held locks. The receiver must check the values. Such a
+ * The attributes of a request that asks for several locks or refers to locks that are already held. The receiver must check the values. Such a
  * message has {@code ++} before the name, so that a server that does not know these attributes refuses it.
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
@@ -24,7 +24,7 @@ public record CompoundAttributes(List<Part> parts, List<Long> beside, boolean do
     private static final int FIELDS = 7;
 
     /**
-     * One lock. See {@link FlomMessage.LockRequest} for the components that both have.
+     * One lock. See {@link FlomMessage.LockRequest} for the components that are not described here.
      *
      * @param element element of a set that the part needs; null for any
      * @param under the parent lock, as a fencing token or a lease secret, or null. A leading {@code ?} makes the parent

@@ -73,10 +73,10 @@ final class Entities {
         return character;
     }
 
-    /** Returns 0, which is no character, unless the name is a numbered character. */
+    /** Returns the code point of a numeric character reference such as {@code #65}. If the name is not such a reference, returns 0, which is not a valid XML character. */
     private static int numbered(String name, int digits, int radix) {
         try {
-            // Java would accept a sign.
+            // Reject a plus sign explicitly, because Integer.parseInt would accept it.
             boolean isNumber = name.startsWith("#") && name.indexOf('+') < 0;
             return isNumber ? Integer.parseInt(name.substring(digits), radix) : 0;
         } catch (NumberFormatException e) {

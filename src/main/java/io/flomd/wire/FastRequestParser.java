@@ -20,14 +20,13 @@ final class FastRequestParser {
     private int at;
     private int limit;
     private boolean unexpected;
-    /** Last machine id, which a client repeats with each request. */
+    /** The machine id of the previous request. It is cached because a client sends the same id with each request. */
     private String peerId = "";
     /** The encoded {@code session} element for {@link #peerId}. */
     private byte[] session = Bytes.ascii("<session peerid=\"\"/>");
 
     /**
-     * Parses the message at the start of the range; null if it has another form or is incomplete. {@link #end} then
-     * returns its end.
+     * Parses the message at the start of the range. Returns null if the message is incomplete or not in the exact form that this parser expects. After a successful call, {@link #end} returns the index after the message.
      */
     @Nullable
     FlomMessage read(byte[] array, int from, int to) {
@@ -130,7 +129,7 @@ final class FastRequestParser {
         while (at < limit && bytes[at] >= '0' && bytes[at] <= '9' && at - first < MAX_DIGITS) {
             value = value * 10 + bytes[at++] - '0';
         }
-        // The caller then requires the closing quote.
+        // Check only that there was at least one digit. If there are too many digits, the caller notices, because it expects the closing quote next.
         unexpected |= at == first;
         return value;
     }

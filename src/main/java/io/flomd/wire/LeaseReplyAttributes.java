@@ -28,7 +28,7 @@ public record LeaseReplyAttributes(
      * connections without a lease.
      */
     public static final String OTHER_CONNECTION = "other-connection";
-    /** Refused because the held lock that the request names does not exist or does not allow the request. */
+    /** Refused because the request refers to a held lock, such as its parent, and that lock does not exist or does not allow the request. */
     public static final String NOT_COVERED = "not-covered";
 
     /** The parent lock of the request was released, has expired or was revoked. */
@@ -37,13 +37,13 @@ public record LeaseReplyAttributes(
     /** An operator has revoked a lock of the request. */
     public static final String REVOKED = "revoked";
 
-    /** Refused because the cluster does not know compound requests until all its nodes are upgraded. */
+    /** Refused because the cluster does not support compound requests until all its nodes are upgraded. */
     public static final String UNSUPPORTED = "unsupported";
 
-    /** The lease is open, but it has lost locks that its client acquired and left with the lease. */
+    /** The lease is open, but it has lost locks that a client had acquired and left in the lease before exiting. */
     public static final String LOST = "lost";
 
-    /** Reason of a waiting request that an operator has removed from its queue. */
+    /** The reason that is reported when an operator has removed a waiting request from its queue. */
     public static final String REMOVED_BY_OPERATOR = "an operator took it out of line";
 
     /** Refused because a value is not allowed. The request had no effect. */

@@ -28,7 +28,7 @@ enum MarkupName {
     ADDRESS,
     PORT,
     IMMEDIATE,
-    /** Extension of flomd, like all names below; see {@link FlomMessage}. */
+    /** This constant and all following ones are flomd's extensions of the protocol; see {@link FlomMessage}. */
     TOKEN,
     PROCESS,
     TASK,
@@ -40,7 +40,7 @@ enum MarkupName {
     POSITION,
     WARNING,
     /**
-     * Attribute of a lease, like all names below; see {@link LeaseRequestAttributes} and {@link LeaseReplyAttributes}.
+     * The constants from here to {@code REASON} are attributes of leases; see {@link LeaseRequestAttributes} and {@link LeaseReplyAttributes}.
      */
     LEASE,
     TTL,

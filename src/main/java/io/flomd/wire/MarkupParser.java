@@ -5,7 +5,7 @@ import static io.flomd.wire.MalformedMessageException.Reason.NOT_XML;
 import java.util.Arrays;
 
 /**
- * Parses one message in the subset of XML that the original understands: elements, attributes with either kind of
+ * Parses one message in the subset of XML that the original FLoM understands: elements, attributes with either kind of
  * quotes, text, and entities.
  *
  * <p>Skips declarations, comments, CDATA sections and processing instructions. The bytes must be UTF-8, whatever the
@@ -154,7 +154,7 @@ final class MarkupParser {
     /** Skips a comment, a CDATA section, or a DOCTYPE with its contents. */
     private void skipDeclaration() throws MalformedMessageException {
         if (Bytes.startsWith(bytes, at, end, COMMENT_START)) {
-            // As in the original, <!--> is a complete comment.
+            // As in the original FLoM, <!--> counts as a complete comment.
             skipPast(COMMENT_END, at + 2);
         } else if (Bytes.startsWith(bytes, at, end, CDATA_START)) {
             skipPast(CDATA_END, at + CDATA_START.length);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds a message from its markup, which {@link MarkupParser} passes on in order.
  *
- * <p>Ignores unknown attributes, except on {@code network} and {@code shutdown}, because they may be extensions.
+ * <p>Ignores unknown attributes, because they may be extensions. The elements {@code network} and {@code shutdown} are an exception, and allow no unknown attributes.
  * Ignores unknown elements without attributes, and known elements of other messages. If something is repeated, the last
  * value counts.
  */
@@ -56,11 +56,11 @@ final class MessageBuilder {
         }
     }
 
-    /** Attributes of the message that were read so far; before its type is known, those of {@code msg}. */
+    /** The attributes that have been read so far. Until the message type is known, these are the attributes of the {@code msg} element. */
     private final Map<MarkupName, AttributeValue> values = new EnumMap<>(MarkupName.class);
 
     private MarkupName element = UNKNOWN;
-    /** Null before the attributes of {@code msg} were read. */
+    /** The message type. It is null until the attributes of the {@code msg} element have been read. */
     private @Nullable Type type;
 
     private int step;

@@ -34,7 +34,7 @@ public final class MessageReader {
     private byte[] buffer = EMPTY;
 
     private int buffered;
-    /** Number of leading bytes of {@link #END} that the input read so far ends with. */
+    /** Number of bytes of the closing tag {@link #END} that have been matched at the end of the input read so far. */
     private int matched;
 
     private @Nullable MalformedMessageException failure;
@@ -47,7 +47,7 @@ public final class MessageReader {
         this.maxMessageBytes = maxMessageBytes;
     }
 
-    /** Accepts messages up to this length from now on, unless longer ones are accepted already. */
+    /** Raises the maximum message length to the given number of bytes. Does nothing if the limit is already higher. */
     public void raiseLimit(int bytes) {
         maxMessageBytes = Math.max(maxMessageBytes, bytes);
     }
@@ -83,7 +83,7 @@ public final class MessageReader {
     /**
      * Returns the next message, or null if more bytes are needed.
      *
-     * @throws MalformedMessageException on every call once all messages before a malformed one have been returned
+     * @throws MalformedMessageException if the next message is malformed. All later calls throw it too
      */
     public @Nullable FlomMessage next() throws MalformedMessageException {
         FlomMessage message = messages.poll();
@@ -93,7 +93,7 @@ public final class MessageReader {
         return message;
     }
 
-    /** Whether {@link #next} returns a message or fails without more bytes. */
+    /** Whether {@link #next} would return a message or throw an exception without any further input. */
     public boolean hasNext() {
         return !messages.isEmpty() || failure != null;
     }

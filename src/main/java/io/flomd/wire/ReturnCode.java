@@ -2,7 +2,7 @@ package io.flomd.wire;
 
 import org.jspecify.annotations.Nullable;
 
-/** FLoM's return codes, of servers and clients, with the texts that scripts know. */
+/** The return codes of FLoM's servers and clients, with FLoM's message texts, which scripts may depend on. */
 public enum ReturnCode {
     RESOURCE_IS_NOT_TRANSACTIONAL(
             12, "WARNING: a transactional operations has been requested for a non transactional resource"),

@@ -29,8 +29,7 @@ public final class AppendList<T extends AppendList.Entry> implements Iterable<T>
     private int size;
 
     /**
-     * The array slot of an entry is its index plus this offset. This allows shifting the array without updating each
-     * entry.
+     * The array slot of an entry is its index plus this offset. When all entries move within the array, only the offset changes, and not the index of each entry.
      */
     private int offset;
 
@@ -40,8 +39,7 @@ public final class AppendList<T extends AppendList.Entry> implements Iterable<T>
     }
 
     /**
-     * Adds sorted entries at their positions. If they belong before existing entries, the whole batch takes about
-     * linear time.
+     * Inserts the entries, which must be sorted, at their positions in the list. If they belong before existing entries, inserting the whole batch takes about linear time.
      */
     public void add(List<T> added, ToLongFunction<T> numberOf) {
         if (size == 0 || numberOf.applyAsLong(added.get(0)) >= numberOf.applyAsLong(at(end - 1))) {

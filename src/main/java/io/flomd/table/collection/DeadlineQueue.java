@@ -54,8 +54,7 @@ public final class DeadlineQueue<T extends DeadlineQueue.Item> {
     }
 
     /**
-     * Removes due items in order of deadline and runs the action for each, until the work that the actions return adds
-     * up to {@code maxWork}.
+     * Removes the items that are due, in order of deadline, and runs the action for each. The action returns the amount of work that it has done, and the loop stops when the total reaches {@code maxWork}.
      */
     @SuppressWarnings("unchecked") // only items of type T are added
     public void runDue(long nowMicros, int maxWork, ToIntFunction<T> action) {

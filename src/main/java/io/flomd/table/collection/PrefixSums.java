@@ -4,7 +4,7 @@ package io.flomd.table.collection;
 public final class PrefixSums {
     private PrefixSums() {}
 
-    /** Turns plain counts, from index 1 on, into a tree. */
+    /** Converts an array of plain counts, which starts at index 1, into a Fenwick tree in place. */
     public static void toSums(int[] counts) {
         for (int i = 1; i < counts.length; i++) {
             int next = i + (i & -i);

@@ -33,7 +33,7 @@ public final class ShrinkingMap<K, V> {
         return new ShrinkingMap<>(new LinkedHashMap<>(2), LinkedHashMap::new);
     }
 
-    /** Returns the entries, which must not be changed. */
+    /** Returns the entries. The caller must not modify the returned map. */
     public Map<K, V> all() {
         return map;
     }

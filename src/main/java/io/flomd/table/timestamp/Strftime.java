@@ -21,7 +21,7 @@ final class Strftime {
     static final int YEAR = 1;
     static final int MONTH = 2;
     static final int DAY = 4;
-    // These fields can be derived from a date, but are not enough to identify one.
+    // The following fields can be derived from a date, but are not enough to identify a date.
     static final int DAY_OF_YEAR = 2048;
     static final int WEEKDAY = 4096;
     static final int CENTURY = 8192;
@@ -234,7 +234,7 @@ final class Strftime {
         };
     }
 
-    /** Returns the maximum bytes of a code in a reply, up to the year 9999. */
+    /** Returns the maximum number of bytes that a conversion code produces in a reply, for dates up to the year 9999. */
     private static int maxLength(char code) {
         return switch (code) {
             case '%', 'u', 'w' -> 1;
@@ -262,7 +262,7 @@ final class Strftime {
         };
     }
 
-    /** As in glibc, the width applies to the sign and again to the digits. */
+    /** Appends a UTC offset such as {@code +0530}. As in glibc, the sign and the digits are each padded to the full width. */
     private static void appendOffset(StringBuilder out, int seconds, Style style) {
         int minutes = Math.abs(seconds) / 60;
         appendPadded(out, seconds < 0 ? "-" : "+", style.width(), style.fill());

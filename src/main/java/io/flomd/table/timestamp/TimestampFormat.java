@@ -17,7 +17,7 @@ public final class TimestampFormat {
     private static final int MAX_FRACTION_DIGITS = 6;
     private static final long SECOND = 1_000_000;
     private static final long DAY_SECONDS = 86_400;
-    /** Microseconds that correspond to the last digit of a fraction, by number of digits. */
+    /** The value of the last digit of a fraction of a second, in microseconds. The array is indexed by the number of digits. */
     private static final long[] UNITS = {SECOND, 100_000, 10_000, 1_000, 100, 10, 1};
 
     final List<Part> parts = new ArrayList<>();
@@ -26,7 +26,7 @@ public final class TimestampFormat {
     private int codes;
     private int fields;
     private long fractionUnit = SECOND;
-    /** Last argument and result of {@link #dayFingerprint}. */
+    /** The day for which {@link #dayFingerprint} was last called. The next field caches the result of that call. */
     private long lastDay = Long.MIN_VALUE;
 
     private long lastDayFingerprint;
@@ -105,8 +105,7 @@ public final class TimestampFormat {
     }
 
     /**
-     * Returns a fingerprint of the moment's text, which is much faster to compute than the text. Different fingerprints
-     * can have the same text if a format is ambiguous.
+     * Returns a fingerprint of the text for this instant, which is much faster to compute than the text itself. If the format is ambiguous, two instants can have different fingerprints but the same text.
      */
     public long fingerprint(long epochMicros, TableZone zone) {
         long second = Math.floorDiv(zone.localMicros(epochMicros), SECOND);
@@ -224,8 +223,7 @@ public final class TimestampFormat {
     }
 
     /**
-     * Returns the index of the code letter after a percent sign, past flags, width and the modifiers E and O; -1 if
-     * there is no known code.
+     * Returns the index of the conversion letter that follows a percent sign, skipping any flags, width and the modifiers E and O. Returns -1 if there is no known conversion letter.
      */
     private static int codeAt(String format, int at) {
         int letter = at;
