@@ -5,11 +5,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shutdown hook that withdraws a pending lease request if flom is terminated before its command starts. Otherwise the
- * lease would still be granted the lock, and would block other clients until it expires.
+ * A shutdown hook that withdraws a pending lease request if flom is terminated before its command starts. Otherwise the server would still grant the lock to the lease, and other clients would be blocked until the lease expires.
  */
 final class CancelOnShutdown extends Thread implements AutoCloseable {
-    /** How long the hook delays the shutdown, in case the server does not answer. */
+    /** The maximum time for which the hook delays the shutdown if the server does not answer. */
     private static final int LIMIT_SECONDS = 3;
 
     private final Thread caller = Thread.currentThread();
@@ -21,7 +20,7 @@ final class CancelOnShutdown extends Thread implements AutoCloseable {
     }
 
     /**
-     * Registers a shutdown hook that interrupts the calling thread and waits until it has closed its client.
+     * Registers a shutdown hook that interrupts the calling thread and waits until that thread has closed its client.
      *
      * @return the hook, or null if flom is embedded in another program
      */

@@ -44,7 +44,8 @@ record ChildCommand(List<String> words, @Nullable String element, Map<String, St
         for (int i = 0; i < wanted.size(); i++) {
             HeldLock lock = locks.isEmpty() ? null : locks.get(i);
             String end = i == 0 ? "" : "_" + (i + 1);
-            // Set the name even without a lock. A script that re-executes itself under flom checks it to avoid a loop.
+            // Set the variable with the resource name even if the command runs without a lock. A script that
+            // re-executes itself under flom checks this variable to avoid an endless loop.
             variables.put(RESOURCE + end, wanted.get(i).name().text());
             String element = lock == null ? wanted.get(i).element() : lock.element();
             if (element != null) {
@@ -62,9 +63,9 @@ record ChildCommand(List<String> words, @Nullable String element, Map<String, St
         return new ChildCommand(all, element, variables);
     }
 
-    /** Whether this is one of the environment variables that describe a lock, possibly that of an outer flom. */
+    /** Whether this is one of the environment variables that describe a lock, including those that an outer flom has set. */
     static boolean isLockVariable(String variable) {
-        // A regular expression would take a tenth of flom's start.
+        // Scan by hand, because using a regular expression would take a tenth of flom's startup time.
         int digits = variable.length();
         while (digits > 0 && variable.charAt(digits - 1) >= '0' && variable.charAt(digits - 1) <= '9') {
             digits--;

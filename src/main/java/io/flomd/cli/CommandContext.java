@@ -34,7 +34,8 @@ record CommandContext(
         Map<String, String> environment = System.getenv();
         String home = environment.get("HOME");
         if (home != null && home.indexOf(NO_TEXT) >= 0) {
-            // The garbled path names another directory, so the user's configuration would be skipped silently.
+            // The home directory could not be decoded, so the path names a different directory. Fail here, because the
+            // user's configuration would otherwise be skipped silently.
             throw new InvalidPathException(home, "bytes that are no text");
         }
         return new CommandContext(

@@ -31,10 +31,7 @@ final class CommandFailure extends Exception {
         return error(null, errLine);
     }
 
-    /**
-     * Creates a failure with exit status 99 and a line each on stdout and stderr, where scripts written for FLoM expect
-     * them.
-     */
+    /** Creates a failure with exit status 99 that prints one line on stdout and one on stderr. Scripts written for FLoM expect each line on that stream. */
     static CommandFailure error(@Nullable String outLine, @Nullable String errLine) {
         return new CommandFailure(ExitStatus.GENERIC_ERROR, outLine, null, errLine, false);
     }
@@ -52,7 +49,7 @@ final class CommandFailure extends Exception {
         return new CommandFailure(exitStatus, outLine, newReason, errLine, isNoServer);
     }
 
-    /** Returns a copy with this exit status that is marked as caused by an unreachable server. */
+    /** Returns a copy that has this exit status and records that no server was reachable. */
     CommandFailure asNoServer(int status) {
         return new CommandFailure(status, outLine, reason, errLine, true);
     }

@@ -100,7 +100,7 @@ final class CommandLine {
                 add(option, spelling, null);
                 continue;
             }
-            // Reject -x=VALUE, except for paths, which may really begin with an equals sign.
+            // Reject the form -x=VALUE, unless the option takes a path, because a path may begin with an equals sign.
             if (word.startsWith("=", i + 1) && option.argument != Argument.FILE && option.argument != Argument.DIR) {
                 throw failure(spelling + " takes its value without an equals sign: " + spelling + " "
                         + word.substring(i + 2));

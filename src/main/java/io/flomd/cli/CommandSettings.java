@@ -43,7 +43,7 @@ final class CommandSettings {
         RUN
     }
 
-    /** The command line, from which options without a configuration key are read directly. */
+    /** The command line. Options that have no key in configuration files are read directly from it. */
     final CommandLine line;
 
     final Action action;
@@ -76,8 +76,7 @@ final class CommandSettings {
     final Map<ExitCase, Integer> statuses = new EnumMap<>(ExitCase.class);
 
     /**
-     * Whether to print the lock's holder while waiting. If null, this depends on whether a person is likely to read
-     * stderr.
+     * Whether to print the lock's holder while waiting. If null, the holder is printed only if a person is likely to read stderr.
      */
     @Nullable
     Boolean progress;
@@ -173,8 +172,7 @@ final class CommandSettings {
     }
 
     /**
-     * Sets the resource names if all are valid, and returns null. Otherwise returns what is wrong with the first
-     * invalid one.
+     * Sets the resource names if all are valid, and returns null. Otherwise returns an error message for the first invalid name.
      */
     @Nullable
     String setResourceNames(Collection<String> names) {
@@ -196,7 +194,7 @@ final class CommandSettings {
         return resourceNames.get(0);
     }
 
-    /** Returns what is wrong with a typed name and what to write instead; null if it is valid. */
+    /** Returns a message that explains what is wrong with a name that the user typed and how to correct it. Returns null if the name is valid. */
     static @Nullable String mistakeIn(String name) {
         if (name.equals(DEFAULT_RESOURCE)) {
             return "'" + name + "' is what commands without a name lock: leave it out";
@@ -209,7 +207,7 @@ final class CommandSettings {
         return UserInputName.mistake(name);
     }
 
-    /** Returns the resource name that locking this typed name would use, or the text itself if it is invalid. */
+    /** Returns the resource name that flom would lock if the user typed this name. If the name is invalid, returns it unchanged. */
     static String shownName(String typed) {
         return mistakeIn(typed) == null ? UserInputName.of(typed).text() : typed;
     }

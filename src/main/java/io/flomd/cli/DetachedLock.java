@@ -57,7 +57,7 @@ record DetachedLock(FlomClient client, CommandSettings settings, CommandContext 
     }
 
     /**
-     * Applies a change to the lock, and retries during an outage for as long as {@code --take} would.
+     * Applies a change to the lock, and retries during an outage for the same length of time as {@code --take} retries.
      *
      * @param change returns whether the lock was still held
      */

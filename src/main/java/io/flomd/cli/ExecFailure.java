@@ -59,7 +59,7 @@ final class ExecFailure {
         return "the system cannot execute '" + name + "'" + mistakeInFirstLine(file);
     }
 
-    /** Describes what is wrong with a script's {@code #!} line. The result is empty if nothing is. */
+    /** Describes what is wrong with a script's {@code #!} line. The result is empty if the line has no mistake. */
     private static String mistakeInFirstLine(File file) {
         String line;
         try (InputStream in = new FileInputStream(file)) {

@@ -55,7 +55,7 @@ public final class FlomCommand {
         if (launcher != null) {
             launcher.end(status);
         }
-        // halt() is faster than exit(), and no shutdown hook has anything left to do.
+        // Use halt(), because it is faster than exit() and the shutdown hooks have nothing left to do at this point.
         Runtime.getRuntime().halt(status);
     }
 
@@ -140,7 +140,8 @@ public final class FlomCommand {
 
     private int show(CommandSettings settings, ServiceHttp http) throws CommandFailure, InterruptedException {
         CommandLine line = settings.line;
-        // The name is parsed as a plain word if another option separates it from --show.
+        // If another option stands between --show and the resource name, the parser treats the name as a plain word
+        // instead of as the value of --show.
         String typed =
                 line.words().isEmpty() ? line.text(Options.SHOW) : line.words().get(0);
         String name = typed == null ? null : CommandSettings.shownName(typed);
@@ -199,7 +200,7 @@ public final class FlomCommand {
                     return ExitStatus.OK;
                 }
             }
-            // The user did not receive the key, so nobody else could release the lock.
+            // The key could not be printed, so nobody would be able to release the lock later. Release it now.
             releaseKey(settings, trace, key);
             throw CommandFailure.error("flom: the key cannot be written to stdout; the lock is released");
         }

@@ -12,7 +12,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * TLS settings for HTTPS to a service on this host, which accept any certificate.
  *
  * <p>The service's certificate usually names its public host and comes from a private authority, so verification would
- * fail. The traffic never leaves this host, so this is no less safe than plain HTTP.
+ * fail. The traffic never leaves this host, so skipping verification is no less safe than plain HTTP.
  */
 final class HostTls {
     private HostTls() {}
@@ -21,7 +21,8 @@ final class HostTls {
     static SSLContext anyCertificate() {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            // Java delegates host name verification to an X509ExtendedTrustManager, so this disables it too.
+            // Java delegates host name verification to an X509ExtendedTrustManager, so this trust manager also disables
+            // that check.
             context.init(null, new TrustManager[] {new AnyCertificate()}, null);
             return context;
         } catch (GeneralSecurityException e) {

@@ -42,7 +42,7 @@ record KillWatcher(OutputStream pipe) {
                 .directory(new File("/"))
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD);
-        // An outer flom must not treat the watcher as a part of its command.
+        // Remove the mark, so that an outer flom does not mistake the watcher for one of its command's processes.
         builder.environment().remove(ProcessTree.MARK_VARIABLE);
         try {
             return new KillWatcher(builder.start().getOutputStream());

@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The connection to the launcher script: the {@code flom} shell script that started this JVM and that runs the locked
  * command. Only a shell can pass arguments, variables, file descriptors and signals to the command unchanged.
  *
- * <p>The two sides exchange lines. Those from the script arrive on standard input, and those to the script go to a
- * descriptor that it names. If one side is killed, the other reads end-of-file. The script sends:
+ * <p>The two sides exchange lines. Lines from the script arrive on standard input. Lines to the script are written to a file descriptor that the script specifies. If one side is killed, the other reads end-of-file. The script sends:
  *
  * <ul>
  *   <li>{@code pid PID}: the command has started
@@ -36,12 +35,11 @@ import org.jspecify.annotations.Nullable;
  *       interrupted the shell's {@code wait}
  * </ul>
  *
- * <p>This class sends the lines in {@link #start}, and finally {@code exit STATUS} or {@code die SIGNAL}. Thread-safe.
+ * <p>This class first sends the lines that {@link #start} writes, and finally {@code exit STATUS} or {@code die SIGNAL}. Thread-safe.
  */
 final class Launcher implements Runnable, StartedCommand {
     /**
-     * The system property that the script sets to {@code FD,PID}: the descriptor that it reads from, and its process
-     * id.
+     * The system property that the script sets to {@code FD,PID}: the file descriptor from which the script reads, and the script's process id.
      */
     private static final String PROPERTY = "flom.launcher";
 
@@ -76,8 +74,7 @@ final class Launcher implements Runnable, StartedCommand {
     }
 
     /**
-     * Simulates a launcher script whose command succeeds immediately, so that a training run loads the same classes as
-     * a real one.
+     * Simulates a launcher script whose command succeeds immediately, so that a training run loads the same classes as a real run.
      *
      * @param copy receives the lines that are sent to the script
      */
@@ -142,9 +139,7 @@ final class Launcher implements Runnable, StartedCommand {
                 "sh");
     }
 
-    /**
-     * Makes this JVM run its shutdown hooks, instead of halting, if the script dies before it has started the command.
-     */
+    /** Chooses how this JVM exits if the script dies before it has started the command. After this call, the JVM runs its shutdown hooks instead of halting. */
     synchronized void runShutdownHooks() {
         runsShutdownHooks = true;
     }
@@ -247,8 +242,7 @@ final class Launcher implements Runnable, StartedCommand {
     }
 
     /**
-     * Tells the script to exit with this status. If it is the status of a command that a signal killed, the script
-     * kills itself with the same signal.
+     * Tells the script to exit with this status. If the status means that a signal killed the command, the script kills itself with the same signal.
      */
     void end(int exitStatus) {
         boolean dies;
@@ -297,7 +291,8 @@ final class Launcher implements Runnable, StartedCommand {
 
     private synchronized void onStart(long pid) {
         command = pid;
-        // Check the parent, because the command may have exited and its process id may have been reused.
+        // Check that the process is a child of the script, because the command may have exited and its process id may
+        // have been reused.
         commandStartTime = ProcessTree.startTimeOfChild(pid, script);
         started = true;
         notifyAll();
@@ -366,7 +361,7 @@ final class Launcher implements Runnable, StartedCommand {
             notifyAll();
         }
         if (lostTree == null) {
-            // The command has not started yet. Exiting also withdraws any pending lock request.
+            // The script died before the command started, so exit. That also withdraws any pending lock request.
             if (inOrder) {
                 Runtime.getRuntime().exit(ExitStatus.GENERIC_ERROR);
             }

@@ -12,10 +12,10 @@ import java.util.Map;
 
 /**
  * Restores the environment with which the launcher script was started, so that the command inherits it unchanged. A
- * shell drops variables whose names it cannot use, and adds its own.
+ * shell drops variables whose names it cannot use, and adds variables of its own.
  */
 final class LauncherEnvironment {
-    /** Variables that the script changes only for this JVM. The user's Java options are meant for the command. */
+    /** Variables that the script changes only for this JVM. They are restored for the command, because the user's Java options are meant for the command and not for flom. */
     private static final List<String> OWN = List.of("LC_ALL", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
     private LauncherEnvironment() {}
@@ -45,8 +45,8 @@ final class LauncherEnvironment {
         for (Map.Entry<String, String> variable : wanted.entrySet()) {
             String name = variable.getKey();
             boolean differs = !variable.getValue().equals(actual.get(name));
-            // The script's own variables are lower case. It may have overwritten one of this name, so always restore
-            // it.
+            // The launcher script uses lower-case names for its own variables. It may have overwritten a user's
+            // variable with such a name, so always restore those variables.
             boolean mayBeScriptVariable = name.equals(name.toLowerCase(Locale.ROOT));
             if (!isOurs(name) && (differs || mayBeScriptVariable)) {
                 lines.add("keep " + Launcher.encodeLines(name + "=" + variable.getValue()));

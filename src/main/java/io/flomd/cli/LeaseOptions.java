@@ -30,7 +30,8 @@ record LeaseOptions(CommandSettings settings, CommandLine line) {
         checkTimes(keep, hold);
         settings.keepMillis = keep;
         settings.holdMillis = hold;
-        // The lease must not be longer than the time of --take, because detaching from a lease can only extend it.
+        // With --take, the lease must not be longer than the requested time. When flom detaches from the lease, it can
+        // lengthen the lease but cannot shorten it.
         settings.leaseMillis = settings.action == Action.TAKE ? Math.min(lease, take) : lease;
         settings.takeMillis = take;
     }

@@ -128,7 +128,7 @@ final class LockListing {
         }
     }
 
-    /** Counts holders separately, so that a long queue does not hide the holders of other locks. */
+    /** Adds the entry unless the limit is reached. Holders have a limit of their own, so that a long queue of waiters cannot push the holders of other locks out of the listing. */
     private void add(Entry entry) {
         if ((entry.isHolder() ? holders : entries.size() - holders) < MAX_ENTRIES) {
             entries.add(entry);

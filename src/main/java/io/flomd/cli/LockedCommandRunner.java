@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>This JVM is killed. The launcher script, or else a {@link KillWatcher}, terminates the command.
  * </ul>
  *
- * <p>The command's exit races with the first two. The monitor decides the race: once {@link #hasExited} is set, nothing
+ * <p>The command may exit at the same moment as the lock is lost or its time expires. This object's monitor decides that race: once {@link #hasExited} is set, nothing
  * is terminated, and once a terminator has started, flom reports its own status instead of the command's.
  *
  * <p>Messages about termination are printed on other threads, because stderr may be a full pipe. This class is on the
@@ -139,8 +139,7 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
     }
 
     /**
-     * Whether the command counts as failed although it exited before flom could terminate it. This happens if the lease
-     * expires while the process or its host is suspended. {@link HeldLock#isHeld} decides whether the lock is lost;
+     * Whether the command counts as failed although it exited before flom could terminate it. This happens if the lease expires while flom or its host is suspended, so that the command may have run without the lock. {@link HeldLock#isHeld} decides whether the lock is lost;
      * this method only decides whether that affects the exit status.
      */
     private boolean hasFinishedUnprotected() {
@@ -170,8 +169,7 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
     }
 
     /**
-     * Waits for the command to exit. Without a launcher script, a {@link KillWatcher} guards it meanwhile, unless it
-     * may continue without the lock.
+     * Waits for the command to exit. If there is no launcher script and the command must not outlive the lock, a {@link KillWatcher} runs during the wait. It terminates the command if this JVM is killed.
      */
     private int await(StartedCommand process) throws InterruptedException {
         if (launcher != null || !settings.terminatesOnLoss() || process.await(UNWATCHED_MILLIS)) {
@@ -234,7 +232,7 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
         }
     }
 
-    /** A timer that terminates the command when the time of {@code --hold} expires. Interrupting it cancels it. */
+    /** A timer that terminates the command when the time of {@code --hold} expires. Interrupt this thread to cancel the timer. */
     private final class TimeLimit extends Thread {
         TimeLimit() {
             super("flom-time-limit");
@@ -254,7 +252,7 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
     }
 
     /**
-     * Records that the command has exited, and waits for any termination in progress and for its message.
+     * Records that the command has exited, and waits until any termination in progress has finished and its message has been printed.
      *
      * @return whether flom terminated the command
      */

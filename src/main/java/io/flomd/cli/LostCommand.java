@@ -3,8 +3,7 @@ package io.flomd.cli;
 import java.util.Optional;
 
 /**
- * A small program that terminates a command after the flom process that held its lock was killed. A shell that outlived
- * that process starts it.
+ * A small program that terminates a command after the flom process that held its lock was killed. The program is started by a shell that has outlived the flom process.
  */
 public final class LostCommand {
     private LostCommand() {}

@@ -5,8 +5,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 
 /**
- * Loads the JDK's network classes in the background while the main thread parses the options. Both take about the same
- * time.
+ * Loads the JDK's network classes in the background while the main thread parses the options. The two tasks take about the same time.
  */
 final class NetworkWarmUp extends Thread {
     private NetworkWarmUp() {
@@ -25,7 +24,7 @@ final class NetworkWarmUp extends Thread {
             // Setting an option makes Java open the socket.
             socket.setTcpNoDelay(true);
         } catch (IOException notNow) {
-            // The real connection attempt will report the cause.
+            // Ignore the failure. If it persists, the real connection attempt will report it.
             return;
         }
     }

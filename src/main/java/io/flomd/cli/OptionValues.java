@@ -27,7 +27,7 @@ final class OptionValues extends SettingValues {
     @Override
     void apply() throws CommandFailure {
         if (hasAny(SERVERS)) {
-            // A server on the command line replaces all servers from configuration files.
+            // If the command line names a server, discard all server addresses from configuration files.
             settings.socketName = null;
             settings.unicastAddress = null;
             settings.multicastAddress = null;
@@ -162,7 +162,7 @@ final class OptionValues extends SettingValues {
         return line.texts(option);
     }
 
-    /** Creates the same error as FLoM for an invalid value of this option, and adds the allowed values. */
+    /** Creates the error for an invalid value of this option. The message is that of the original FLoM command, followed by the allowed values. */
     @Override
     CommandFailure invalid(Option option, String allowed) {
         if (option == Options.RESOURCE_NAME) {

@@ -17,10 +17,9 @@ final class OuterCommand {
     private OuterCommand() {}
 
     /**
-     * Returns the outer command's mark if that command is waiting for this {@code flom}, and null if it runs
-     * concurrently.
+     * Returns {@code mark} if the outer command is waiting for this {@code flom} to exit, and null if the two run concurrently.
      *
-     * <p>It runs concurrently if a process between the two has exited, or has started another child since. A pipeline
+     * <p>The two run concurrently if a process between them in the process tree has exited, or has since started another child. A pipeline
      * counts as one child. Only Linux exposes this; on other systems the outer command is assumed to wait.
      *
      * @param flom the id of the process that users see as this {@code flom}

@@ -50,7 +50,7 @@ final class ProcessTree {
         return flom + "." + Long.toHexString(System.nanoTime());
     }
 
-    /** Whether the innermost mark in the given value was created by the flom process with this id. */
+    /** Whether the last mark in {@code mark}, a value of {@code MARK_VARIABLE}, was created by the flom process with this id. */
     static boolean isMarkOf(String mark, String flom) {
         return mark.startsWith(flom + ".", mark.lastIndexOf(TaskName.SEPARATOR) + 1);
     }
@@ -74,10 +74,7 @@ final class ProcessTree {
         members.add(process);
     }
 
-    /**
-     * Adds the command, but defers looking up its process, because the first such lookup in a JVM takes longer than
-     * acquiring a lock.
-     */
+    /** Adds the command. Its {@code ProcessHandle} is looked up only when it is needed, because the first such lookup in a JVM takes longer than acquiring a lock. */
     synchronized void add(StartedCommand started) {
         command = started;
     }
@@ -99,8 +96,7 @@ final class ProcessTree {
     }
 
     /**
-     * Returns the members that should receive a signal now. With {@code --kill-mode=mixed}, that is only the command
-     * itself for as long as it runs.
+     * Returns the processes that should receive a signal now. With {@code --kill-mode=mixed}, only the command itself receives signals until it has exited.
      */
     private synchronized List<ProcessHandle> recipients(List<ProcessHandle> alive) {
         boolean isOnlyRoot = termination.mode() == KillMode.MIXED && root != null && alive.contains(root);
@@ -112,15 +108,14 @@ final class ProcessTree {
         return stat == null ? null : stat[GROUP];
     }
 
-    /** Returns the process group of a process if that is its terminal's foreground group, and otherwise null. */
+    /** Returns the process group of a process if that group is in the foreground of the process's terminal. Otherwise returns null. */
     static @Nullable String foregroundGroup(long pid) {
         String[] stat = stat(pid);
         return stat != null && stat[GROUP].equals(stat[FOREGROUND_GROUP]) ? stat[GROUP] : null;
     }
 
     /**
-     * Sends TERM to each member as soon as it is a {@linkplain #recipients recipient}, and KILL to all after the grace
-     * period.
+     * Terminates the command's processes. Each one gets TERM as soon as it becomes a {@linkplain #recipients recipient}, and all that remain after the grace period get KILL.
      *
      * @return whether all members have exited
      */
@@ -129,7 +124,7 @@ final class ProcessTree {
     }
 
     /**
-     * Waits for the remaining members after a signal has made the command exit, and kills them after the grace period.
+     * Waits for the command's remaining processes after a signal has made the command exit, and kills them after the grace period.
      * With {@code --kill-mode=mixed} they have not received that signal, so they get TERM first.
      *
      * @return whether all members have exited
@@ -144,14 +139,11 @@ final class ProcessTree {
         return signalUntilEnd("KILL", KILL_LIMIT_MILLIS);
     }
 
-    /**
-     * Sends the signal, unless it is null, once to each member, and waits until all have exited. Returns false after
-     * the timeout.
-     */
+    /** Waits until all of the command's processes have exited, and returns false after the timeout. If {@code name} is not null, each process is sent that signal once. */
     private boolean signalUntilEnd(@Nullable String name, long limitMillis) {
         Set<ProcessHandle> signalled = new HashSet<>();
         List<ProcessHandle> alive = signalOthers(name, signalled);
-        // Start the timer after the first search, which may itself take longer than the timeout.
+        // Start the timer after the first search for processes, which may itself take longer than the timeout.
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMillis);
         while (!alive.isEmpty() && System.nanoTime() < deadlineNanos) {
             pause();
@@ -171,13 +163,14 @@ final class ProcessTree {
         return alive;
     }
 
-    /** Searches for new members and returns all running ones, starting with the command itself. */
+    /** Searches for new processes of the command, and returns all that are running. The command's own process comes first. */
     private synchronized List<ProcessHandle> search() {
         if (command != null) {
             command.handle().ifPresent(this::add);
             command = null;
         }
-        // Drop exited members first. Java finds descendants by process id alone, and the id may have been reused.
+        // Remove exited processes before looking for descendants. Java finds descendants by process id alone, and the
+        // id may have been reused.
         members.removeIf(member -> !member.isAlive());
         List<ProcessHandle> found = new ArrayList<>();
         for (ProcessHandle member : members) {
@@ -241,7 +234,7 @@ final class ProcessTree {
         return stat == null ? null : stat[START_TIME];
     }
 
-    /** Like {@link #startTime}, but also null if the process has another parent. */
+    /** Like {@link #startTime}, but also returns null if the process is not a child of {@code parent}. */
     static @Nullable String startTimeOfChild(long pid, long parent) {
         String[] stat = stat(pid);
         return stat == null || !stat[PARENT].equals(Long.toString(parent)) ? null : stat[START_TIME];
@@ -287,7 +280,7 @@ final class ProcessTree {
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
-            // Ignore the exit status: if one member has exited meanwhile, kill fails but still signals the others.
+            // Ignore the exit status: if one target has exited meanwhile, kill fails but still signals the others.
             return sender.waitFor(SENDER_LIMIT_SECONDS, TimeUnit.SECONDS);
         } catch (IOException noSuchProgram) {
             return false;

@@ -11,12 +11,11 @@ import java.util.stream.Collectors;
 
 /** {@code flom --release NAME|TOKEN --reason TEXT}: revokes a lock and closes the holder's connection. */
 record ReleaseCommand(ServiceHttp http, CommandLine line, Output output) {
-    /** The problem type with which a read-only service rejects changes, whatever the token. */
+    /** The problem type with which a read-only service rejects every change, even if the operator token is valid. */
     private static final String NO_CHANGES = ":no-changes";
 
     /**
-     * Revokes the lock, and prints what was released and who holds it now: as sentences on a terminal, and otherwise as
-     * JSON.
+     * Revokes the lock, and prints what was released and who holds the lock now. The output is plain sentences on a terminal, and JSON otherwise.
      */
     int run() throws CommandFailure {
         String reason = line.text(Options.REASON);

@@ -36,8 +36,7 @@ record RequestFailures(CommandSettings settings) {
     }
 
     /**
-     * Whether the request failed because another client holds the lock. A request that may wait is only refused for
-     * other reasons, such as a limit.
+     * Whether the request failed because another client holds the lock. If a request may wait, a busy lock makes it time out. A refusal of such a request therefore has another cause, such as a limit.
      */
     private boolean isBusy(LockNotAcquiredException e) {
         return e.reason() == Reason.TIMEOUT || (e.reason() == Reason.BUSY && settings.resourceTimeoutMillis == 0);
@@ -65,7 +64,8 @@ record RequestFailures(CommandSettings settings) {
                         "The resource could be available in the future, but the requester can't wait");
             case IMPOSSIBLE ->
                 CommandFailure.error("Resource will never satisfy the request, the lock cannot be obtained");
-            // The original FLoM command has no specific message for a name that only the server rejects.
+            // If the server rejects a name that the client accepted, the original FLoM command has no specific message,
+            // so report a protocol error as it does.
             case INVALID_NAME, OTHER -> lockFailure(ReturnCode.PROTOCOL_ERROR);
         };
     }
@@ -80,7 +80,8 @@ record RequestFailures(CommandSettings settings) {
 
     CommandFailure noServer(FlomException e) {
         CommandFailure failure = e.code() == ReturnCode.SSL_READ_ERROR
-                // The original FLoM command notices a TLS rejection only when it requests the lock, and reports it so.
+                // The original FLoM command notices a TLS rejection only when it requests the lock, so it reports the
+                // rejection as a failure to lock. Do the same here.
                 ? lockFailure(e.code())
                 : CommandFailure.error("flom_client_connect: " + text(e.code()));
         return withCase(failure.because(cause(e)), e);

@@ -87,7 +87,7 @@ final class ServerSearch {
     }
 
     /**
-     * Whether flom may start a server. That is useless for {@code --extend} and {@code --release-key}, because a new
+     * Whether flom may start a server. Starting one is useless for {@code --extend} and {@code --release-key}, because a new
      * server would not know the lock.
      */
     private boolean mayStartServer() {
@@ -95,7 +95,8 @@ final class ServerSearch {
     }
 
     private int limitMillis() {
-        // A server that flom started on a socket is not restarted by anything, so do not wait for it.
+        // Nothing restarts a server that flom itself started on a Unix domain socket. An action that cannot start a new
+        // server therefore does not wait for one.
         boolean isOwnServer =
                 settings.socketName != null && settings.daemonLifespanMillis != 0 && !settings.action.acquiresLock();
         if (!settings.retriesConnection || isOwnServer) {

@@ -59,7 +59,7 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
     private static final int CONNECT_INTERVAL_MILLIS = 50;
 
     /**
-     * Starts a server, unless another command does, and connects the client.
+     * Starts a server and connects the client to it. If another flom command is already starting the server, this method only connects.
      *
      * @throws FlomException if no server can be started
      */
@@ -177,7 +177,7 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
         }
     }
 
-    /** Waits for a server that is still starting, because it takes locks before it writes its HTTP port. */
+    /** Waits until a starting server has written its HTTP port to the file. The server accepts lock requests before it writes the port, so the file may still be empty. */
     private static String awaitPort(Path file) throws IOException {
         long createdMillis = Files.getLastModifiedTime(file).toMillis();
         String port = Files.readString(file).strip();
@@ -197,7 +197,8 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
 
     private Process launch(Path jar) throws IOException {
         Path port = file(HTTP);
-        // The server writes its HTTP port to this file. Create it now, so that no other user can create or replace it.
+        // The server writes its HTTP port to this file. Create the file now, so that no other user can create or
+        // replace it.
         Files.deleteIfExists(port);
         Files.createFile(port, OWN_FILE);
         List<String> words = new ArrayList<>();
@@ -269,7 +270,7 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
         return arguments;
     }
 
-    /** Returns the same id for all commands that would start the same server. */
+    /** Returns an id of the server to start. All flom commands that would start the same server get the same id. */
     private String targetId() {
         String target = settings.socketName != null
                 ? "socket " + Path.of(settings.socketName).toAbsolutePath()

@@ -115,8 +115,7 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
     }
 
     /**
-     * Returns the message for a name that has no holders. It suggests the same name with or without a leading slash if
-     * that one is in use.
+     * Returns the message for a name that has no holders. If a name that differs only by a leading slash is in use, the message suggests that name.
      */
     String explainUnused(String name) throws CommandFailure {
         String other = name.startsWith("/") ? name.substring(1) : "/" + name;
@@ -151,7 +150,7 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
         return operator.service() + "/#token=" + HttpCall.encode(String.valueOf(operator.token()));
     }
 
-    /** Sends the request to the first node that accepts a connection. Once sent, it is never repeated. */
+    /** Sends the request to the first node that accepts a connection. After the request has been sent to one node, it is never repeated on another. */
     private Answer ask(String method, String path, String type, boolean asOperator) throws CommandFailure {
         String given = givenToken();
         StringBuilder unreachable = new StringBuilder();
@@ -187,8 +186,8 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
     }
 
     private @Nullable SSLContext tls(ServiceUrl service) throws CommandFailure, IOException {
-        // Verify the certificate if the user supplied the token. It may be meant for a remote service, to which a local
-        // address is forwarded.
+        // If the user supplied the token, verify the certificate even for a local address. The address may be forwarded
+        // to a remote service, and the token would then leave this host.
         boolean isHere = service.text().startsWith("https:") && givenToken() == null && service.localAddress() != null;
         return isHere ? HostTls.anyCertificate() : null;
     }

@@ -84,7 +84,8 @@ record ShowCommand(
         } catch (IOException e) {
             throw answer.unreadable(e);
         }
-        // A closed pipe is normal, as with head, but a failed write to a file is an error.
+        // A failed write to a pipe is normal, for example when the output is piped to "head". A failed write to a file
+        // is an error.
         if (output.hasLostOutput()
                 && context.ownsProcess()
                 && StandardStreams.target(1).startsWith("/")) {

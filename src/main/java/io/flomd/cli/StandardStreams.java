@@ -14,7 +14,7 @@ final class StandardStreams {
 
     /**
      * Makes the command inherit the standard streams. A stream that was closed when this process started is replaced
-     * with {@code /dev/null}, because the JVM has reused its descriptor for one of its own files.
+     * with {@code /dev/null}, because the JVM has since reused that file descriptor for another file.
      */
     static void passOn(ProcessBuilder builder) {
         builder.inheritIO();
@@ -57,8 +57,8 @@ final class StandardStreams {
             return 0;
         }
         try {
-            // Java cannot query the terminal size, so run stty. It writes to stderr, because its stdout must stay the
-            // terminal.
+            // Java cannot query the terminal size, so run stty. The size is read from the shell's stderr, because the
+            // shell's stdout must remain connected to the terminal.
             Process shell = new ProcessBuilder("/bin/sh", "-c", "[ -t 1 ] || exit; stty size <&1 >&2; exit 0")
                     .redirectOutput(ProcessBuilder.Redirect.INHERIT)
                     .start();

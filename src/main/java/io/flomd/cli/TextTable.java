@@ -6,7 +6,7 @@ import java.util.stream.IntStream;
 
 /**
  * Aligns rows in columns that fit a terminal. If they are too wide, the table first drops optional columns from the
- * right, and then shortens the widest of the flexible ones.
+ * right, and then narrows the widest of the columns that may be shortened.
  */
 final class TextTable {
     /** What happens to a column if the terminal is too narrow. */
@@ -23,7 +23,7 @@ final class TextTable {
 
     private static final int GAP = 2;
     private static final int MIN_WIDTH = 6;
-    /** Optional columns are dropped rather than shrinking a flexible column below this width. */
+    /** If a column would have to be shortened below this width, the table drops an optional column instead. */
     private static final int COMFORTABLE_WIDTH = 32;
 
     private static final String ELLIPSIS = "…";

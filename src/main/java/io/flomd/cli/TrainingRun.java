@@ -36,8 +36,8 @@ public final class TrainingRun {
                     "training-server");
             server.setDaemon(true);
             server.start();
-            // Use a private configuration. That of this host may require TLS or a lease, which the simulated server
-            // lacks.
+            // Use a private configuration. This host's configuration may require TLS or a lease, and the simulated
+            // server supports neither.
             Path conf = Files.createTempFile("flom", ".conf");
             Files.writeString(
                     conf,

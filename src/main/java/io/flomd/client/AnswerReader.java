@@ -39,7 +39,8 @@ final class AnswerReader {
                 length = transport.read(buffer);
             }
             return isTls
-                    // The original FLoM client reports this case with the code of a closed connection.
+                    // If the server speaks TLS and this client does not, use the return code that the original FLoM
+                    // client reports in that case.
                     ? new ConnectionEnd(
                             Kind.PROTOCOL_ERROR,
                             ReturnCode.RECV_ERROR,

@@ -52,7 +52,7 @@ final class AsyncLocks {
         return lock;
     }
 
-    /** Acquires the lock on a dedicated thread, because cancellation interrupts it and must not hit other work. */
+    /** Acquires the lock on a new thread. Cancelling the future interrupts that thread, so the thread must not be shared with other work. */
     private static void completeOnThread(LockFuture lock, Callable<HeldLock> acquire) {
         Thread thread = DaemonThread.create("flom-async", () -> complete(lock, acquire));
         thread.start();
@@ -82,7 +82,7 @@ final class AsyncLocks {
                 result.completeExceptionally(unwrapped(failure));
             }
         });
-        // Cancelling the only dependent stage of a LockFuture withdraws its lock request.
+        // Cancelling "started" withdraws the lock request, because it is the only stage that depends on the LockFuture.
         result.whenComplete((value, failure) -> started.cancel(false));
         return result;
     }
@@ -112,8 +112,7 @@ final class AsyncLocks {
     }
 
     /**
-     * Releases the lock, or rolls it back if the work failed. Returns the failure of the work, or else that of the
-     * release, or null if both succeeded.
+     * Releases the lock, or rolls it back if the work failed. Returns the exception of the work if there is one, and otherwise the exception of the release. Returns null if both succeeded.
      */
     private static @Nullable Throwable release(HeldLock lock, @Nullable Throwable failure) {
         try {

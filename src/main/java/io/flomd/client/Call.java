@@ -37,7 +37,7 @@ record Call(
         return task != null;
     }
 
-    /** Returns the task name that the server uses to detect deadlocks, or null if none is to be sent. */
+    /** Returns the task name that the server uses to detect deadlocks, or null if the request should be sent without one. */
     @Nullable
     String taskOf(LockRequest request, ClientSettings settings) {
         if (settings.task() != null || !settings.tokenWanted()) {

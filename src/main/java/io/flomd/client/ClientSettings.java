@@ -193,7 +193,7 @@ public record ClientSettings(
                 null);
     }
 
-    /** Returns how long the request may wait for a first answer, summed over all servers that it tries. */
+    /** Returns the total time that the request may wait for a first answer, across all servers that it tries. */
     Duration answerLimit(LockRequest request) {
         return request.mayWait() || answerTimeout.compareTo(tryTimeout) < 0 ? answerTimeout : tryTimeout;
     }
@@ -293,7 +293,7 @@ public record ClientSettings(
         }
 
         /**
-         * Sets the timeout for each of several servers. It applies separately to connecting, to the TLS handshake and
+         * Sets the timeout per server, which is used if several servers are known. It applies separately to connecting, to the TLS handshake and
          * to the first answer. After a timeout the client fails over to another server, and from then on tries the
          * unresponsive one last. The default is 3 seconds.
          */
@@ -304,8 +304,8 @@ public record ClientSettings(
 
         /**
          * Sets the overall timeout of a request that does not wait for a busy lock, including the time to connect.
-         * After it, the call throws a {@link FlomException}, because it is unknown whether the lock is busy.
-         * {@link #answerTimeout} applies instead if it is shorter. The default is 5 seconds.
+         * When the timeout expires, the call throws a {@link FlomException}, because the client does not know whether the lock is busy.
+         * If {@link #answerTimeout} is shorter, it applies instead. The default is 5 seconds.
          */
         public Builder tryTimeout(Duration limit) {
             tryTimeout = limit;
@@ -314,8 +314,7 @@ public record ClientSettings(
 
         /**
          * Sets how long a queued request keeps trying to reconnect after its server has failed, either to another
-         * server or to the same one. The request's own timeout still applies. With zero, the request fails with its
-         * server. The default is 2 minutes.
+         * server or to the same one. The request's own timeout still applies. With zero, the request fails as soon as its server fails. The default is 2 minutes.
          */
         public Builder reconnectTimeout(Duration limit) {
             reconnectTimeout = limit;
@@ -386,7 +385,7 @@ public record ClientSettings(
         }
 
         /**
-         * Declares that all requests of this client come from one task, which is blocked whenever one of them waits.
+         * Declares that all requests of this client come from one task, and that the task is blocked whenever one of these requests waits.
          * This lets the server detect deadlocks. If each thread is a task of its own, use
          * {@link LockRequest#ownedByThread} instead.
          *
@@ -398,8 +397,7 @@ public record ClientSettings(
         }
 
         /**
-         * Disables fencing tokens, the program name and the task. Requests are then byte for byte those of the original
-         * FLoM client, and connections are not reused.
+         * Disables fencing tokens, the program name and the task. Requests are then identical to those of the original FLoM client, and connections are not reused.
          */
         public Builder withoutTokens() {
             tokenWanted = false;

@@ -37,7 +37,7 @@ public record ClientTls(TlsFiles files, boolean checkPeerId, boolean checkHostNa
     /**
      * Compares the machine id in a server's first answer with its certificate, if the settings require it.
      *
-     * @throws FlomException if they differ, or one is missing
+     * @throws FlomException if the machine id differs from the certificate's common name, or either is missing
      */
     static void checkPeerId(ClientSettings settings, Connection connection, @Nullable String peerId) {
         ClientTls tls = settings.tls();

@@ -7,8 +7,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens a connection on a separate thread. Name resolution, discovery and connecting cannot be interrupted, so this
- * lets the caller stop waiting after an interrupt, after a timeout, or when the client is closed.
+ * Opens a connection on a separate thread. Name resolution, discovery and connecting cannot be interrupted, so a separate thread is the only way for the caller to stop waiting after an interrupt, after a timeout, or when the client is closed.
  */
 final class ConnectAttempt {
     private final Set<String> avoided;
@@ -93,7 +92,8 @@ final class ConnectAttempt {
 
     private synchronized @Nullable Connection take() {
         if (abandoned) {
-            // Abandoning closes the socket, so a failure after it is expected and not reported.
+            // The attempt was abandoned, which closes its socket. Any failure is therefore expected, and is not
+            // reported.
             return null;
         }
         if (failure instanceof Error error) {

@@ -13,7 +13,7 @@ record ConnectionEnd(LockLoss.Kind kind, ReturnCode code, String detail, boolean
         this(kind, code, detail, false);
     }
 
-    /** Describes a connection that is useless because its server is shutting down. */
+    /** Describes a connection that can no longer be used because its server is shutting down. */
     static ConnectionEnd draining(String server) {
         return new ConnectionEnd(
                 LockLoss.Kind.CLOSED_BY_SERVER,

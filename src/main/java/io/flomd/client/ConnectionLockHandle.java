@@ -22,7 +22,7 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
     private final ConnectionPool pool;
     private final ResourceName resource;
     private final ClientSettings settings;
-    /** Whether the connection is reserved for this lock, so that closing it releases no other lock. */
+    /** Whether this lock has the connection to itself, so that closing the connection releases no other lock. */
     private final boolean isDedicated;
     /** Completes when a compound request loses one of its locks. Null for a plain request. */
     private final @Nullable CompletableFuture<FlomMessage.Ping> partLost;

@@ -37,10 +37,7 @@ import org.jspecify.annotations.Nullable;
  * must tolerate unknown connections. Thread-safe.
  */
 final class ConnectionPool {
-    /**
-     * Longer names get their own connection. Their request might exceed {@code flom.server.max-message-bytes}, and the
-     * server would then close the connection with all its locks.
-     */
+    /** A request for a longer name gets its own connection. Such a request might exceed {@code flom.server.max-message-bytes}, and the server would then close the connection and release all locks on it. */
     private static final int MAX_SHARED_NAME_BYTES = 500;
 
     private final int maxIdle;
@@ -109,11 +106,7 @@ final class ConnectionPool {
                 && !overlaps(names, request.resource());
     }
 
-    /**
-     * Whether the request can be withdrawn only by closing its connection. Other requests are withdrawn with an unlock
-     * message. These ones can be refused after a wait, and if that refusal crosses the unlock message, the server
-     * closes the connection with all its locks.
-     */
+    /** Whether the request can be withdrawn only by closing its connection. This is true of requests that the server may refuse after a wait. If the client sent an unlock message to withdraw such a request while the refusal was already on its way, the server would close the connection and release all locks on it. */
     private static boolean needsOwnConnection(LockRequest request) {
         ResourceType type = request.resource().type();
         return request.mayWait()
@@ -142,14 +135,14 @@ final class ConnectionPool {
     }
 
     /**
-     * Adds a new connection as idle. One is kept even if {@code maxIdle} is 0. Returns false if the pool has enough
+     * Adds a new connection as idle. The pool keeps one idle connection even if {@code maxIdle} is 0. Returns false if the pool has enough
      * idle connections or is closed.
      */
     synchronized boolean addIdle(Connection connection) {
         if (idle() >= Math.max(1, maxIdle) || !begin(connection, null)) {
             return false;
         }
-        // If the connection has already failed, its listener has just removed it again.
+        // If the connection has already failed, the listener that begin() registered has removed it from the map.
         if (resourcesByConnection.containsKey(connection)) {
             ready.addLast(connection);
         }
@@ -157,7 +150,7 @@ final class ConnectionPool {
     }
 
     /**
-     * Registers a new connection, reserved for a request for this name (which may be null). Returns false if the pool
+     * Registers a new connection and reserves it for a request for this name. If the name is null, no resource is recorded. Returns false if the pool
      * is closed.
      */
     synchronized boolean begin(Connection connection, @Nullable ResourceName name) {
@@ -198,8 +191,8 @@ final class ConnectionPool {
     /** Removes a released lock. Returns whether the caller must close the connection. */
     synchronized boolean released(Connection connection, ResourceName name) {
         full.remove(connection);
-        // If a request is pending, its thread returns the connection to the pool later. Connections to the original
-        // FLoM server are never in the ready list, so they are closed.
+        // If another request is pending on the connection, that request's thread returns the connection to the pool
+        // later. Connections to the original FLoM server are never in the ready list, so they are closed.
         boolean isReady = ready.remove(connection);
         return forget(connection, name, isReady);
     }

@@ -19,7 +19,7 @@ final class Connector {
     /** Longest path of a Unix domain socket that the system accepts, in bytes. */
     static final int MAX_SOCKET_PATH_BYTES = 107;
 
-    /** An open transport, and the number of server addresses that were candidates for it. */
+    /** An open transport, and the number of server addresses that could have been tried when it was opened. */
     record Reached(Transport transport, int addressCount) {}
 
     private final ClientSettings settings;
@@ -27,7 +27,7 @@ final class Connector {
     private final @Nullable TlsHandshake tls;
     /** The server that discovery found last. Discovery is repeated only if this server is unreachable. */
     private volatile Discovery.@Nullable Found found;
-    /** The cluster node and the address of the last successful connection. Both are tried first next time. */
+    /** The cluster node and the address to which the client last connected successfully. The next connection tries them first. */
     private volatile int lastNode;
 
     private volatile String lastAddress = "";
@@ -167,10 +167,7 @@ final class Connector {
         return transport;
     }
 
-    /**
-     * Returns the connect timeout for one address, so that the remaining addresses also get a share of the time. The
-     * TLS handshake gets the same timeout again.
-     */
+    /** Returns the connect timeout for one address. The available time is divided so that the remaining addresses can be tried too. The TLS handshake gets a separate timeout of the same length. */
     private Duration connectLimit(ConnectAttempt connectAttempt, int left) {
         Duration limit = settings.connectTimeout();
         if (left <= 1) {
@@ -218,7 +215,8 @@ final class Connector {
         }
         Reached reached = openTcp(answer.host(), answer.port(), answer.scope(), connectAttempt, 0);
         remember(answer);
-        // Count one more address, because other servers may exist that answered the query later.
+        // Discovery uses only the first answer, so other servers may exist. Add one to the address count to allow for
+        // failover.
         return new Reached(reached.transport(), reached.addressCount() + 1);
     }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** The fencing token and the element that the server granted for one lock of a request. */
 record GrantedPart(@Nullable Long token, @Nullable String element) {
     /**
-     * Reads a grant into one entry for each lock of the request.
+     * Splits the server's grant into one entry for each lock of the request.
      *
      * @throws FlomException if the grant has a different number of locks than the request
      */

@@ -7,8 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends heartbeats to flomd on connections that hold or await a lock. TCP keepalive is not enough, because proxies
- * close idle connections anyway and the kernel of a hung server still answers the probes.
+ * Sends heartbeats to flomd on connections that hold or await a lock. TCP keepalive is not enough, because proxies close idle connections despite it, and because the kernel still answers keepalive probes when the server process hangs.
  *
  * <p>Each client has one heartbeat thread, which runs only while there are such connections. Thread-safe.
  */
@@ -34,7 +33,8 @@ final class Heartbeat implements Runnable {
         this.sleep = sleep;
         long beatNanos = Times.nanos(settings.heartbeat());
         intervalNanos = beatNanos / CHECKS;
-        // Checks are periodic, so start one check interval early to keep the heartbeat from being late.
+        // The thread checks the connections only periodically. Subtract one check interval, so that a heartbeat is
+        // never sent late.
         quietNanos = beatNanos - intervalNanos;
         answerNanos = Math.min(Times.nanos(ANSWER_LIMIT), Times.nanos(settings.answerTimeout()));
     }

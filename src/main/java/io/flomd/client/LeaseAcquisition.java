@@ -24,17 +24,14 @@ final class LeaseAcquisition {
     /** When the request times out, or null if it has no timeout. */
     final @Nullable Long deadlineNanos;
 
-    /** The take-over that started this request over HTTP, or null for an ordinary request. */
+    /** The take-over that has already sent this request over HTTP, or null for an ordinary request. */
     private final TakeOver.@Nullable Started begun;
 
     private final LeaseManager manager;
     final ClientSettings settings;
     /** The deadline for a server's first answer, or null if there is none. Repeating the request does not reset it. */
     private final @Nullable Long answerDeadlineNanos;
-    /**
-     * The outcome. Its supplier returns the grant or throws the failure, so that the exception has the caller's stack
-     * trace.
-     */
+    /** The outcome of the request. The caller invokes the supplier, which returns the grant or throws the failure. An exception is therefore created with the caller's stack trace. */
     private final CompletableFuture<Supplier<Grant>> decision = new CompletableFuture<>();
 
     private final ChangeSignal changes = new ChangeSignal();
@@ -70,8 +67,8 @@ final class LeaseAcquisition {
 
     private void ask() {
         if (decision.isDone()) {
-            // The request was withdrawn since the last attempt. If it were sent again, a server might grant the lock
-            // and block it for its minimum hold time.
+            // The request was withdrawn since the last attempt. Do not send it again, because a server might grant the
+            // lock and then block other clients for the minimum hold time.
             return;
         }
         LeaseLockHandle sent = null;
@@ -102,10 +99,7 @@ final class LeaseAcquisition {
         latest = next;
     }
 
-    /**
-     * Records that the request has no server, and starts the search timer if necessary. Returns false once that timer
-     * has expired.
-     */
+    /** Records that no server is available for the request, and sets the deadline for finding one if it is not set yet. Returns false if that deadline has passed. */
     synchronized boolean onOutage(Duration searchTime) {
         if (searchUntilNanos == null) {
             searchUntilNanos = System.nanoTime() + Times.nanos(searchTime);
@@ -158,7 +152,7 @@ final class LeaseAcquisition {
         return deadline != null && System.nanoTime() - deadline >= 0;
     }
 
-    /** Schedules a retry of the request, or fails it if it has timed out or no server is expected to accept it. */
+    /** Schedules a retry of the request. If the request has timed out, or no server is expected to accept it, fails the request instead. */
     private void retry(LeaseLockHandle ended) {
         boolean isSearching = onOutage(settings.reconnectTimeout());
         boolean isRefused = ended.answer() != null && !ended.wasQueued();
@@ -219,7 +213,7 @@ final class LeaseAcquisition {
         return decision.join().get();
     }
 
-    /** Returns the future outcome without blocking. Its supplier returns the grant or throws the failure. */
+    /** Returns the future outcome without blocking. The supplier in the future returns the grant or throws the failure. */
     CompletableFuture<Supplier<Grant>> decision() {
         watchDeadline();
         return decision;

@@ -8,14 +8,14 @@ import io.flomd.wire.ReturnCode;
 enum LeaseAnswer {
     HELD,
     WAITING,
-    /** The server rejected a hold or keep time in the message, and changed nothing. */
+    /** The server rejected a maximum or minimum hold time in the message, and changed nothing. */
     BAD_VALUE,
-    /** The server knows this request number with other locks or modes, and changed nothing. */
+    /** The server already has a request with this number, but with different locks or modes. The server changed nothing. */
     OTHER_REQUEST,
-    /** The server is shutting down, and another one may accept the request. */
+    /** The server is shutting down, and another server may accept the request. */
     RETIRED,
     /**
-     * A granted compound request has lost one of its locks, or the lock under which it runs. The server keeps the
+     * A granted compound request has lost one of its locks, or its parent lock. The server keeps the
      * remaining locks until the client releases them.
      */
     PART_LOST,

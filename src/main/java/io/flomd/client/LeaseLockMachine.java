@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  * send next.
  *
  * <p>Messages state what the client wants rather than what has changed, so they can be repeated after a reconnect. The
- * server replies to each message in order, and also sends unsolicited notifications. A reply describes the state when
- * its message arrived, so it is interpreted together with that message.
+ * server replies to each message in order, and also sends unsolicited notifications. A reply describes the state at the time when the server received the client's message, so each reply is interpreted together with the message that it answers.
  *
  * <p>The class has no clock, threads or sockets. All times are in {@link System#nanoTime()}. Not thread-safe.
  */
@@ -26,15 +25,13 @@ final class LeaseLockMachine {
     static final long NO_EXPIRY = Long.MAX_VALUE;
 
     enum State {
-        /** The request was sent, or will be on the next connection. */
+        /** The request has been sent, or will be sent on the next connection. */
         SENT,
         QUEUED,
         HELD,
         /** A compound request has lost one of its locks. The server keeps the others until the holder releases them. */
         LOST,
-        /**
-         * The holder has released the lock, but the release is held back until a server confirms the minimum hold time.
-         */
+        /** The application has released the lock, but the client delays the release message until a server has confirmed the minimum hold time. */
         KEEPING,
         /** The client has released the lock or withdrawn the request, but no server has confirmed that. */
         RELEASING,
@@ -104,7 +101,7 @@ final class LeaseLockMachine {
     private boolean wasQueued;
     private @Nullable LockAnswer answer;
 
-    /** The request with the lock modes that the client currently wants, which a downgrade changes. */
+    /** The request with the lock modes that the client currently wants. A downgrade changes these modes. */
     private LockRequest wanted;
     /** The request with the modes that a server has confirmed. */
     private LockRequest confirmed;
@@ -115,7 +112,7 @@ final class LeaseLockMachine {
     private @Nullable Long wantedNanos;
     /** The end of a minimum hold time that no server has confirmed yet, or null if there is none. */
     private @Nullable Long keptUntilNanos;
-    /** When the client last asked for a longer hold or keep time; null if it never has. */
+    /** When the client last asked for a longer maximum or minimum hold time; null if it never has. */
     private @Nullable Long timeAskedNanos;
 
     LeaseLockMachine(LockRequest request) {
@@ -153,8 +150,8 @@ final class LeaseLockMachine {
     Message peekMessage(long nowNanos) {
         long keepMillis = millisUntil(keptUntilNanos, nowNanos);
         return switch (state) {
-            // The minimum hold time is part of the request itself, because the job may finish before a later message
-            // arrives.
+            // Send the minimum hold time in the lock request itself, because the job may finish before a separate
+            // message could reach the server.
             case SENT, QUEUED ->
                 new Message(Verb.ACQUIRE, nowNanos, wanted, request.holdMillis(), request.keepMillis());
             case HELD, LOST -> {
@@ -195,7 +192,8 @@ final class LeaseLockMachine {
             answer = received;
         }
         if (state.isGranted() && kind == LeaseAnswer.HELD && asked != null && attributes.leftMillis() > 0) {
-            // Measure from when the message was sent, so that the lock expires here before it expires at the server.
+            // Count the remaining time from when the client sent its message, so that the lock expires in this client
+            // before it expires at the server.
             long end = asked.nanos + Times.nanosOfMillis(attributes.leftMillis());
             endNanos = endNanos == NO_EXPIRY ? end : Math.max(endNanos, end);
         }
@@ -209,7 +207,8 @@ final class LeaseLockMachine {
      */
     private State whileOpen(LeaseAnswer kind, @Nullable Message asked, Set<Effect> effects) {
         return switch (kind) {
-            // A notification does not say when the lock expires. For a lock with a hold time, ask again.
+            // An unsolicited notification of the grant does not say when the lock expires. If the lock has a maximum
+            // hold time, send the request again to find out.
             case HELD -> asked == null && request.holdMillis() > 0 ? sending(state, effects) : State.HELD;
             case WAITING -> {
                 wasQueued = true;
@@ -218,11 +217,12 @@ final class LeaseLockMachine {
             }
             case PART_LOST, PART_REFUSED -> {
                 if (asked == null && !unanswered.isEmpty()) {
-                    // Wait for the outstanding reply, which shows whether the request was refused or was granted and
-                    // then lost.
+                    // This is a notification, and a reply is still outstanding. Wait for that reply, because it shows
+                    // whether the request was refused or was granted and then lost.
                     yield state;
                 }
-                // If the request was granted and then lost a lock, the server still holds the rest, so release it.
+                // If the request was granted and then lost a lock, the server still holds its other locks, so release
+                // them.
                 yield kind == LeaseAnswer.PART_LOST ? sending(State.RELEASING, effects) : State.REFUSED;
             }
             case RETIRED -> State.DISCONNECTED;
@@ -236,8 +236,8 @@ final class LeaseLockMachine {
                 confirm(asked, effects);
                 yield state;
             }
-            // "Waiting" is merely stale if it replies to the original request. Otherwise the server has forgotten the
-            // grant.
+            // A WAITING reply to the original lock request is only out of date, so ignore it. Any other WAITING answer
+            // means that the server has forgotten the grant, so the lock is lost.
             case WAITING ->
                 asked != null && asked.verb == Verb.ACQUIRE
                         ? state
@@ -272,10 +272,7 @@ final class LeaseLockMachine {
         };
     }
 
-    /**
-     * Returns the next state after a reply that did not confirm the message. If that message was the release, the
-     * request is finished. Otherwise the release must still follow.
-     */
+    /** Returns the next state after the server has replied to {@code asked} without confirming it. If {@code asked} was the release, the request is finished. Otherwise the release still has to be sent. */
     private State afterUnconfirmedMessage(Message asked, Set<Effect> effects) {
         if (asked.verb == Verb.RELEASE) {
             return State.ENDED;
@@ -315,7 +312,7 @@ final class LeaseLockMachine {
     }
 
     /**
-     * Reverts to the confirmed modes if the rejected message was a downgrade, and returns whether it was. A server
+     * If the rejected message was a downgrade, reverts to the modes that a server last confirmed and returns true. A server
      * reports a refused downgrade as {@link LeaseAnswer#OTHER_REQUEST}.
      */
     @SuppressWarnings("ReferenceEquality") // each downgrade creates a new LockRequest instance
@@ -340,7 +337,7 @@ final class LeaseLockMachine {
         effects.add(Effect.TIME_REFUSED);
     }
 
-    /** Discards the messages that will never be answered. Returns whether the initial request was one of them. */
+    /** Handles a disconnect by discarding the messages that still await replies. Returns whether the initial lock request was one of them. */
     boolean onDisconnected() {
         boolean wasUnanswered = state == State.SENT && !unanswered.isEmpty();
         unanswered.clear();
@@ -370,8 +367,7 @@ final class LeaseLockMachine {
     }
 
     /**
-     * Releases the lock if its maximum hold time has passed. An explicit release is needed, because the server may have
-     * applied an extension whose reply is still missing. Returns whether the caller must send the next message.
+     * Releases the lock if its maximum hold time has passed. The client must send a release, because the server may have extended the lock without its reply having arrived yet. Returns whether the caller must send the next message.
      */
     boolean onTime(long nowNanos) {
         return endNanos() != NO_EXPIRY && nowNanos - endNanos >= 0 && release();
@@ -381,7 +377,7 @@ final class LeaseLockMachine {
         return state.isGranted() ? endNanos : NO_EXPIRY;
     }
 
-    /** Discards the lock's expiry time. Returns whether the caller must send the next message to learn it again. */
+    /** Discards the lock's expiry time. Returns whether the caller must send the next message to get the expiry time from the server again. */
     boolean forgetExpiry() {
         endNanos = NO_EXPIRY;
         return state.isGranted() && request.holdMillis() > 0;
@@ -409,7 +405,7 @@ final class LeaseLockMachine {
         wanted = wanted.withMode(names, mode);
     }
 
-    /** Records that a longer time was requested, and returns the later of the known deadline and this time from now. */
+    /** Records that the application has asked for a longer hold time. Returns {@code knownNanos} or the moment {@code time} from now, whichever is later. */
     private long later(@Nullable Long knownNanos, Duration time, long nowNanos) {
         timeAskedNanos = nowNanos;
         long endOfTime = nowNanos + Times.nanos(time);

@@ -51,7 +51,8 @@ final class LeaseManager {
         LeaseRenewer present = renewer;
         if (present == null || present.lease.isOver()) {
             present = new LeaseRenewer(this);
-            // Start before publishing the renewer, so that the next call retries if no thread can be created.
+            // Start the renewer before storing it in the field, so that the next call retries if no thread can be
+            // created.
             present.start();
             renewer = present;
         }
@@ -92,8 +93,7 @@ final class LeaseManager {
     }
 
     /**
-     * Remembers a lease that this client has abandoned, so that it is revoked on the next connection. Until then its
-     * locks block other clients.
+     * Remembers a lease that this client has abandoned, so that it is revoked on the next connection. Until the lease is revoked or expires, its locks block other clients.
      */
     synchronized void abandon(String secret) {
         abandoned.add(secret);
@@ -110,11 +110,7 @@ final class LeaseManager {
         abandoned.remove(secret);
     }
 
-    /**
-     * Revokes the lease if the time is zero. Otherwise leaves it at the server for this time, with the given locks.
-     * Waits for the server's confirmation, up to {@link ClientSettings#closeTimeout} in the first case and
-     * {@link ClientSettings#answerTimeout} in the second.
-     */
+    /** Revokes the lease, or detaches this client from it. If {@code time} is zero, the lease is revoked, and this method waits up to {@link ClientSettings#closeTimeout} for the server's confirmation. Otherwise the server keeps the lease and the given locks for that time, and this method waits up to {@link ClientSettings#answerTimeout}. */
     void end(Duration time, Set<LockHandle> locks) {
         LeaseRenewer present;
         synchronized (this) {

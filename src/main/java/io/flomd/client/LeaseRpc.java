@@ -48,7 +48,7 @@ record LeaseRpc(ClientSettings settings, UnresponsiveServers unresponsive) {
     }
 
     /**
-     * Raises the time to live of the lease of a client that is about to detach from it.
+     * Increases the time to live of a lease before its client detaches from it.
      *
      * @return false if the lease has already expired
      * @throws FlomException if the server does not answer, or refuses the secret or the time
@@ -83,13 +83,12 @@ record LeaseRpc(ClientSettings settings, UnresponsiveServers unresponsive) {
                     "server " + connection.server() + " cannot shorten the time, because it or another node is of an"
                             + " earlier release; the locks live for " + changed.leftMillis() + " ms from now");
         }
-        // The lease may have expired between the two messages.
+        // The lease may have expired between the query and the change, so check both replies.
         return !present.state().equals(LeaseReplyAttributes.LOST) && (ttlMillis == 0 || !isOver(changed));
     }
 
     /**
-     * Whether the reply shows that the lease exists. Check this before sending a time to live, which would otherwise
-     * open a new lease.
+     * Whether the reply shows that the lease exists. Check this before sending a time to live, because sending one for a lease that does not exist would open a new lease.
      */
     private static boolean isOpen(LeaseReplyAttributes present) {
         if (!isOver(present)
@@ -115,10 +114,7 @@ record LeaseRpc(ClientSettings settings, UnresponsiveServers unresponsive) {
         return attributes.reason() == null ? attributes.state() : attributes.reason();
     }
 
-    /**
-     * Returns a harmless request that identifies the server: only one that supports leases answers it with a lease
-     * state.
-     */
+    /** Returns a request without side effects that shows whether the server supports leases. Only a server that supports them includes a lease state in its answer. */
     static FlomMessage.LockRequest probe(ClientSettings settings) {
         LeaseRequestAttributes unknown =
                 LeaseRequestAttributes.ofLease(UUID.randomUUID().toString(), null);

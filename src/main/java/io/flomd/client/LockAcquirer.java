@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Closing a connection withdraws its request but also releases its locks. On a shared connection, a request is
  *       therefore withdrawn with an unlock message.
- *   <li>A refusal may apply to this request, to this connection or to the whole server ({@link Refusals.Scope}). Only
- *       the first kind is final. Old servers do not say which it is, so the scope is then inferred.
+ *   <li>A refusal may apply to this request, to this connection or to the whole server ({@link Refusals.Scope}). Only a refusal of the request itself is final. Old servers do not report the scope, so the client infers it.
  *   <li>A server may fail after granting a lock and before answering. The retry then finds the lock held by this very
  *       client, and must wait until the cluster has released it instead of reporting it as busy.
  * </ul>
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. The monitor guards only the sets of pending operations, which {@link #close} aborts.
  */
 final class LockAcquirer {
-    /** How long to wait for a server that may be shutting down to close the connection after a refusal. */
+    /** How long to wait after a refusal to see whether the server closes the connection, which shows that it is shutting down. */
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(3);
 
     record Grant(LockHandle handle, FlomMessage.LockAnswer answer) {}
@@ -99,10 +98,7 @@ final class LockAcquirer {
         }
     }
 
-    /**
-     * Whether the request needs a dedicated connection, because the loss of an unrelated lock must not release its
-     * locks.
-     */
+    /** Whether the request needs a connection of its own. This is true of requests for several locks or for child locks, which must not be released when an unrelated lock on the same connection is lost. */
     private static boolean isDedicated(LockRequest request, Call call) {
         return request.isCompound() || call.isForSeveralLocks();
     }
@@ -129,7 +125,8 @@ final class LockAcquirer {
             FlomException why = Refusals.ended(settings, connection, end, what);
             failover.onRejected(connection.server(), connection.addressCount(), why, System.nanoTime());
         }
-        // Otherwise a pooled connection has gone stale, for example after a server restart. Retry on a new one.
+        // In any other case, a pooled connection has gone stale, for example after a server restart. The caller retries
+        // on a new connection.
     }
 
     private Connection openFor(RequestFailover failover) throws InterruptedException {
@@ -224,7 +221,7 @@ final class LockAcquirer {
     private @Nullable Grant requestOn(Connection connection, RequestFailover failover)
             throws InterruptedException, ConnectionEndedException, NoAnswerException {
         LockRequest request = failover.request;
-        // Closing the connection withdraws the request, so it is the safe reaction to any unexpected failure.
+        // After any unexpected failure, close the connection, because that reliably withdraws the request.
         boolean mustClose = true;
         try {
             beginRequest(connection);
@@ -275,18 +272,20 @@ final class LockAcquirer {
         if (isShared && (refusal.scope() == Scope.CONNECTION || refusal.scope() == Scope.SERVER)) {
             pool.markFull(connection);
         }
-        // A server closes a connection whose first request has an invalid name (LK-210). If the connection were
-        // reused before the reader noticed that, it would look as if the server had died after granting the next lock.
+        // A server closes a connection whose first request has an invalid name (LK-210). Do not reuse that connection.
+        // If the next request were sent before the reader thread noticed the disconnect, the client would wrongly
+        // conclude that the server had died after granting that request.
         boolean isClosedByServer = !isShared && refusal.reason() == LockNotAcquiredException.Reason.INVALID_NAME;
         return isClosedByServer || pool.refused(connection, request.resource());
     }
 
-    /** Infers the scope of a refusal from a server that does not state it, such as flomd 0.2. */
+    /** Infers whether a refusal applies to the request, the connection or the whole server. This is needed for servers that do not report the scope, such as flomd 0.2. */
     private static Scope inferScope(Connection connection, boolean isShared, RequestFailover failover) {
         if (!failover.isQueued()) {
             return isShared ? Scope.CONNECTION : Scope.REQUEST;
         } else if (!isShared) {
-            // A server that is shutting down closes a connection without locks right after the refusal.
+            // If the server is shutting down and the connection holds no locks, the server closes it right after the
+            // refusal. Wait to see whether that happens.
             connection.awaitEnd(CLOSE_LIMIT);
         }
         return isShared || connection.end() != null ? Scope.SERVER : Scope.REQUEST;
@@ -300,7 +299,7 @@ final class LockAcquirer {
         }
     }
 
-    /** Withdraws a request that may still be granted. Returns whether the caller must close the connection for that. */
+    /** Withdraws a request that may still be granted. Returns whether the caller must close the connection to complete the withdrawal. */
     private boolean withdraw(Connection connection, LockRequest request) {
         if (!pool.isShared(connection)) {
             return true;

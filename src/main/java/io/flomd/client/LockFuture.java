@@ -63,7 +63,7 @@ final class LockFuture extends CompletableFuture<HeldLock> {
         }
     }
 
-    /** Releases a lock that the application never received. A rollback returns any sequence value. */
+    /** Releases a lock that the application never received. The lock is rolled back, so that the value of a transactional sequence can be reused. */
     static void releaseUnused(HeldLock lock) {
         try {
             lock.rollback();
@@ -147,17 +147,14 @@ final class LockFuture extends CompletableFuture<HeldLock> {
         }
     }
 
-    /**
-     * Counts each new dependent stage. One without a {@link Receiver}, such as a copy, counts forever, because it may
-     * pass the lock on at any time.
-     */
+    /** Counts each new dependent stage as a possible receiver of the lock. A stage without a {@link Receiver}, such as a copy, is never removed from the count, because it may pass the lock on at any time. */
     @Override
     public synchronized <U> CompletableFuture<U> newIncompleteFuture() {
         receivers++;
         return new CompletableFuture<>();
     }
 
-    /** Counts a receiver, because another future calls this method when it combines itself with this one. */
+    /** Counts the caller as a possible receiver of the lock. Another future calls this method when it is combined with this one, and may then receive the lock. */
     @Override
     public synchronized CompletableFuture<HeldLock> toCompletableFuture() {
         receivers++;
@@ -185,8 +182,7 @@ final class LockFuture extends CompletableFuture<HeldLock> {
     }
 
     /**
-     * Uses the client's own timer, because the JDK's implementation adds a dependent stage that would count as a
-     * receiver.
+     * Uses the client's own timer, because the JDK's implementation adds a dependent stage, and this class would count that stage as a possible receiver of the lock.
      */
     @Override
     public CompletableFuture<HeldLock> orTimeout(long timeout, TimeUnit unit) {

@@ -21,10 +21,7 @@ interface LockHandle {
      */
     boolean isConfirmedSince(long momentNanos);
 
-    /**
-     * Returns the loss of the lock as soon as it is known, which may be before {@link #watch} reports it; otherwise
-     * null.
-     */
+    /** Returns how the lock was lost, or null if no loss is known. This method may return a loss before {@link #watch} has reported it. */
     @Nullable
     LockLoss noticedLoss();
 
@@ -60,7 +57,7 @@ interface LockHandle {
     void watch(HeldLock lock);
 
     /**
-     * Releases whatever the server still holds, without throwing. Used if the lock is partly lost or cannot be handed
+     * Releases any locks that the server still holds for this handle, without throwing. Used if the lock is partly lost or cannot be handed
      * to the application.
      */
     void drop();

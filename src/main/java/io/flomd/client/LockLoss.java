@@ -7,7 +7,7 @@ package io.flomd.client;
  * @param detail a description for people, which usually includes the server's address
  */
 public record LockLoss(Kind kind, String detail) {
-    /** The loss of a lock that no server has confirmed since this host woke from sleep. */
+    /** Describes a lock that counts as lost because no server has confirmed it since this host woke from sleep. */
     public static final LockLoss UNCONFIRMED =
             new LockLoss(Kind.CONNECTION_BROKEN, "no server has confirmed it since this host slept");
 

@@ -229,8 +229,7 @@ public final class LockRequest {
     }
 
     /**
-     * Returns a copy that takes part in deadlock detection. It declares that only the requesting thread will release
-     * the lock, so the lock stays held while that thread waits for another one. If such waits form a cycle, the most
+     * Returns a copy that takes part in deadlock detection. The copy declares that only the requesting thread will release the lock, so the server knows that the lock stays held while that thread waits for another lock. If such waits form a cycle, the most
      * recent request fails with a {@link DeadlockException}.
      */
     public LockRequest ownedByThread() {
@@ -327,7 +326,7 @@ public final class LockRequest {
 
     private static void requireKey(String key) {
         if (!key.matches("[A-Za-z0-9_-]{22,64}")) {
-            // Do not quote the text in the message, because it may be a mistyped secret.
+            // Do not include the key in the error message, because it may be a mistyped secret.
             throw new IllegalArgumentException(
                     "a key has 22 to 64 letters, digits, _ or -, but this one has " + key.length() + " characters");
         }
@@ -369,8 +368,7 @@ public final class LockRequest {
     /**
      * Returns a request that acquires this lock and the given ones together: either all of them or none.
      *
-     * <p>Each lock keeps its own mode, quantity and element. The timeout, hold times, owner, group and reason apply to
-     * all locks, and so does the highest priority. Set the timeout, hold times and owner on the combined request, as in
+     * <p>Each lock keeps its own mode, quantity and element. The timeout, hold times, owner, group and reason apply to all locks. The combined request has the highest priority of the individual requests. Set the timeout, hold times and owner on the combined request, as in
      * {@code a.and(b).notWaiting()}.
      *
      * @throws IllegalArgumentException if one lock includes another, if the groups differ, or if one of the given
@@ -480,8 +478,7 @@ public final class LockRequest {
     }
 
     /**
-     * Returns one request for each lock, in the order of acquisition. Only the last one has the maximum and minimum
-     * hold times, because those start when all locks are granted.
+     * Returns one request for each lock, in the order of acquisition. Only the last request has the maximum and minimum hold times, because these times start when all locks have been granted.
      */
     public List<LockRequest> parts() {
         if (others.isEmpty()) {
@@ -503,8 +500,7 @@ public final class LockRequest {
     }
 
     /**
-     * Whether this is a compound request: it has several locks, or refers to held locks. Servers support these from
-     * table level 4 (flomd 1.0.0) on.
+     * Whether this is a compound request: it has several locks, or refers to held locks. Compound requests need flomd 1.0.0 or later (table level 4).
      */
     boolean isCompound() {
         return !others.isEmpty() || lock.under() != null || !options.beside().isEmpty();
@@ -550,22 +546,21 @@ public final class LockRequest {
     }
 
     /**
-     * Whether the request uses an option that the original FLoM server does not know. The fields are checked one by
-     * one, because the first call of a record's {@code equals} would take a fifth of the run time of {@code flom}.
+     * Whether the request uses an option that the original FLoM server does not know. The fields are compared one by one, because the first call of a record's {@code equals} is slow: it would take a fifth of the run time of the {@code flom} command.
      */
     boolean hasOptions() {
         return priority() != 0 || group() != null || reason() != null || hasOptionsOfLocks();
     }
 
-    /** Whether the name, mode and quantity alone are not enough to identify the requested locks on the wire. */
+    /** Whether the request needs more than a name, a mode and a quantity to describe its locks. This is true if it names an element, asks for several elements of a set, or is a compound request. */
     boolean hasOptionsOfLocks() {
         return element() != null || (quantity() > 1 && resource().type() == ResourceType.SET) || isCompound();
     }
 
     /**
-     * Returns the options to send. It is null if there are none, so that servers other than flomd accept the request.
+     * Returns the options to send. If the request has no options, the result is null, so that servers other than flomd accept the request.
      *
-     * @param startNanos when the call started, which determines the newest request of a group
+     * @param startNanos when the call started; the server uses this to find the newest request of a group
      */
     @Nullable
     OptionAttributes options(long startNanos) {

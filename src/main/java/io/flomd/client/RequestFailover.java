@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The retry policy of one request: which servers to skip, how long to wait for each server's first answer, and when to
  * give up.
  *
- * <p>Servers are tried in rounds. One that fails is skipped for the rest of the round, and the timeouts and pauses
+ * <p>Servers are tried in rounds. A server that fails is skipped for the rest of the round, and the timeouts and pauses
  * double with each round. The class does no I/O and takes all times, in {@link System#nanoTime()}, as arguments. Not
  * thread-safe.
  */
@@ -28,7 +28,7 @@ final class RequestFailover {
 
     /**
      * The reconnect timeout restarts only after the request has been queued this long. Otherwise a server in a crash
-     * loop would keep it retrying forever.
+     * loop would keep the request retrying forever.
      */
     static final Duration MIN_QUEUED_TIME = Duration.ofSeconds(1);
 
@@ -41,19 +41,19 @@ final class RequestFailover {
     private final Set<String> skipped = new LinkedHashSet<>();
     final Call call;
     /**
-     * Since when the request has been waiting for a first answer, or null if it is not waiting for one. For a request
-     * that does not wait for the lock, this includes the time to connect.
+     * The time at which the request started to wait for a first answer, or null if it is not waiting for one. For a request
+     * that does not wait for the lock, the wait includes the time to connect.
      */
     private @Nullable Long askedNanos;
     /** The deadline for finding another server, or null if no search is in progress. */
     private @Nullable Long searchUntilNanos;
     /** The first failure of the current search for a server. It is thrown if the search fails. */
     private @Nullable FlomException failure;
-    /** The most recent further failure, which is attached to {@link #failure} as a suppressed exception. */
+    /** The most recent failure after the first one. It is attached to {@link #failure} as a suppressed exception. */
     private @Nullable FlomException latest;
 
     private boolean queued;
-    /** When a server last queued the request. Meaningful only if one has. */
+    /** When a server last queued the request. Meaningful only if the request has been queued. */
     private long enqueuedNanos;
     /**
      * The deadline for reconnecting after a server failed while the request was queued; null if that has not happened.
@@ -176,8 +176,7 @@ final class RequestFailover {
     }
 
     /**
-     * Whether the lock seems busy only because a failed server granted it to this very request without answering. A
-     * request that does not wait is then retried until its answer timeout expires.
+     * Whether the lock seems busy only because a failed server granted it to this very request without answering. In that case, even a request that does not wait for busy locks is retried until its answer timeout expires.
      */
     boolean isBlockedByOwnGrant(LockNotAcquiredException refusal) {
         String holder = refusal.holder();
@@ -188,10 +187,7 @@ final class RequestFailover {
                 && isOwnName(holder);
     }
 
-    /**
-     * Whether the holder is this request. A server describes a holder by its process, which may be truncated, followed
-     * by its reason.
-     */
+    /** Whether the description of the holder matches this request. The server's description consists of the holder's process, which may be truncated, followed by the reason in the holder's request. */
     private boolean isOwnName(String holder) {
         String reason = request.reason();
         String end = reason == null
@@ -222,7 +218,7 @@ final class RequestFailover {
     }
 
     /**
-     * Handles a server that did not answer in time, and starts a new round if it was the last one.
+     * Handles a server that did not answer in time, and starts a new round if no other server is left to try.
      *
      * @param addressCount as for {@link #answerLimitNanos}
      * @throws FlomException if the request must not be retried
@@ -288,7 +284,7 @@ final class RequestFailover {
     /**
      * Starts a new round in which all servers may be tried again, or throws if the request has run out of time.
      *
-     * @param state the latest obstacle, for the message of a timeout
+     * @param state what most recently prevented the grant; it appears in the message of a timeout exception
      * @param timeIsUp whether a timeout is already known to have expired
      */
     private void beginRound(String state, boolean timeIsUp, long nowNanos) {

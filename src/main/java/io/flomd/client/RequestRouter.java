@@ -83,8 +83,8 @@ final class RequestRouter {
     private HeldLock acquireOneByOne(LockRequest request, Call call, @Nullable LockNotAcquiredException unsupported)
             throws InterruptedException {
         if (unsupported != null && request.hasOnlyOptionalParents()) {
-            // Try without the optional parents. If the lock is free, it does not conflict with them, so they are not
-            // needed.
+            // The server does not support parent locks, but they are optional here, so try without them. If the lock is
+            // free, it does not conflict with the parents and does not need them.
             try {
                 return acquire(request.withoutParents().notWaiting(), call);
             } catch (LockNotAcquiredException e) {

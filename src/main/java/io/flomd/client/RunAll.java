@@ -2,7 +2,7 @@ package io.flomd.client;
 
 import java.util.List;
 
-/** Runs a list of actions to its end, even if some of them throw. */
+/** Runs every action in a list, even if some of them throw. */
 final class RunAll {
     private RunAll() {}
 

@@ -34,7 +34,7 @@ public sealed interface ServerAddress {
     }
 
     /**
-     * The nodes of one cluster. The client uses any node that is ready, and tries the one that it used last first.
+     * The nodes of one cluster. The client uses any node that is ready, starting with the node that it used most recently.
      *
      * @param nodes at least one node
      */
@@ -74,7 +74,8 @@ public sealed interface ServerAddress {
 
     private static Tcp node(String text, int port) {
         int colon = text.lastIndexOf(':');
-        // Text with several colons is an IPv6 address, which has a port only after brackets.
+        // Text with several colons is an IPv6 address. Such an address can have a port only if it is enclosed in
+        // brackets.
         boolean mayHavePort = colon > 0 && (text.charAt(colon - 1) == ']' || text.indexOf(':') == colon);
         if (!mayHavePort || !isPort(text.substring(colon + 1))) {
             return new Tcp(withoutBrackets(text), port);

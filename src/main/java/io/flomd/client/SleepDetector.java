@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
  * client confirm its locks with the server. Thread-safe.
  */
 final class SleepDetector {
-    /** Smaller jumps of the wall clock are ignored, because they are too short to matter for a lease. */
+    /** Jumps of the wall clock below this size are ignored, because they are too short to matter for a lease. */
     static final long TOLERANCE_MILLIS = 100;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -41,7 +41,8 @@ final class SleepDetector {
         long difference = wall - (now - startNanos) / NANOS_PER_MILLI;
         long jump = difference - differenceMillis;
         if (jump > TOLERANCE_MILLIS) {
-            // Write this first, so that a thread that sees the new clock difference also sees the wake-up time.
+            // Write lastWakeNanos before the clock difference, so that a thread that sees the new clock difference also
+            // sees the wake-up time.
             lastWakeNanos = now;
         }
         if (Math.abs(jump) > TOLERANCE_MILLIS) {

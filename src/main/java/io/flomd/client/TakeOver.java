@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Implements {@link FlomClient#takeOver}. The request starts over HTTP, because only the HTTP API authenticates
- * operators. The client then repeats it with the same request number on its lease's connection, so that it is notified
- * if the lock is lost.
+ * operators. The client then sends the request again, with the same request number, on the connection of its lease. That lets the server notify the client if the lock is lost.
  */
 record TakeOver(
         URI service, @Nullable String token, @Nullable SSLContext tls, LeaseManager manager) {
@@ -38,7 +37,7 @@ record TakeOver(
     /**
      * Takes the lock over.
      *
-     * @param group the group whose waiting requests this one replaces, or null
+     * @param group the group whose waiting requests the take-over replaces, or null
      */
     LockAcquirer.Grant acquire(LockRequest request, @Nullable String group, ClientObserver observer)
             throws InterruptedException {

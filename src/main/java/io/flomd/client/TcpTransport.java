@@ -14,8 +14,7 @@ import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A TCP connection with keepalive, and optionally with TLS. It uses a plain socket, because an interrupt would close a
- * channel and so release its locks.
+ * A TCP connection with keepalive, and optionally with TLS. It uses a plain socket, because an interrupt would close a {@code SocketChannel}, which would release the connection's locks.
  *
  * @param stream the socket that carries the messages: either {@code socket} itself or a TLS socket on top of it
  */
@@ -25,13 +24,12 @@ record TcpTransport(
         String server,
         @Nullable PeerNames peer) implements Transport {
     /**
-     * The name of the thread group of virtual threads (JEP 444). It is used to detect them, because the library is
-     * compiled for Java 17.
+     * The name of the thread group of virtual threads (JEP 444). Virtual threads are detected by this name, because the library is compiled for Java 17, which has no {@code Thread.isVirtual()}.
      */
     private static final String VIRTUAL = "VirtualThreads";
 
     /**
-     * Holds the platform threads that write on behalf of virtual threads, so that the pool is created only when needed.
+     * Holds the pool of platform threads that write on behalf of virtual threads. It is a separate class so that the pool is created only when it is needed.
      */
     private static final class Writers {
         private static final Executor ALL =
@@ -98,7 +96,7 @@ record TcpTransport(
 
     /**
      * Writes the bytes. For a virtual thread, a platform thread does the writing, because JDK 21 to 25 close the socket
-     * if a virtual thread is interrupted while it is blocked there.
+     * if a virtual thread is interrupted while it is blocked in a write.
      */
     @Override
     public void write(byte[] bytes) throws IOException {

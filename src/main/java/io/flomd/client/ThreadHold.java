@@ -62,7 +62,7 @@ final class ThreadHold {
     }
 
     /**
-     * Removes the most recent lock call with this mode, or the most recent of any mode if there is none.
+     * Removes the most recent lock call with this mode. If no call has this mode, removes the most recent call.
      *
      * @return the loss of the lock since that call, or null if it was held throughout
      */
@@ -109,7 +109,8 @@ final class ThreadHold {
         try {
             lock.downgrade(needed);
         } catch (FlomException lostOrRefused) {
-            // Safe to ignore: the next unlock reports a loss, and after a refusal the stronger lock stays held.
+            // The failure is safe to ignore. If the lock is lost, the next unlock reports that. If the server refused
+            // the downgrade, the lock stays held in its stronger mode.
         }
     }
 

@@ -36,7 +36,7 @@ final class ThreadTask {
     }
 
     /**
-     * Returns the counter of locks that the current thread has lost. It is part of the task name, so the thread becomes
+     * Returns the counter of locks that the current thread has lost. The counter is part of the task name, so the thread becomes
      * a new task after each loss. The server may still consider the lost lock held, and would otherwise report false
      * deadlocks.
      */

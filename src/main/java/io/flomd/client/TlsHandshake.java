@@ -76,8 +76,7 @@ final class TlsHandshake {
     }
 
     /**
-     * Loads the files. If they cannot be used, for example while they are being replaced, returns their previous
-     * contents.
+     * Loads the files. If they cannot be used, for example while they are being replaced, returns the certificates and key that were last loaded successfully.
      */
     private TlsIdentity identity() {
         try {
@@ -121,7 +120,8 @@ final class TlsHandshake {
         String why = Objects.requireNonNullElse(e.getMessage(), e.toString());
         if (trust.hasAccepted()) {
             // The client accepted the server's certificate, so it was the server that aborted the handshake. With TLS
-            // 1.3 that rejection may instead surface at the first read, with the same return code.
+            // 1.3, the client may notice such a rejection only at its first read, so use the return code of a failed
+            // read here too.
             return new FlomException(
                     ReturnCode.SSL_READ_ERROR, "server " + server + " does not accept this client: " + why, e);
         }

@@ -57,7 +57,8 @@ record UnixTransport(SocketChannel channel, Selector readable, Path path) implem
                 throw e;
             }
         }
-        // The server's accept backlog may be full. Only a blocking connect waits for room in it.
+        // The server's accept backlog may be full. Retry with a blocking connect, because a non-blocking one does not
+        // wait for room in the backlog.
         return connectBlocking(path, limit, connectAttempt);
     }
 

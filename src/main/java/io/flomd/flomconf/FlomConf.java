@@ -73,7 +73,7 @@ public final class FlomConf {
         return parse(text, file.toString());
     }
 
-    /** Returns why a file cannot be read. If access was denied, Java's message is only the path. */
+    /** Returns why a file cannot be read. A denied access needs its own text, because the exception's message then contains only the path. */
     static String cause(IOException e) {
         return e instanceof AccessDeniedException ? "Permission denied" : String.valueOf(e.getMessage());
     }
@@ -180,7 +180,7 @@ public final class FlomConf {
         return source;
     }
 
-    /** Returns all entries in file order, with the last value of each key. */
+    /** Returns all entries in file order. If a key is repeated, only its last value is included. */
     public List<Entry> entries() {
         return List.copyOf(entries.values());
     }

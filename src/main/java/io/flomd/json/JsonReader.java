@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads JSON (RFC 8259) from a stream. A caller walks through the outer objects and arrays of a long document with
- * {@link #hasNext}, and reads the small values inside them whole. Not thread-safe.
+ * {@link #hasNext}, and reads each small value inside them with one call. Not thread-safe.
  *
  * <p>Every method throws an {@link IOException} if the text is not JSON, ends early, or exceeds a limit.
  *

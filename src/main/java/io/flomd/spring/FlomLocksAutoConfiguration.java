@@ -17,8 +17,8 @@ import org.springframework.context.annotation.Role;
  */
 @AutoConfiguration(
         after = FlomClientAutoConfiguration.class,
-        // LockedStartAdvisor must be registered after the transaction advisor, whose package differs between Spring
-        // Boot 3.5 and 4.
+        // LockedStartAdvisor must be registered after the transaction advisor. Two class names are listed, because
+        // TransactionAutoConfiguration is in different packages in Spring Boot 3.5 and 4.
         afterName = {
             "org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration",
             "org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration"

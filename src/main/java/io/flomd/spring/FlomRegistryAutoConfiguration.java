@@ -52,10 +52,7 @@ public class FlomRegistryAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @Conditional(HasRole.class)
     static class Leader {
-        /**
-         * Uses a registry that interrupts a leader when it loses its lock, so that it stops before another one takes
-         * over.
-         */
+        /** Creates the leader election. Its lock registry interrupts the leader's thread if the lock is lost, so that the old leader stops before a new one takes over. */
         @Bean
         @ConditionalOnMissingBean
         LockRegistryLeaderInitiator flomLeaderInitiator(

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The minimum hold times ({@link Locked#keepFor}) of a thread's completed calls.
+ * The minimum hold times ({@link Locked#keepFor}) of the locked method calls that a thread has completed.
  *
  * <p>While a transaction of the thread still holds the lock, or a path above it, further calls reuse that lock and
  * never reach the server. The client must therefore enforce these times itself. Not thread-safe.

@@ -19,7 +19,7 @@ abstract class KeyLockRegistry<L extends Lock> implements RenewableLockRegistry<
     final ObservedClient client;
     final boolean interruptsOnLoss;
     /**
-     * The locks that each thread has locked and not yet unlocked, including lost ones. Not static, so that they are
+     * The locks that each thread has locked and not yet unlocked, including lost ones. The field is not static, so that its contents are
      * garbage collected with the registry.
      */
     @SuppressWarnings("ThreadLocalUsage")

@@ -22,14 +22,11 @@ import org.jspecify.annotations.Nullable;
  * <p>A thread must never wait for itself. The call therefore reuses those locks of its thread that already cover its
  * names, and acquires the remaining names {@linkplain LockRequest#beside beside} the thread's other locks.
  *
- * <p>A minimum hold time ({@link Locked#keepFor}) applies only to the names of the method that declares it. After that
- * method has returned, it blocks further calls of the same thread just as it blocks other clients, unless they are
- * nested in a running call that covers their names.
+ * <p>A minimum hold time ({@link Locked#keepFor}) applies only to the names of the method that declares it. After that method has returned, the minimum hold time blocks further calls on the same thread, just as it blocks other clients. The exception is a call that is nested in a running call whose locks cover its names.
  */
 final class LockSelection {
     /**
-     * The maximum number of held locks that {@link LockRequest#beside} may name. It must equal the server's limit,
-     * which is not part of the starter.
+     * The maximum number of held locks that {@link LockRequest#beside} may name. It must equal the server's limit. The value is repeated here because the server's constant is not part of the starter.
      */
     static final int MAX_BESIDE = 64;
 
@@ -56,8 +53,9 @@ final class LockSelection {
         Duration wait = Duration.ofMillis(request.waitLimitMillis());
         Duration kept = thread.keepTimes.remaining(client.client, outsideCalls);
         if (kept.compareTo(wait) > 0) {
-            // The wait would time out anyway. Let the server refuse it, so that the exception names the holder and an
-            // operator's revocation of the lock is respected.
+            // An earlier call's minimum hold time outlasts this call's timeout, so waiting is pointless. Still ask the
+            // server, without waiting: its refusal names the holder, and it grants the lock if an operator has revoked
+            // the earlier one.
             return acquire(request.notWaiting(), false);
         } else if (!kept.isZero()) {
             wait = wait.minus(awaitKeepTime(kept));
@@ -90,10 +88,7 @@ final class LockSelection {
         return missing;
     }
 
-    /**
-     * Waits until the minimum hold time has passed, or until one of the thread's overlapping locks is lost, after which
-     * the server enforces the time. Returns how long it waited.
-     */
+    /** Waits until the minimum hold time of an earlier call has passed, and returns how long it waited. The wait ends early if the thread loses a lock that overlaps the request, because the server enforces the remaining time from then on. */
     private Duration awaitKeepTime(Duration kept) throws InterruptedException {
         long begin = System.nanoTime();
         CountDownLatch loss = new CountDownLatch(1);
@@ -122,10 +117,7 @@ final class LockSelection {
         return lock != null && lock.call != null;
     }
 
-    /**
-     * Extends locks that only a transaction still holds, so that each call gets its full hold time as it would outside
-     * a transaction.
-     */
+    /** Extends the maximum hold time of reused locks that are held only by a transaction. Each call then gets its full hold time, just as it would outside a transaction. */
     private void extendHoldTimes() {
         for (SharedLock lock : used) {
             if (lock.call == null && lock.hasHoldTime && request.holdMillis() > 0) {
@@ -143,8 +135,8 @@ final class LockSelection {
                     + " locks that block it, and at most " + MAX_BESIDE + " are allowed; lock it before them");
         }
         LockRequest beside = missing.beside(own.toArray(HeldLock[]::new));
-        // Old servers ignore "beside". Let an upgrade wait briefly, so that it fails as a deadlock there instead of
-        // looking like a busy lock.
+        // Old servers ignore the "beside" option, so there an upgrade is blocked by the thread's own lock. Let the
+        // upgrade wait for 1 ms, so that such a server reports a deadlock instead of a busy lock.
         return acquire(isUpgrade && !beside.mayWait() ? beside.waitingAtMost(Duration.ofMillis(1)) : beside, isUpgrade);
     }
 
@@ -174,8 +166,7 @@ final class LockSelection {
 
     /**
      * Handles compound locks of the thread that are partly lost and conflict with the request. The server keeps their
-     * remaining parts until they are released, so the request would wait forever. If a running call uses such a lock,
-     * its loss is thrown; otherwise it is released.
+     * remaining parts until they are released, so the request would wait forever. If a running call uses such a lock, this method throws an exception for the loss. Otherwise it releases the lock.
      */
     private void clearPartlyLostLocks(LockRequest asked) {
         for (SharedLock lock : thread.locks) {
@@ -195,9 +186,7 @@ final class LockSelection {
     }
 
     /**
-     * Returns the thread's locks on the request's names and on paths above and below them. Naming these in the request
-     * lets it overtake other waiters that they block. If there are too many, only those that conflict with the request
-     * are returned.
+     * Returns the thread's locks on the request's names and on paths above and below them. The request lists these locks, so that the server lets it overtake waiting requests that are blocked by them. If there are too many to list, only the locks that conflict with the request are returned.
      */
     private List<HeldLock> ownLocks(LockRequest asked) {
         List<LockRequest> parts = asked.parts();
@@ -223,8 +212,8 @@ final class LockSelection {
                 used.stream().flatMap(lock -> lock.held().parts().stream()).allMatch(this::isRequested);
         SharedLock keeper = isExact ? null : tryAcquireKeeper();
         if (keeper == null) {
-            // The server refuses the separate lock if an earlier call already keeps these names. In that case do not
-            // keep the broader locks as well.
+            // The server refuses the separate lock if the minimum hold time of an earlier call already blocks these
+            // names. In that case, do not apply a minimum hold time to the thread's broader locks.
             if (isExact
                     || thread.keepTimes
                             .remaining(client.client, request.parts())
@@ -232,8 +221,8 @@ final class LockSelection {
                 used.forEach(lock -> lock.held().keepFor(time));
             }
         } else if (used.stream().allMatch(LockSelection::isUsedByCall)) {
-            // Hold the lock until the enclosing call returns, so that further nested calls can extend its minimum hold
-            // time.
+            // Hold the separate lock until the enclosing call returns, so that further nested calls can extend its
+            // minimum hold time.
             used.stream()
                     .map(lock -> Objects.requireNonNull(lock.call))
                     .max(Comparator.comparingInt(call -> call.depth))
@@ -244,7 +233,7 @@ final class LockSelection {
         }
     }
 
-    /** Whether the request asks for exactly this name in this mode. */
+    /** Whether the request asks for exactly the name and the mode of this held lock. */
     private boolean isRequested(HeldLock held) {
         return request.parts().stream()
                 .anyMatch(part -> part.resource().equals(held.resource()) && part.mode() == held.mode());

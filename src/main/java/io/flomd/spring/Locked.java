@@ -22,7 +22,7 @@ import org.springframework.core.annotation.AliasFor;
  *
  * <p>The lock is acquired before the method's transaction begins, and released after it completes. If the method joins
  * its caller's transaction, the lock is held until that transaction completes, so that the next holder sees the
- * committed changes. A transaction is rolled back if a lock under which it has worked is lost.
+ * committed changes. If a lock is lost, every open transaction that has run under that lock is rolled back.
  *
  * <p>Locks are reentrant: a nested call reuses the locks that its thread already holds. As with {@code Transactional},
  * only calls through the bean's proxy are intercepted, so a call from within the same bean is not locked.
@@ -65,7 +65,7 @@ public @interface Locked {
 
     /**
      * The names of further locks, in the same format as {@link #value}. The method runs when the thread holds all of
-     * them. Duplicate names count once, so a transfer between two accounts also works if both are the same.
+     * them. Duplicate names count once, so a method that locks two accounts also works if both arguments name the same account.
      */
     String[] and() default {};
 

@@ -35,7 +35,7 @@ final class LockedAdvisor extends StaticMethodMatcherPointcutAdvisor implements 
     }
 
     /**
-     * Returns whether the method is locked, and validates all annotations of its class. This is done here, because
+     * Returns whether the method is locked, and validates all annotations of its class. The validation is done in this method, because
      * CGLIB would hide an exception that is thrown while it creates the proxy.
      *
      * @throws IllegalArgumentException if any method of the class has an invalid annotation

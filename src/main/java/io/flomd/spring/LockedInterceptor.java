@@ -27,9 +27,7 @@ import org.springframework.util.ClassUtils;
  * </ol>
  *
  * <p>A lock must outlive the transaction that writes under it, or the next holder would read stale data. This
- * interceptor therefore runs outside Spring's transaction interceptor. From there it cannot see which transaction the
- * method really runs in, because propagation may suspend the caller's. {@link LockedStartAdvisor} runs inside and
- * records that. {@link TransactionWatch} later reports the commit, and {@link ThreadLocks} has the rules for when to
+ * interceptor therefore runs outside Spring's transaction interceptor. From there it cannot see which transaction the method really runs in, because the method's propagation setting may suspend the caller's transaction. {@link LockedStartAdvisor} runs inside the transaction interceptor and records the actual transaction. {@link TransactionWatch} later reports the commit, and {@link ThreadLocks} has the rules for when to
  * release.
  *
  * <p>spring-tx is optional, so its classes may be touched only if {@link #HAS_TRANSACTIONS} is true. The interceptor is
@@ -103,8 +101,7 @@ final class LockedInterceptor implements MethodInterceptor {
     }
 
     /**
-     * Returns the method's result. If that is a future, waits for it first, ignoring interrupts, because its work needs
-     * the lock until it completes.
+     * Returns the method's result. If the result is a future, this method first waits for it to complete, because the asynchronous work needs the lock until then. The wait ignores interrupts.
      */
     private static @Nullable Object awaitEnd(@Nullable Object result) {
         Object work = result instanceof CompletionStage<?> stage ? stage.toCompletableFuture() : result;

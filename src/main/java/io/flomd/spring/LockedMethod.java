@@ -48,7 +48,7 @@ final class LockedMethod {
             "org.springframework.web.servlet.mvc.method.annotation.ResponseBodyEmitter",
             "org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody");
 
-    /** Return types that merely wrap another value, whose type must be checked as well. */
+    /** Return types that only wrap another value. For these, the type of the wrapped value must be checked as well. */
     private static final List<String> WRAPPERS = List.of(
             "java.util.Optional",
             "java.util.concurrent.CompletionStage",
@@ -186,8 +186,7 @@ final class LockedMethod {
     }
 
     /**
-     * Whether the method or its class is annotated with {@link Async}, so that an executor's thread runs it and may
-     * block.
+     * Whether the method or its class is annotated with {@link Async}, in which case the method runs on an executor's thread, which may block.
      */
     private boolean isAsync() {
         return AnnotatedElementUtils.hasAnnotation(method, Async.class)
@@ -251,9 +250,7 @@ final class LockedMethod {
         return hold == null ? request : request.holdFor(hold);
     }
 
-    /**
-     * Returns a request that only applies the minimum hold time to names that the thread's other locks already cover.
-     */
+    /** Returns a request whose only purpose is to apply the minimum hold time. It is used for names that the thread's other locks already cover. */
     LockRequest requestToKeep(List<ResourceName> resources) {
         return locks(resources).notWaiting();
     }

@@ -131,8 +131,7 @@ final class LockedName {
         }
 
         /**
-         * Sorts the result of {@code Set.of} or {@code Map.of}. Their iteration order differs between JVMs, and so
-         * would the lock name.
+         * Sorts the result of {@code Set.of} or {@code Map.of}. The iteration order of these collections differs between JVMs, so without sorting each JVM could build a different lock name.
          */
         private static @Nullable Object inStableOrder(@Nullable Object source) {
             boolean isRandom =

@@ -11,7 +11,7 @@ import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 
 /**
- * Adds a listener to the application's transaction managers, which prevents a commit after a lock was lost.
+ * Adds a listener to each of the application's transaction managers. The listener prevents a commit after a lock was lost.
  * {@link ThreadLocks} has the exact rules.
  */
 final class LockedTransactions implements BeanPostProcessor {
@@ -44,10 +44,7 @@ final class LockedTransactions implements BeanPostProcessor {
             this.isThreadBound = isThreadBound;
         }
 
-        /**
-         * Tracks each transaction from its start if there are several managers. With only one, a thread can write only
-         * in its current transaction, which can be looked up later.
-         */
+        /** Starts to track a new transaction if the application has several transaction managers. With a single manager this is unnecessary, because a thread can write only in its current transaction, which can be looked up at any time. */
         @Override
         public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
             if (failure == null && isThreadBound && managers.get() > 1 && transaction.isNewTransaction()) {
@@ -56,7 +53,7 @@ final class LockedTransactions implements BeanPostProcessor {
         }
 
         /**
-         * Checks the locks after all synchronizations have run, because those may call locked methods too. Releasing a
+         * Checks the locks after all synchronizations have run, because transaction synchronizations may call locked methods too. Releasing a
          * savepoint commits nothing, so it is not checked.
          */
         @Override

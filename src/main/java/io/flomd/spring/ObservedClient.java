@@ -39,7 +39,7 @@ final class ObservedClient {
             ReturnCode.SEND_ERROR,
             ReturnCode.SOCKET_ERROR);
 
-    /** The loss that was logged last. All locks of a lost lease share one instance, so it is logged only once. */
+    /** The loss that was logged last. All locks of a lost lease share one {@code LockLoss} instance, so comparing with this field logs the loss only once. */
     private static final AtomicReference<@Nullable LockLoss> LOGGED = new AtomicReference<>();
 
     final FlomClient client;
@@ -113,8 +113,7 @@ final class ObservedClient {
     }
 
     /**
-     * Strips the stack trace from all but the first exception of an outage, because schedulers would log one for every
-     * job.
+     * Strips the stack trace from all but the first exception of an outage, because schedulers would otherwise log a stack trace for every job.
      */
     private void noteFailure(FlomException failure) {
         boolean wasOutage = isOutage;
@@ -149,7 +148,7 @@ final class ObservedClient {
         }
     }
 
-    /** Logs the refusal if it merely means that the lock is busy, and throws it otherwise. */
+    /** Logs the refusal if it only means that the lock is busy. Any other refusal is thrown. */
     static void requireBusy(LockNotAcquiredException refusal) {
         Reason reason = refusal.reason();
         if (reason != Reason.BUSY && reason != Reason.TIMEOUT && reason != Reason.CANNOT_WAIT) {

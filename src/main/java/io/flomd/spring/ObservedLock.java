@@ -68,8 +68,7 @@ final class ObservedLock {
     }
 
     /**
-     * Stops interrupting the holder, and clears any interrupt that a loss has caused. It must be called by the holding
-     * thread. The release reports the loss anyway, and a late interrupt would hit unrelated work.
+     * Stops interrupting the holder, and clears any interrupt that a loss has caused. The holding thread must call this method. The interrupt is cleared because it could otherwise affect unrelated work, and the release reports the loss anyway.
      */
     synchronized void stopInterrupting() {
         interruptsHolder = false;

@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The lock of a registry for one key. All instances for the same key represent the same lock.
  *
- * <p>The lock is reentrant. If a thread locks again after losing the lock, it is told once: {@code tryLock} returns
- * false, and {@code lock} throws a {@link ConcurrentModificationException}. The call after that acquires the lock
+ * <p>The lock is reentrant. If a thread locks again after losing the lock, the first such call reports the loss: {@code tryLock} returns false, and {@code lock} throws a {@link ConcurrentModificationException}. The call after that acquires the lock
  * again.
  */
 class RegistryLock implements Lock {
@@ -78,7 +77,7 @@ class RegistryLock implements Lock {
         lock(null);
     }
 
-    /** Like {@link #lock()}, but the lock expires after the time to live, unless that is null. */
+    /** Like {@link #lock()}, but if {@code ttl} is not null, the lock expires after that time. */
     public void lock(@Nullable Duration ttl) {
         if (!lockAgainOrThrow(ttl)) {
             hold(client.acquireWithRetryUninterruptibly(requestWith(ttl)), ttl);
@@ -107,7 +106,7 @@ class RegistryLock implements Lock {
         return tryLock(Duration.ofNanos(unit.toNanos(time)), null);
     }
 
-    /** Like {@link #tryLock(long, TimeUnit)}, but the lock expires after the time to live, unless that is null. */
+    /** Like {@link #tryLock(long, TimeUnit)}, but if {@code ttl} is not null, the lock expires after that time. */
     public boolean tryLock(Duration waitTime, @Nullable Duration ttl) throws InterruptedException {
         throwIfInterrupted();
         return switch (lockAgain(ttl)) {
@@ -178,7 +177,7 @@ class RegistryLock implements Lock {
     }
 
     /**
-     * Undoes one lock call, and releases the lock after the last one. The exceptions are those of Spring Integration's
+     * Undoes one lock call, and releases the lock after the last one. This method throws the same exceptions as the locks of Spring Integration's
      * other registries.
      *
      * @throws IllegalStateException if the current thread does not hold the lock

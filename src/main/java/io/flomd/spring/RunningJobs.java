@@ -36,7 +36,7 @@ final class RunningJobs implements SmartLifecycle {
         private Stage stage = Stage.WAITING;
     }
 
-    /** The references are weak, because an application may let a ShedLock lock expire without ever unlocking it. */
+    /** The registered jobs. They are referenced weakly, because an application may let a ShedLock lock expire without ever unlocking it. */
     private final Set<Job> jobs = Collections.newSetFromMap(new WeakHashMap<>());
 
     private final Supplier<Duration> timeout;
@@ -88,7 +88,7 @@ final class RunningJobs implements SmartLifecycle {
 
     /**
      * Refuses new jobs once the clients are about to close. A thread that already runs a job may still acquire locks,
-     * so that it can finish.
+     * so that the job can finish.
      */
     private void requireOpen() {
         Thread thread = Thread.currentThread();
@@ -136,7 +136,7 @@ final class RunningJobs implements SmartLifecycle {
 
     /**
      * Returns a future that completes when the matching jobs have finished. Jobs of the current thread are excluded,
-     * because one of them may be what is closing the application.
+     * because one of them may itself be closing the application, and would then wait for itself.
      */
     private synchronized CompletableFuture<Void> endOf(Predicate<Job> filter) {
         return CompletableFuture.allOf(jobs.stream()

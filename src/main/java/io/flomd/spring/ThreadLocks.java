@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A <i>call</i> uses the locks that cover its names. {@link LockSelection} finds or acquires them.
  *   <li>A <i>transaction</i> uses the locks of each call whose method has run in it. A transaction that is suspended
  *       while the method runs does not use them.
- *   <li>A lock is released when the last call and the last transaction that use it have completed. A lost lock is
- *       released with its last call, because none of its transactions can commit.
+ *   <li>A lock is released when the last call and the last transaction that use it have completed. A lost lock is released as soon as the last call that uses it has completed, because the transactions that use it can no longer commit.
  *   <li>A transaction commits only while its own locks and those of all running calls are held.
  * </ol>
  *
@@ -104,8 +103,7 @@ final class ThreadLocks {
         }
 
         /**
-         * Attaches the call's locks to the transactions that are active when the method returns, because it may have
-         * begun one and left it open.
+         * Attaches the call's locks to the transactions that are active when the method returns, because the method may have begun a transaction and left it open.
          */
         void onReturn(List<Transaction> active) {
             for (Transaction transaction : active) {
@@ -186,8 +184,7 @@ final class ThreadLocks {
     }
 
     /**
-     * Returns the current thread's instance. If it has none, returns a new one, which {@link #begin} binds to the
-     * thread.
+     * Returns the current thread's instance. If the thread has none, returns a new instance, which is bound to the thread only when {@link #begin} is called.
      */
     static ThreadLocks ofThread() {
         ThreadLocks known = OF_THREAD.get();

@@ -13,7 +13,7 @@ import javax.naming.ldap.Rdn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names that a certificate gives its subject.
+ * The names of a certificate's subject.
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  *

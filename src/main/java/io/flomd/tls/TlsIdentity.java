@@ -17,7 +17,7 @@ import javax.net.ssl.TrustManagerFactory;
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  *
- * @param chain certificate of this peer first
+ * @param chain the certificate chain, starting with this peer's own certificate
  * @param authorities authorities whose certificates are accepted from peers
  */
 public record TlsIdentity(List<X509Certificate> chain, PrivateKey key, List<X509Certificate> authorities) {
