@@ -11,7 +11,7 @@ public enum AccessAction {
     CREATE,
     /** Request a lock with a priority above 0, which overtakes other waiters. */
     PRIORITY,
-    /** Request a lock with a group, which replaces the waiting requests of that group. */
+    /** Request a lock as a member of a group. Such a request replaces the waiting requests of the same group. */
     REPLACE,
     SHUTDOWN,
     /** Ask for the server's address, by multicast or on a connection. */
@@ -22,8 +22,8 @@ public enum AccessAction {
     }
 
     /**
-     * Whether an allow rule covers this action only if it names it explicitly. This applies to actions that affect
-     * other clients.
+     * Whether this action is allowed only by allow rules that name it explicitly. This is true for the actions that
+     * affect other clients.
      */
     boolean mustBeNamed() {
         return this == SHUTDOWN || this == PRIORITY || this == REPLACE;

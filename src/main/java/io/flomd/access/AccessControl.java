@@ -52,12 +52,12 @@ public record AccessControl(AccessRules rules, AccessRules fallback, boolean isD
     }
 
     private boolean allows(AccessSubject subject, AccessAction action, ResourceName resource, LockMode mode) {
-        // Skip the allocation of a request if no rule concerns this action, which is the usual case.
+        // If no rule concerns this action, which is the usual case, allow it without allocating an AccessRequest.
         return !(rules.hasRuleFor(action) || fallback.hasRuleFor(action))
                 || allows(new AccessRequest(subject, action, resource, mode));
     }
 
-    /** Whether the request is allowed. Reports it if a rule denies it. */
+    /** Whether the request is allowed. If a rule denies the request, the listener is notified. */
     public boolean allows(AccessRequest request) {
         AccessDecision first = rules.decide(request);
         if (isDryRun && !first.allowed()) {
@@ -71,8 +71,8 @@ public record AccessControl(AccessRules rules, AccessRules fallback, boolean isD
     }
 
     /**
-     * Whether the client may learn that others use the resource, which is the case if it may lock it. A denial is not
-     * reported.
+     * Whether the client may be told that other clients use the resource. This is allowed if the client may lock the
+     * resource. A denial is not reported to the listener.
      */
     public boolean maySee(AccessSubject subject, ResourceName resource) {
         AccessRequest request = new AccessRequest(subject, AccessAction.LOCK, resource, LockMode.EX);

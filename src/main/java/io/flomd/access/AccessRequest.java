@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * An action that a client requests.
  *
  * @param resource null for actions without a resource
- * @param mode EX for resources without modes, null without a resource
+ * @param mode the requested lock mode; EX if the resource type has no modes, and null if the action has no resource
  */
 public record AccessRequest(
         AccessSubject subject,

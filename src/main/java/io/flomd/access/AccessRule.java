@@ -14,7 +14,8 @@ import java.util.Set;
  * element, and paths above a denied path. An allow rule matches a set only if it matches every element.
  *
  * @param name name in logs and meters
- * @param networks addresses of clients; if empty and {@code unix} is false, all clients
+ * @param networks addresses of the clients that the rule applies to. If the list is empty and {@code unix} is false,
+ *     the rule applies to all clients
  * @param unix whether the rule applies to clients of the Unix domain socket
  * @param principals patterns for names in the client's certificate; empty for all clients
  * @param resources patterns for resource names; empty for all resources

@@ -1,6 +1,9 @@
 package io.flomd.access;
 
-/** Thrown for an invalid rule. The message tells the user the index, the value, what is wrong and what is allowed. */
+/**
+ * Thrown for an invalid access rule. The message gives the rule's index and the invalid value, and says what is wrong
+ * and what is allowed.
+ */
 public final class AccessRuleException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

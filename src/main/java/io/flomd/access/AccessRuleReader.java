@@ -110,13 +110,14 @@ final class AccessRuleReader {
             case "modes" -> modes.add(constant(LockMode.values(), LockMode::name, word, value));
             case "from" -> from(word, value);
             case "principal" ->
-                // Case is ignored, as in host names.
+                // Principal names are matched case-insensitively, like host names.
                 principals.add(pattern(text -> new Glob(text, true), PatternValidator::ofPrincipal, word, value));
             case "resource" -> {
                 resources.add(pattern(ResourcePattern::new, PatternValidator::ofResource, word, value));
                 String composed = Normalizer.normalize(value, Normalizer.Form.NFC);
                 if (!composed.equals(value)) {
-                    // A file from macOS may have decomposed accents, while clients send composed ones.
+                    // Also match the composed Unicode form of the pattern. A file written on macOS may store accented
+                    // letters in decomposed form, while clients send the composed form.
                     resources.add(new ResourcePattern(composed));
                 }
             }

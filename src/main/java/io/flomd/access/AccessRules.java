@@ -19,7 +19,7 @@ public final class AccessRules {
     }
 
     /**
-     * Parses the rules, each of which is named after its index.
+     * Parses the rules. Each rule gets its index in the list as its name.
      *
      * @throws AccessRuleException if a rule is invalid, or there are too many
      */

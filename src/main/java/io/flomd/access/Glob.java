@@ -22,7 +22,7 @@ final class Glob {
     private final int acceptState;
     /** For each byte value, the bit set of the states from which that byte leads to the next state. */
     private final long[][] transitions = new long[256][];
-    /** Bit set of the states at a star. They stay active on every byte. */
+    /** Bit set of the states in which the pattern has a {@code *}. These states stay active on every input byte. */
     private final long[] selfLoops;
 
     /**

@@ -110,7 +110,8 @@ public final class IpNetwork {
         if (!isMapped(prefix)) {
             return new IpNetwork(prefix, bits);
         }
-        // A mapped network with a shorter prefix would span both IPv4 and IPv6 addresses, so it is invalid.
+        // An IPv4-mapped network needs a prefix of at least MAPPED_BITS bits. A shorter prefix would span both IPv4 and
+        // IPv6 addresses, so it is invalid.
         return bits < MAPPED_BITS ? null : new IpNetwork(unmapped(prefix), bits - MAPPED_BITS);
     }
 

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A lock or a waiting request, with its client.
  *
- * @param lock the lock. For a waiting request, it has no element or token, and its time is the start of the wait
+ * @param lock the held or requested lock. For a waiting request, this value has no element or token, and its timestamp
+ *     is the start of the wait
  * @param client null if the session has ended
  * @param request null for a simple request, which has one lock and neither a parent nor children
  */

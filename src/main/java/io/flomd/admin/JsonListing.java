@@ -108,7 +108,8 @@ final class JsonListing implements BiFunction<LockPages.Page, Boolean, String> {
             out.writeStringProperty("element", lock.element());
             out.writeNumberProperty("token", lock.token());
         }
-        // Positions would be wrong if a filter omits some of the waiters.
+        // Write the queue position only if the listing is unfiltered. A filter omits some waiters, so the counted
+        // positions would be wrong.
         if (inWaiters && page.wanted() == null) {
             out.writeNumberProperty("position", ++position);
         }

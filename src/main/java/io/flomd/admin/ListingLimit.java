@@ -16,7 +16,10 @@ import org.springframework.web.util.pattern.PathPattern;
 import org.springframework.web.util.pattern.PathPatternParser;
 import reactor.core.publisher.Mono;
 
-/** Limits the number of concurrent listings, because each uses memory until its client has read it. */
+/**
+ * Limits the number of concurrent lock listings, because each listing uses memory until its client has read the whole
+ * response.
+ */
 public final class ListingLimit implements WebFilter {
     private final List<PathPattern> listings;
     private final int max;
@@ -24,7 +27,8 @@ public final class ListingLimit implements WebFilter {
     private final Runnable onReached;
 
     /**
-     * @param management path of the management endpoints, one of which lists locks
+     * @param management base path of the management endpoints. The limit also applies to the management endpoint that
+     *     lists locks
      * @param onReached called for each refused request
      */
     public ListingLimit(ManagementPath management, int max, Runnable onReached) {

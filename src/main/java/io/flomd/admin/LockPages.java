@@ -44,7 +44,8 @@ final class LockPages implements Iterator<LockPages.Page> {
     public Page next() {
         LockPage page = ready == null ? pages.next() : ready;
         ready = null;
-        // The page carries the time of the table's last command, which is old if the table is idle.
+        // Use the current time if it is later than the page's time. The page carries the time of the table's last
+        // command, which may be long ago if the table is idle.
         long atMicros = Math.max(page.view().atMicros(), clock.nowMicros());
         return new Page(page, atMicros, engine.cutOffMicros(), engine.nodeNames(), wanted);
     }

@@ -40,7 +40,7 @@ public record LockRoutes(LockEngine engine, EngineClock clock, Scheduler worker)
     static final int PAGE = 100;
 
     static final int CHUNK_BYTES = 8192;
-    /** Number of chunks that the worker produces in one task, after which it pauses. */
+    /** Number of chunks that the worker thread produces in one task. The worker pauses after each task. */
     private static final int CHUNKS_PER_TASK = 16;
 
     public RouterFunction<ServerResponse> functions() {

@@ -102,7 +102,10 @@ final class TextListing implements BiFunction<LockPages.Page, Boolean, String> {
                         ApiJson.time(lock.sinceMicros())));
     }
 
-    /** Returns the process, with the purpose of its request and the remaining time of a lease or kept lock. */
+    /**
+     * Returns the text of the process column: the client's process name, the purpose of its request, and the remaining
+     * time if it has a lease or a kept lock.
+     */
     private static @Nullable String process(SessionClient client, LockPages.Page report, AcquireOptions options) {
         String process = client.info().process();
         String purpose = Stream.of(
@@ -128,7 +131,10 @@ final class TextListing implements BiFunction<LockPages.Page, Boolean, String> {
         return seconds < 2 * HOUR ? seconds / MINUTE + " min" : seconds / HOUR + " h";
     }
 
-    /** Escapes control characters, which clients can send and a terminal would execute. */
+    /**
+     * Escapes control characters in text that a client has sent, because the operator's terminal would otherwise
+     * interpret them.
+     */
     private static String visible(@Nullable String text) {
         return text == null || text.isEmpty() ? NONE : EscapedText.of(text);
     }

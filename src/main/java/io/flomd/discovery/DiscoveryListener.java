@@ -6,8 +6,8 @@ public interface DiscoveryListener {
     void datagram(Outcome outcome);
 
     /**
-     * Called when the limit for datagrams is reached. Reading then pauses, and the system drops datagrams that do not
-     * fit its buffer.
+     * Called when datagrams arrive faster than the rate limit allows. The responder then pauses reading, and the
+     * operating system drops the datagrams that do not fit in the socket's buffer.
      */
     default void readLimitReached() {}
 

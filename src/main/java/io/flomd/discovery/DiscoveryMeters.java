@@ -8,7 +8,10 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** Counts datagrams by outcome. Thread-safe, and fast enough for a flood. */
+/**
+ * Counts discovery datagrams by outcome. This class is thread-safe, and fast enough to keep up with a flood of
+ * datagrams.
+ */
 public final class DiscoveryMeters implements DiscoveryListener {
     private static final String REPLIES = "max-replies-per-second";
     private static final String DATAGRAMS = "max-datagrams-per-second";

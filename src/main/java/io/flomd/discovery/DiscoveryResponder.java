@@ -27,12 +27,13 @@ import org.springframework.context.SmartLifecycle;
 /**
  * Answers clients that look for a lock server through a multicast group.
  *
- * <p>Has its own thread, so that queries do not delay lock clients. Runs only while the lock listener does.
+ * <p>The responder has its own thread, so that queries do not delay lock clients. It runs only while the lock listener
+ * is running.
  */
 public final class DiscoveryResponder implements SmartLifecycle {
     /**
-     * Lifecycle phase of the responder. It stops after the drain, because clients must still find a draining standalone
-     * server, and before the lock listener.
+     * Spring lifecycle phase of the responder. The responder stops before the lock listener stops, but after the drain
+     * has finished, because clients must still be able to find a standalone server while it is draining.
      */
     public static final int PHASE = WebServerApplicationContext.GRACEFUL_SHUTDOWN_PHASE + 640;
 
@@ -93,13 +94,13 @@ public final class DiscoveryResponder implements SmartLifecycle {
                 Epoll.isAvailable(),
                 group instanceof Inet6Address,
                 settings.port(),
-                // One byte more than allowed, to detect datagrams that are too long.
+                // Make the buffer one byte larger than the limit, so that datagrams that are too long can be detected.
                 settings.maxDatagramBytes() + 1,
                 handler);
         try {
             int port = opened.channel().localAddress().getPort();
             GroupMembership membership = new GroupMembership(opened.channel(), new InetSocketAddress(group, port));
-            // Join on the event loop, where Netty completes the operation synchronously.
+            // Join the multicast group on the event loop, because Netty completes the join synchronously there.
             opened.channel()
                     .eventLoop()
                     .submit(() -> updateInterfaces(group, membership, port))
@@ -181,7 +182,7 @@ public final class DiscoveryResponder implements SmartLifecycle {
                 : "";
     }
 
-    /** Closing the socket also leaves the group. */
+    /** Closes the socket, which also leaves the multicast group. */
     @Override
     public synchronized void stop() {
         DiscoverySocket open = socket;
@@ -211,7 +212,8 @@ public final class DiscoveryResponder implements SmartLifecycle {
     /**
      * Settings of the responder.
      *
-     * @param networkInterface name of the only interface to join; empty for all that support multicast, and loopback
+     * @param networkInterface name of the only interface to join; if empty, the responder joins on loopback and on all
+     *     interfaces that support multicast
      * @param unicastAddress configured address of the lock listener, sent to clients
      * @param advertisedAddress address sent to clients instead; empty for none
      * @param maxDatagramBytes longest accepted query
@@ -230,7 +232,10 @@ public final class DiscoveryResponder implements SmartLifecycle {
             int repliesPerSecond,
             int repliesPerSecondPerSource,
             Duration interfacePoll) {
-        /** The original client sends 78 bytes. Other clients may add white space to the XML. */
+        /**
+         * Default size limit for a query. FLoM's own client sends only 78 bytes, but other clients may add whitespace
+         * to the XML.
+         */
         public static final int DEFAULT_MAX_DATAGRAM_BYTES = 1024;
 
         public static final Duration DEFAULT_INTERFACE_POLL = Duration.ofSeconds(5);
@@ -241,8 +246,8 @@ public final class DiscoveryResponder implements SmartLifecycle {
         }
 
         /**
-         * Returns the address to which clients should connect. If it is empty, a client uses the source address of the
-         * reply.
+         * Returns the address to which clients should connect. An empty result tells the client to connect to the
+         * address from which the reply came.
          */
         private String hostFor(InetSocketAddress accepting) {
             if (!advertisedAddress.isEmpty()) {

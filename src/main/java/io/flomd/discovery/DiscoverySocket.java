@@ -26,7 +26,8 @@ record DiscoverySocket(EventLoopGroup loop, DatagramChannel channel) {
     private static final int STOP_LIMIT_SECONDS = 5;
 
     /**
-     * Opens a socket on the wildcard address. A socket bound to the group's address would miss unicast queries.
+     * Opens a socket on the wildcard address, because a socket bound to the multicast group's address would not receive
+     * unicast queries.
      *
      * @param epoll whether to use Linux' native transport, which reads many datagrams with one call
      * @param datagramBytes buffer for one datagram; longer ones are truncated
@@ -41,7 +42,8 @@ record DiscoverySocket(EventLoopGroup loop, DatagramChannel channel) {
         Bootstrap bootstrap = new Bootstrap()
                 .group(loop)
                 .channelFactory(() -> epoll ? new EpollDatagramChannel(family) : new NioDatagramChannel(family))
-                // Several servers on one host may answer for the same group.
+                // Allow the port to be shared, because several servers on one host may answer queries for the same
+                // multicast group.
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(
                         ChannelOption.RECVBUF_ALLOCATOR,

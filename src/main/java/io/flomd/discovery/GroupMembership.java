@@ -25,8 +25,8 @@ final class GroupMembership {
     private final InetSocketAddress group;
 
     /**
-     * The joined interfaces, keyed by index. Names are not used as keys, because a recreated interface has its old name
-     * but needs a new membership.
+     * The interfaces on which the socket has joined the group, keyed by interface index. The name would not work as a
+     * key, because an interface that is deleted and recreated keeps its name but must join the group again.
      */
     private final TreeMap<Integer, NetworkInterface> joined = new TreeMap<>();
 
@@ -41,8 +41,9 @@ final class GroupMembership {
     }
 
     /**
-     * Leaves the group on interfaces that were removed or have new addresses, then joins it on new ones. An interface
-     * that is merely down stays a member, because the kernel restores the membership when it comes up.
+     * Leaves the multicast group on interfaces that were removed or whose addresses have changed, and then joins the
+     * group on each wanted interface that is not a member. An interface that is merely down stays a member, because the
+     * kernel restores the membership when it comes up.
      *
      * @param existing indexes of all interfaces, up or down
      */
@@ -52,7 +53,8 @@ final class GroupMembership {
             NetworkInterface old = current.next();
             boolean isOther = wanted.stream().anyMatch(now -> now.getIndex() == old.getIndex() && !now.equals(old));
             if (isOther || !existing.contains(old.getIndex())) {
-                // Fails if the interface no longer exists. The system has then ended the membership.
+                // Leaving the group fails if the interface no longer exists. In that case, the operating system has
+                // already ended the membership.
                 boolean left = failure(() -> channel.leaveGroup(group, old)) == null;
                 current.remove();
                 log.info("{} multicast group {} on {}", left ? "Left" : "Lost", group.getHostString(), old.getName());
@@ -81,8 +83,8 @@ final class GroupMembership {
     }
 
     /**
-     * Runs the call on the event loop, and returns its failure or null. The native transport throws some errors and
-     * reports others through the future.
+     * Runs the call on the event loop, and returns its failure, or null if it succeeded. Both exceptions and the
+     * returned future are checked, because the native transport reports errors in both ways.
      */
     private static @Nullable Throwable failure(Supplier<ChannelFuture> call) {
         try {

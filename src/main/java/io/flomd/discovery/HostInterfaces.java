@@ -26,8 +26,8 @@ record HostInterfaces(
         Set<Integer> existing = new HashSet<>();
         Set<InetAddress> addresses = new HashSet<>();
         List<String> names = new ArrayList<>();
-        // Linux allows only 20 memberships per socket. Sorting by index puts loopback and physical interfaces before
-        // the many interfaces of containers.
+        // Linux allows a socket to join a group on only 20 interfaces. Sort by index, so that loopback and physical
+        // interfaces are joined before the many virtual interfaces of containers.
         List<NetworkInterface> inOrder = NetworkInterface.networkInterfaces()
                 .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
                 .toList();
@@ -39,7 +39,8 @@ record HostInterfaces(
             try {
                 if (candidate.isUp()) {
                     names.add(candidate.getName());
-                    // Linux delivers multicast on loopback, although that interface lacks the multicast flag.
+                    // Include the loopback interface explicitly. It lacks the multicast flag, but Linux delivers
+                    // multicast on it anyway.
                     boolean isWanted = only == null
                             ? candidate.supportsMulticast() || candidate.isLoopback()
                             : only.equals(candidate.getName());
@@ -55,7 +56,7 @@ record HostInterfaces(
                 List.copyOf(joinable), Set.copyOf(existing), Set.copyOf(addresses), List.copyOf(names));
     }
 
-    /** Whether the host has no address of this family other than the loopback address. */
+    /** Whether the host lacks a non-loopback address of the given family (IPv6 or IPv4). */
     boolean lacks(boolean ipv6) {
         return addresses.stream()
                 .noneMatch(address -> !address.isLoopbackAddress() && address instanceof Inet6Address == ipv6);

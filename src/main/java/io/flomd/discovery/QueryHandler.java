@@ -33,10 +33,16 @@ import org.slf4j.LoggerFactory;
 final class QueryHandler extends SimpleChannelInboundHandler<DatagramPacket> {
     private static final Logger log = LoggerFactory.getLogger(QueryHandler.class);
 
-    /** A burst may use a tenth of the per-second limit at once, because many clients may start together. */
+    /**
+     * The allowed burst is the per-second limit divided by this number. Bursts are allowed because many clients may
+     * start at the same time.
+     */
     private static final int BURSTS_PER_SECOND = 10;
 
-    /** At most a tenth of a burst is read between two pauses. This matters only for low limits. */
+    /**
+     * The number of datagrams that are read between two pauses is at most the burst size divided by this number. This
+     * bound matters only if the rate limit is low.
+     */
     private static final int PAUSES_PER_BURST = 10;
 
     private final DiscoveryResponder.Settings settings;
@@ -83,8 +89,8 @@ final class QueryHandler extends SimpleChannelInboundHandler<DatagramPacket> {
     }
 
     /**
-     * Sends a warm-up query to the responder's own socket. The first reply needs several hundred milliseconds for class
-     * loading, which would make the first real client time out.
+     * Sends a warm-up query to the responder's own socket. The first reply takes several hundred milliseconds because
+     * classes have to be loaded. Without the warm-up, the first real client would time out.
      */
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
@@ -147,8 +153,8 @@ final class QueryHandler extends SimpleChannelInboundHandler<DatagramPacket> {
     }
 
     /**
-     * Whether the sender can connect to the listener. Other hosts cannot reach a loopback address, unless the settings
-     * name an address that forwards to it.
+     * Whether the sender of a query can connect to the lock listener. If the listener is bound to a loopback address,
+     * other hosts can connect only if an advertised address is configured, which is assumed to forward to the listener.
      */
     private boolean canReach(InetSocketAddress accepting, InetAddress source) {
         return !accepting.getAddress().isLoopbackAddress()

@@ -7,17 +7,17 @@ import java.util.Map;
 
 /**
  * Limits the reply rate, per source and in total, so that queries with a forged source address cannot be used to flood
- * that address. An idle source may get one second's worth of replies at once; after that, replies are evenly spaced. A
- * new burst in every second would delay the threads that serve locks.
+ * that address. An idle source may get one second's worth of replies at once; after that, replies are evenly spaced.
+ * Allowing a new burst every second instead would delay the threads that serve locks.
  *
- * <p>Only sources that got a reply in the last second are remembered, which is at most twice {@code repliesPerSecond}.
- * Not thread-safe.
+ * <p>Only sources that got a reply in the last second are remembered. Their number is at most twice {@code
+ * repliesPerSecond}. Not thread-safe.
  */
 final class ReplyLimiter {
     private final int repliesPerSecondPerSource;
     private final TokenBucket all;
 
-    /** The bucket of each source, ordered by the time of its last reply. */
+    /** The token bucket of each source address. The source whose last reply is oldest comes first. */
     private final Map<InetAddress, TokenBucket> bySource = new LinkedHashMap<>();
 
     ReplyLimiter(int repliesPerSecond, int repliesPerSecondPerSource, long nowNanos) {

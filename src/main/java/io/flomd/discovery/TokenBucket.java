@@ -22,12 +22,12 @@ final class TokenBucket {
         return nanosUntil(1, nowNanos) == 0;
     }
 
-    /** Returns the time until this many events are allowed at once; 0 if they are now. */
+    /** Returns how long it will take until the bucket allows this many events at once, or 0 if it already does. */
     long nanosUntil(int events, long nowNanos) {
         return Math.max(0, fullAtNanos - nowNanos - (burst - events) * eventNanos);
     }
 
-    /** Counts an event, even beyond the limit. */
+    /** Takes a token for one event, even if the bucket is empty. */
     void spend(long nowNanos) {
         fullAtNanos = (isFull(nowNanos) ? nowNanos : fullAtNanos) + eventNanos;
     }

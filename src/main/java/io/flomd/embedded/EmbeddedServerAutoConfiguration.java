@@ -29,8 +29,8 @@ public class EmbeddedServerAutoConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedServerAutoConfiguration.class);
 
     /**
-     * Checks that a test is running. The bean is eager, so that a production application that has this library on its
-     * class path fails at startup.
+     * Checks that a test is running. This bean is never lazy, so a production application that has this library on its
+     * class path by mistake fails at startup.
      */
     @Bean
     @Lazy(false)

@@ -7,11 +7,12 @@ import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /**
- * Closes the embedded server after the application's clients, so that they can release their locks as they would with a
- * real server. This class is a bean factory post-processor only because Spring destroys those last.
+ * Closes the embedded server after the application's clients have been closed, so that the clients can release their
+ * locks the way they would with a real server. This class is a bean factory post-processor only because Spring destroys
+ * such beans last.
  */
 final class ServerCloser implements BeanFactoryPostProcessor, BeanNameAware, DisposableBean {
-    /** The starter's bean that closes the clients. */
+    /** Name of the Spring Boot starter's bean that closes the application's lock clients. */
     private static final String CLIENT_CLOSER = "flomClientCloser";
 
     private String name = "";

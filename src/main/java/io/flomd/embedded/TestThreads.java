@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Detects a running test by inspecting the stack traces of all threads. The class path is not evidence, because it may
- * contain test libraries by mistake.
+ * Detects a running test by inspecting the stack traces of all threads. Checking the class path would be unreliable,
+ * because a production application may include test libraries by mistake.
  */
 final class TestThreads {
     private static final List<String> FRAMEWORKS = List.of(
@@ -20,7 +20,10 @@ final class TestThreads {
 
     private TestThreads() {}
 
-    /** Whether a thread of this JVM runs a test. A test may start its application on another thread. */
+    /**
+     * Whether any thread of this JVM is running a test. All threads are checked, because a test may start its
+     * application on another thread.
+     */
     static boolean exist() {
         return isTest(Thread.currentThread().getStackTrace())
                 || Thread.getAllStackTraces().values().stream().anyMatch(TestThreads::isTest);

@@ -29,7 +29,10 @@ public final class EffectRingBuffer implements EngineObserver {
     private volatile @Nullable Thread reader;
     private long read;
 
-    /** @param command null if earlier commands were missed, so that anything may have changed */
+    /**
+     * @param command the applied command. Null marks a gap: some commands were missed, so anything in the lock table
+     *     may have changed
+     */
     record Applied(long number, @Nullable LockCommand command, List<LockEffect> effects) {}
 
     @Override
@@ -41,7 +44,10 @@ public final class EffectRingBuffer implements EngineObserver {
         write(command, effects);
     }
 
-    /** Marks a gap, because the lock table may have been replaced when the node rejoined its cluster. */
+    /**
+     * Writes a gap marker to the buffer when this node joins or rejoins its cluster, because the lock table may have
+     * been replaced at that point.
+     */
     @Override
     public void onNode(int node) {
         write(null, List.of());

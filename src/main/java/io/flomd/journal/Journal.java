@@ -31,7 +31,10 @@ import org.jspecify.annotations.Nullable;
  * first reads all pending commands. Between queries, the {@link JournalReader} does that. Thread-safe.
  */
 public final class Journal {
-    /** Maximum time between two calls of {@link #read}, which also updates the statistics. */
+    /**
+     * Maximum time between two calls of {@link #read}. That method must run even when no commands arrive, because it
+     * also updates the statistics.
+     */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
     /** How far back the history of a resource reaches. */
     public static final Duration HISTORY = Duration.ofHours(1);
@@ -143,7 +146,10 @@ public final class Journal {
         }
     }
 
-    /** Returns the options of the request if the effect is its immediate answer, and no options otherwise. */
+    /**
+     * If the effect is the immediate answer to the command's lock request, returns the options of that request.
+     * Otherwise returns empty options.
+     */
     private static AcquireOptions options(LockCommand command, LockEffect effect) {
         if (command instanceof LockCommand.Acquire asked && asked.session().equals(effect.session())) {
             return asked.request().options();
@@ -172,7 +178,8 @@ public final class Journal {
             addExpiry(atMicros, session, client, effect);
         }
         OpenRequests.Request request = spans.record(command, effect, client);
-        // Skip effects that only summarize others. Each lock of a compound request has its own effects.
+        // Skip effects that only summarize other effects. Nothing is lost, because each lock of a compound request also
+        // has effects of its own.
         if (effect instanceof LockEffect.LeaseReply
                 || effect instanceof LockEffect.AllGranted
                 || effect instanceof LockEffect.Lost
@@ -189,7 +196,8 @@ public final class Journal {
             stats.released();
         }
         ResourceName resource = effect.resource();
-        // The end of a session concerns no resource. It is recorded only if an operator caused it.
+        // Record every effect that concerns a resource. The end of a session has no resource, and is recorded only if
+        // an operator ended the session.
         if (resource != null
                 || (effect instanceof LockEffect.SessionEnded ended && ended.end() == SessionEnd.REVOKED)) {
             Span.Origin origin = request == null || resource == null ? Span.Origin.PLAIN : request.origin(resource);
@@ -200,7 +208,10 @@ public final class Journal {
         }
     }
 
-    /** Records that a lease has expired. This event explains the release that follows it. */
+    /**
+     * Records that a lease has expired without being renewed. This event tells the user why the lock in the next event
+     * was released.
+     */
     private void addExpiry(long atMicros, SessionId lease, @Nullable SessionInfo client, LockEffect effect) {
         if (effect instanceof LockEffect.Released lost) {
             add(new JournalEvent.OfLease(recent.end(), atMicros, lease, client, lost.resource(), lost.mode()));
@@ -245,7 +256,10 @@ public final class Journal {
         return recent.from(number, max);
     }
 
-    /** Returns the events within {@link #HISTORY}; for a path, those of the whole tree. */
+    /**
+     * Returns the resource's events from the period that {@link #HISTORY} covers. If the resource is a path, returns
+     * the events of its whole tree.
+     */
     public synchronized History history(ResourceName resource) {
         read();
         return histories.of(resource, clock.nowMicros() - HISTORY.toMillis() * 1000);

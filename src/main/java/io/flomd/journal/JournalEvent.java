@@ -46,11 +46,12 @@ public sealed interface JournalEvent {
     }
 
     /**
-     * The expiry of a lease that was not renewed, or the loss of one of its locks for that reason.
+     * An event for a lease that expired because it was not renewed. There is one event for the lease itself, and one
+     * for each lock that it lost.
      *
-     * @param client null if no longer known
-     * @param resource null for the lease itself
-     * @param mode null for the lease itself
+     * @param client null if the client is no longer known
+     * @param resource the lost lock's resource; null in the event for the lease itself
+     * @param mode the lost lock's mode; null in the event for the lease itself
      */
     record OfLease(
             long id,

@@ -9,7 +9,10 @@ import org.slf4j.LoggerFactory;
  * whenever no client queries the journal. The constructor starts the thread.
  */
 public final class JournalReader implements AutoCloseable {
-    /** Keeps the name that earlier releases used, because logging settings may refer to it. */
+    /**
+     * This logger keeps the name that it had in earlier releases, because users' logging settings may refer to that
+     * name.
+     */
     private static final Logger LOG = LoggerFactory.getLogger("io.flomd.config.HttpConfiguration$JournalReader");
 
     private final Journal journal;

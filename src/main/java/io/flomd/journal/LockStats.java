@@ -1,7 +1,7 @@
 package io.flomd.journal;
 
 /**
- * Rates within a period, and counts at its end.
+ * Lock statistics for one period. The rates are averages over the period, and the counts are taken at its end.
  *
  * @param atMicros end of the period, in microseconds since the epoch
  * @param waitMillisP50 median wait of granted requests that had to wait; NaN if there were none

@@ -15,8 +15,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers details of open requests that later effects do not carry, such as the client's reason. At the limit, all
- * requests of the least recently active session are evicted. Not thread-safe.
+ * Remembers details of held or waiting requests, such as the client's reason, because the lock table's later effects do
+ * not include them. When too many requests are remembered, all requests of the least recently active session are
+ * evicted. Not thread-safe.
  */
 final class OpenRequests {
     static final int MAX = 50_000;
@@ -33,8 +34,8 @@ final class OpenRequests {
     }
 
     /**
-     * The remembered details of one request. Only requests that have options, several locks or a parent, or that had to
-     * wait, are remembered.
+     * The remembered details of one request. A request is remembered only if it has options, asks for several locks,
+     * has a parent lock, or had to wait.
      */
     static final class Request {
         final AcquireOptions options;
@@ -48,8 +49,8 @@ final class OpenRequests {
         /** Start of the latest wait. */
         long waitingSinceMicros;
         /**
-         * Fencing token of the last lock that the request waited for. {@link #awaited} is the table's name for that
-         * lock.
+         * Fencing token of the last lock that the request had to wait for. {@link #awaited} is the name under which the
+         * lock table stores that lock.
          */
         long token;
 
@@ -73,7 +74,10 @@ final class OpenRequests {
             this.held = locks;
         }
 
-        /** Returns a copy for the session that keeps one of this request's locks after its release. */
+        /**
+         * Returns a copy of this request that covers only the given lock. When a lock is kept after its client has
+         * released it, a separate session holds the lock, and this copy describes that session's request.
+         */
         Request keeping(ResourceName filed) {
             Request kept = new Request(options, List.of(requested(filed)), locks, waitingSinceMicros);
             kept.held = 1;

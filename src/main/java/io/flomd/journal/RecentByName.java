@@ -32,7 +32,7 @@ final class RecentByName<T> {
     private final Runnable onNameLimit;
     private final Runnable onTotalLimit;
 
-    /** In access order, least recently used name first. */
+    /** The entry of each name, in access order. The least recently used name comes first. */
     private final Map<ResourceName, Entry<T>> byName = new LinkedHashMap<>(16, 0.75f, true);
 
     private int size;
@@ -88,7 +88,7 @@ final class RecentByName<T> {
         }
     }
 
-    /** Records that items of any name up to this time may be missing. */
+    /** Records that items up to this time may be missing, for all names. */
     void markMissing(long untilMicros) {
         completeSinceMicros = Math.max(completeSinceMicros, untilMicros);
     }

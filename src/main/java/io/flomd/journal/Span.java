@@ -45,7 +45,7 @@ public record Span(
     public enum End {
         GRANTED,
         REFUSED,
-        /** The client stopped waiting, or its request for several locks was restarted. */
+        /** The client stopped waiting, or the server restarted the client's request for several locks. */
         WITHDRAWN,
         RELEASED,
         /** The lock belonged to a compound request that never got all its locks, so the client never used it. */

@@ -33,7 +33,8 @@ final class SpanRecorder {
     private final Consumer<Span> sink;
 
     /**
-     * Why the current command ends locks that their clients did not release. A key is a {@link Lock} or a session id.
+     * The reason for each lock or session that the current command ends without the client having released it. Each key
+     * is a {@link Lock} or a session id.
      */
     private Map<Object, Loss> losses = new HashMap<>();
     /** Changes to apply after all effects of the current command have been recorded. */
@@ -83,8 +84,8 @@ final class SpanRecorder {
     }
 
     /**
-     * Remembers a new request. A request without options that is granted immediately is skipped, because its effects
-     * carry all details.
+     * Remembers the details of a new request. If the request has no options and is granted immediately, it is not
+     * remembered, because its effects already contain all details.
      */
     private void remember(SessionId session, long number, AcquireRequest request, List<LockEffect> effects) {
         boolean isPlain = request.compound() == null && request.options().equals(AcquireOptions.NONE);
@@ -150,7 +151,8 @@ final class SpanRecorder {
     void end() {
         afterCommand.forEach(Runnable::run);
         afterCommand.clear();
-        // Replace the map instead of clearing it, so that one large command does not leave a large table behind.
+        // Replace the map instead of clearing it, because a cleared map would keep the capacity that one large command
+        // gave it.
         losses = losses.isEmpty() ? losses : new HashMap<>();
     }
 
@@ -204,8 +206,8 @@ final class SpanRecorder {
                 forget();
             } else if (effect instanceof LockEffect.WaitEnded ended) {
                 add(Kind.WAIT, End.WITHDRAWN, ended.mode(), ended.waitedMicros());
-                // A compound request may withdraw from one queue to retry later. It stays open unless its client
-                // released it.
+                // Forget the request, unless it is an incomplete compound request that the client has not released.
+                // Such a request may leave one queue and try again later.
                 if (request != null && (!request.isIncomplete || isRelease(command))) {
                     forget();
                 }

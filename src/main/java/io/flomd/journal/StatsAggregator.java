@@ -76,7 +76,10 @@ final class StatsAggregator {
         return nowMicros - second.beginMicros >= SECOND_MICROS;
     }
 
-    /** Closes the current one-second period, and also the current step if it is complete. */
+    /**
+     * Finishes the statistics of the current second and starts a new second. If the current step of the hourly
+     * statistics is complete, finishes that step too.
+     */
     void end(long nowMicros, TableCounts counts) {
         latest = second.end(nowMicros, counts);
         second = new Period(nowMicros);
@@ -95,7 +98,7 @@ final class StatsAggregator {
         return latest;
     }
 
-    /** Returns the steps of the last hour, oldest first. */
+    /** Returns the statistics of the last hour, with one entry for each five-second step, oldest first. */
     List<LockStats> lastHour() {
         return List.copyOf(steps);
     }
@@ -116,7 +119,10 @@ final class StatsAggregator {
             total++;
         }
 
-        /** Returns the wait in milliseconds that this fraction of all waits did not exceed; NaN if there were none. */
+        /**
+         * Returns the given quantile of the wait times in milliseconds, for example the median for 0.5. Returns NaN if
+         * no waits were recorded.
+         */
         double quantileMillis(double fraction) {
             if (total == 0) {
                 return Double.NaN;

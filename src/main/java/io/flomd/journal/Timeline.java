@@ -7,7 +7,8 @@ import java.util.List;
  *
  * @param spans sorted by end time, latest first
  * @param completeSinceMicros no span that ended after this time is missing
- * @param longCompleteSinceMicros the same for spans of a second or longer, which are kept separately
+ * @param longCompleteSinceMicros no span of a second or longer that ended after this time is missing. Such spans are
+ *     stored separately
  * @param beginMicros time at which this process began to record
  */
 public record Timeline(List<Span> spans, long completeSinceMicros, long longCompleteSinceMicros, long beginMicros) {

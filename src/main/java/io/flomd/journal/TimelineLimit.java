@@ -6,6 +6,6 @@ public enum TimelineLimit {
     SPANS_PER_NAME,
     /** All names together had too many spans, so the least recently used name was evicted. */
     SPANS,
-    /** Too many requests were open, so the options of one session's requests were evicted. */
+    /** Too many requests were held or waiting, so the journal forgot the details of one session's requests. */
     OPEN_REQUESTS
 }

@@ -24,7 +24,7 @@ final class Timelines {
     private final RecentByName<Span> longSpans;
     private final RecentByName<Span> shortSpans;
 
-    /** @param max maximum number of spans; half of it is reserved for long spans */
+    /** @param max maximum total number of spans. Half of this capacity is reserved for long spans */
     Timelines(int max, long beginMicros, Consumer<TimelineLimit> onLimit) {
         this.beginMicros = beginMicros;
         this.longSpans = newStore(Math.max(1, max / 2), beginMicros, onLimit);
@@ -52,7 +52,10 @@ final class Timelines {
         shortSpans.markMissing(untilMicros);
     }
 
-    /** Returns at most {@code max} spans of the name and of the paths above and below it, preferring long spans. */
+    /**
+     * Returns at most {@code max} spans of the name and of the paths above and below it. If there are more, long spans
+     * are preferred over short ones.
+     */
     Timeline of(ResourceName name, int max) {
         List<Span> spans = new ArrayList<>();
         long longSince = collect(longSpans, name, max, spans);

@@ -70,7 +70,7 @@ final class HttpAcquisition {
         this.call = LeaseCall.of(engine, clock, request);
     }
 
-    /** @param polls limits the number of responses that wait for a grant */
+    /** @param polls limits how many HTTP requests may wait for a lock at the same time */
     Mono<ApiRoute.Reply> run(ConcurrencyLimit polls) {
         call.checkNotDraining(0);
         boolean isSequential = call.severalLocks(number).isResponsibleFor(wanted);
@@ -102,17 +102,24 @@ final class HttpAcquisition {
         }
     }
 
-    /** @throws ApiProblem if the request needs a table level that the cluster has not reached yet */
+    /**
+     * @throws ApiProblem if the request needs a feature that the cluster's table level (its feature version) does not
+     *     include yet
+     */
     private void checkTableLevel(boolean isSequential) {
-        // SeveralLocks needs level 3. Below it, a lease would treat the very high request numbers of SeveralLocks as
-        // the client's latest numbers.
+        // If SeveralLocks will serve the request, check for table level 3, which requests with options need too. Below
+        // that level, the lease would mistake the very high request numbers that SeveralLocks generates for the
+        // client's own latest request numbers.
         String why = engine.whyUnsupported(isSequential ? wanted.locks().get(0).with(SeveralLocks.OPTIONS) : wanted);
         if (why != null) {
             throw ApiProblem.of(ProblemType.NOT_READY, why);
         }
     }
 
-    /** Returns the action to run before each command is submitted. It receives the request and its number. */
+    /**
+     * Returns an action that records traces and audit information. The action must run before each lock request is
+     * submitted to the engine, and it receives that request and its number.
+     */
     private ObjLongConsumer<AcquireRequest> traceAndAudit() {
         SessionInfo client = call.info();
         String traceparent =
@@ -126,8 +133,8 @@ final class HttpAcquisition {
     }
 
     /**
-     * Opens or renews the lease if the request has a time to live. A repeated request may arrive late, so only the
-     * first one may shorten the time to live.
+     * Opens or renews the lease if the request specifies a time to live. If the request repeats an earlier one, it
+     * cannot shorten the lease's time to live, because a repeated request may arrive late.
      */
     private Mono<Void> openLeaseIfRequested() {
         Duration ttl = request.find(parameters.ttl).orElse(null);

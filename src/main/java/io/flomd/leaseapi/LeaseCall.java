@@ -57,8 +57,8 @@ record LeaseCall(LockEngine engine, EngineClock clock, ApiRequest request, Lease
     }
 
     /**
-     * Throws an {@link ApiProblem} if the server is draining and the request is new. The number 0 checks the lease
-     * itself.
+     * Throws an {@link ApiProblem} if the server is draining and the lock request with this number is new. If {@code
+     * number} is 0, this method checks whether the lease is new instead.
      */
     void checkNotDraining(long number) {
         if (engine.isRefusedWhileDraining(key, number)) {
@@ -84,8 +84,8 @@ record LeaseCall(LockEngine engine, EngineClock clock, ApiRequest request, Lease
     }
 
     /**
-     * Requests the lock, or asks for its status if the request is repeated. While the request waits, the reply is
-     * deferred for at most the poll time.
+     * Requests the lock. If the same request was sent before, only asks for its status. If the request has to wait, the
+     * reply is delayed until the wait ends, but for at most {@code poll}.
      */
     Mono<LeaseReply> acquire(long number, AcquireRequest wanted, LockTimes times, Duration poll) {
         return LeaseLongPoll.ask(engine, key, loop(), number, poll, handle -> handle.acquire(number, wanted, times));

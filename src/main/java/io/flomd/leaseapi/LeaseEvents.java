@@ -27,7 +27,7 @@ import reactor.core.scheduler.Schedulers;
 
 /**
  * Streams the events of one lease, and renews the lease while the stream is open. Renewals run on the connection's
- * event loop, because a long table scan on the worker could delay them until the lease expires.
+ * event loop rather than on the API's worker thread, where a long table scan could delay them until the lease expires.
  */
 record LeaseEvents(LockEngine engine, ConcurrencyLimit polls) {
     private static final int RENEWALS_PER_TTL = 3;
@@ -76,8 +76,8 @@ record LeaseEvents(LockEngine engine, ConcurrencyLimit polls) {
     }
 
     /**
-     * Whether this node was partitioned from its cluster. The lease may still be alive, so its client should try
-     * another node.
+     * Whether the effect says that the lease's state is unknown, which happens when this node is partitioned from its
+     * cluster. The lease may still be alive, so its client should try another node.
      */
     private static boolean isUnknown(SessionEffect effect) {
         return effect instanceof LeaseReply reply && reply.status() == LeaseStatus.UNKNOWN;

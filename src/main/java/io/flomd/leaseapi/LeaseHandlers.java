@@ -76,7 +76,8 @@ record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters param
 
     private Mono<ApiRoute.Reply> content(ApiRequest request) {
         LeaseCall call = LeaseCall.of(engine, clock, request);
-        // Renew the lease first, because the reply tells an expired lease from one that never existed.
+        // Renew the lease before reading it, because only the reply to a renewal distinguishes an expired lease from
+        // one that never existed.
         return call.ask(LeaseHandle::renew).map(reply -> {
             LeaseResponses.requireOpen(reply);
             LeaseView view = engine.query(table -> table.lease(call.key()));

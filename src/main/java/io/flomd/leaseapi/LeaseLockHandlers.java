@@ -80,8 +80,8 @@ record LeaseLockHandlers(
     private Mono<ApiRoute.Reply> release(ApiRequest request) {
         long number = request.get(LeaseParameters.NUMBER);
         LeaseCall call = LeaseCall.of(engine, clock, request);
-        // Release the client's own number first, so that a concurrent request for several locks stops acquiring more
-        // of them.
+        // Release the request under the client's own number before releasing its individual locks. This stops a
+        // concurrent attempt of the same request from acquiring more locks.
         return call.ask(handle -> handle.release(number, false))
                 .flatMap(reply -> call.severalLocks(number)
                         .release()

@@ -110,7 +110,8 @@ final class LeaseLongPoll {
         if (effect instanceof LeaseReply reply) {
             onReply(open, reply);
         } else if (waiting != null && effect instanceof LockEffect.Refused refused && refused.request() == number) {
-            // Repeating the command could lose the reason, because the lease may have ended too, as in a shutdown.
+            // Build the reply directly from the refusal instead of repeating the command. The lease may have ended too,
+            // for example in a shutdown, and a repeated command would then not report why the request was refused.
             answer(new LeaseReply(refused.session(), number, LeaseStatus.REFUSED, null, refused.refusal(), 0));
         } else if (waiting != null && endsWait(effect)) {
             command.accept(open);
@@ -129,7 +130,10 @@ final class LeaseLongPoll {
         }
     }
 
-    /** Defers the answer. The first call starts the poll timeout and the renewals. */
+    /**
+     * Holds the HTTP response back while the lock request is waiting. The first call starts the poll timeout and the
+     * periodic renewal of the lease.
+     */
     private void keepWaiting(LeaseHandle open, LeaseReply reply) {
         if (waiting == null) {
             pollTimeout =
@@ -142,11 +146,12 @@ final class LeaseLongPoll {
     private void answerIfValid(LeaseHandle open, LeaseReply reply) {
         switch (open.validity()) {
             case VALID -> answer(reply);
-            // By the time the cluster confirms this node, the reply may be stale, so the command is repeated.
+            // It is not yet confirmed that this node still belongs to its cluster. The reply may be stale by the time
+            // that is confirmed, so discard it and repeat the command after a pause.
             case UNCONFIRMED ->
                 retry = loop.schedule(() -> command.accept(open), UNCONFIRMED_PAUSE.toNanos(), TimeUnit.NANOSECONDS);
             case OUTDATED -> {
-                // The engine sends a reply with LeaseStatus.UNKNOWN next.
+                // Do nothing here, because the engine will next send a reply with LeaseStatus.UNKNOWN.
             }
         }
     }

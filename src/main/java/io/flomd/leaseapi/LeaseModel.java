@@ -79,7 +79,7 @@ final class LeaseModel {
      * A lock that the client has released, or no longer waits for.
      *
      * @param state {@code free}, or {@code kept} if other clients can get the lock only after its keep time
-     * @param lost expired, revoked or parent-ended, if the lock had ended before
+     * @param lost present if the client had already lost the lock; one of expired, revoked or parent-ended
      */
     record ReturnedLock(
             String state,

@@ -13,7 +13,10 @@ import io.flomd.web.ApiProblem;
 import java.time.Duration;
 import java.util.List;
 
-/** Declares the parameters of the lease routes. Those whose range depends on the configuration are instance fields. */
+/**
+ * Declares the parameters of the lease routes. Most are constants. A parameter whose allowed range depends on the
+ * configuration is an instance field.
+ */
 final class LeaseParameters {
     /** Maximum duration of a long poll, because proxies close idle connections. */
     static final Duration MAX_POLL = Duration.ofMinutes(5);
@@ -21,8 +24,8 @@ final class LeaseParameters {
     static final Duration MAX_LIFESPAN = Duration.ofDays(24);
 
     /**
-     * The secret that gives access to a lease. It is a custom header, which browsers do not let pages of other sites
-     * send.
+     * The secret that gives access to a lease. The secret is sent in a custom header, because browsers do not let pages
+     * of other sites send such headers.
      */
     static final ApiParameter<String> SECRET = secret().asRequired();
     /** Secret for a new lease; if it is missing, the server chooses one. */

@@ -47,8 +47,8 @@ record LeaseResources(List<ResourceName> names, @Nullable String warning) {
     }
 
     /**
-     * Parses a name whose form decides its kind. A name that is probably a mistake is rejected, because programs ignore
-     * warnings.
+     * Parses a resource name, and infers the kind of resource from the name's syntax. If the name is probably a
+     * mistake, it is rejected, because a program would ignore a mere warning.
      */
     private static ResourceName byForm(String text) {
         String mistake = UserInputName.mistake(text);

@@ -71,7 +71,7 @@ record LeaseResponses(EngineClock clock) {
     /**
      * @param locks all locks of the request
      * @param reply status of the request
-     * @param warning about the whole request, or null
+     * @param warning warning about the whole request, or null
      * @param warnings returns the warning for one lock, or null if there is none
      */
     static ApiRoute.Reply held(
@@ -109,7 +109,7 @@ record LeaseResponses(EngineClock clock) {
 
     /**
      * @param obstacle what blocks the request; null if the blocker has just released its lock
-     * @param warning about the whole request, or null
+     * @param warning warning about the whole request, or null
      */
     ApiRoute.Reply waiting(LeaseReply reply, @Nullable Obstacle obstacle, @Nullable String warning) {
         LockView.Holder own = ownLock(reply, obstacle);

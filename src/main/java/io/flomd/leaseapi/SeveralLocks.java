@@ -24,8 +24,8 @@ import reactor.core.publisher.Mono;
 
 /**
  * Serves a request for several locks by acquiring them one at a time. This is a fallback for rolling upgrades: it is
- * used while the cluster is below table level 4, and for requests that started at that time. From level 4 on, the lock
- * table handles such requests itself.
+ * used while the cluster is below table level 4, and for requests that started before the cluster reached that level.
+ * From level 4 on, the lock table handles such requests itself.
  *
  * <p>The locks are acquired in the order of their names. After a deadlock, all of them are released and acquired again.
  * Each lock is a separate request in the lock table, called a part. Its number is computed from the client's request
@@ -36,21 +36,28 @@ public final class SeveralLocks {
     /** Maximum number of locks per request; {@link #partNumber} reserves this many indexes. */
     private static final int MAX_LOCKS = 16;
     /**
-     * Maximum number of attempts. It is small enough for the lease to remember the outcome of every part of every
-     * attempt.
+     * Maximum number of attempts to acquire all locks of a request. The number is small so that the lease can remember
+     * the outcome of each lock in each attempt.
      */
     private static final int MAX_ATTEMPTS = 4;
     /**
-     * Highest request number that a client may use for several locks. It is large enough for milliseconds since the
-     * epoch.
+     * Highest request number that a client may choose when it requests several locks. The range is large enough for
+     * clients to use the current time in milliseconds as a request number.
      */
     static final long MAX_NUMBER = (1L << 47) - 2;
-    /** Lowest request number of a part. No client counts this high. */
+    /**
+     * Lowest request number that this class generates for a part, which is one lock of a request for several. The
+     * numbers that clients choose never get this high.
+     */
     private static final long FIRST_PART_NUMBER = Long.MAX_VALUE - (1L << 53) + 1;
-    /** Dummy options for checking the table level, because this class needs the same level as requests with options. */
+    /**
+     * Placeholder options that are used only to check whether the cluster supports this class. This class needs the
+     * same table level (feature version) as a request with options.
+     */
     static final AcquireOptions OPTIONS = new AcquireOptions(0, null, null, "several locks", false);
     /**
-     * Minimum interval at which the hold time of granted locks is extended while the request waits for its other locks.
+     * While a request waits for its remaining locks, the hold time of the locks that it already has is extended
+     * repeatedly. This is the minimum interval between two extensions.
      */
     private static final Duration MIN_EXTENSION = Duration.ofMillis(100);
 
@@ -63,13 +70,17 @@ public final class SeveralLocks {
         this.number = number;
     }
 
-    /** Whether this request number of the lock table belongs to a part. */
+    /**
+     * Whether this class generated the given request number for a part, which is one lock of a request for several
+     * locks.
+     */
     static boolean isPart(long request) {
         return request >= FIRST_PART_NUMBER && (request - FIRST_PART_NUMBER) / (MAX_ATTEMPTS * MAX_LOCKS) <= MAX_NUMBER;
     }
 
     /**
-     * Converts a request number of the lock table to the number that the client chose. The two differ only for parts.
+     * Converts a request number of the lock table to the number that the client chose. If this class did not generate
+     * the number, it is returned unchanged.
      */
     public static long clientNumber(long request) {
         return isPart(request) ? (request - FIRST_PART_NUMBER) / (MAX_ATTEMPTS * MAX_LOCKS) : request;
@@ -115,8 +126,8 @@ public final class SeveralLocks {
     }
 
     /**
-     * Releases all parts of the request, held or waiting. Returns their final status, including that of parts that were
-     * lost earlier.
+     * Releases each held lock of the request and cancels each waiting one. Returns the final status of each lock,
+     * including locks that were lost earlier.
      */
     Mono<List<LeaseReply>> release() {
         return Flux.fromIterable(openParts())
@@ -131,7 +142,7 @@ public final class SeveralLocks {
         return lease.ask(handle -> handle.release(part, false));
     }
 
-    /** Returns the parts of the request that are held or waiting. */
+    /** Returns the status of each lock of the request that is currently held or awaited. */
     private List<LeaseReply> openParts() {
         return number > MAX_NUMBER ? List.of() : lease.engine().query(table -> openParts(table, lease.key(), number));
     }
@@ -144,7 +155,7 @@ public final class SeveralLocks {
                 .toList();
     }
 
-    /** If the revoked lock is a part, revokes the other parts of its request too. */
+    /** If the revoked lock belongs to a request that this class serves, revokes the other locks of that request too. */
     public static void revokeOthers(LockEngine engine, LockView.Holder lost, String reason) {
         if (!isPart(lost.request())) {
             return;
@@ -192,7 +203,8 @@ public final class SeveralLocks {
                 LockTimes times,
                 Duration poll,
                 ObjLongConsumer<AcquireRequest> onRequest) {
-            // A common task id tells the deadlock detector that no part is released while another part is waiting.
+            // Give all locks of the request the same task id. The deadlock detector then knows that the client releases
+            // none of them while it waits for another one.
             String task = lease.key().session() + "." + number;
             this.requests =
                     requests.stream().map(request -> request.ofTask(task)).toList();
@@ -215,8 +227,8 @@ public final class SeveralLocks {
         }
 
         /**
-         * Requests the locks in order, and stops at the first one that is not granted. Repeating this for a held lock
-         * only returns its status.
+         * Requests the locks in order, and stops at the first one that is not granted. This method is safe to repeat,
+         * because requesting a lock that is already held only returns its status.
          */
         private Mono<List<LeaseReply>> pass() {
             LeaseReply ended = ended();
@@ -231,7 +243,8 @@ public final class SeveralLocks {
         private Mono<LeaseReply> request(int index) {
             AcquireRequest request = requests.get(index);
             long part = partNumber(number, attempt, index);
-            // During a drain, refuse only new requests. A request that already holds a part may finish.
+            // Check for a drain only before the first lock. A request that already holds one of its locks may go on to
+            // acquire the others.
             if (index == 0) {
                 lease.checkNotDraining(part);
             }
@@ -240,8 +253,8 @@ public final class SeveralLocks {
             LockTimes left = new LockTimes(
                     times.waitMicros() == 0 ? 0 : Math.max(1, waitUntilMicros - nowMicros),
                     times.holdMicros(),
-                    // Set the keep time only once all locks are held. A lock that is released because another one is
-                    // busy must become free immediately.
+                    // Set the keep time only once all locks are held. Until then, a lock may have to be released
+                    // because another one is busy, and it must then become free immediately.
                     isComplete ? times.keepMicros() : 0);
             return lease.acquire(part, request, left, poll(nowMicros))
                     .doOnNext(reply -> waitUntilMicros = Math.min(
@@ -264,8 +277,8 @@ public final class SeveralLocks {
             mustRepeat = false;
             return switch (last.status()) {
                 case HELD -> {
-                    // One more pass restarts the hold and keep times of all locks, and detects a lock that was lost
-                    // during a wait.
+                    // Decide whether to request all locks once more. Doing so restarts their hold and keep times, and
+                    // reveals whether one lock was lost while the request waited for another.
                     mustRepeat = !isComplete
                             && (times.holdMicros() > 0
                                     || times.keepMicros() > 0
@@ -301,8 +314,8 @@ public final class SeveralLocks {
         }
 
         /**
-         * Returns the final status if the client has released this request, or if its number belongs to a single lock.
-         * Otherwise returns null.
+         * Checks whether the request must stop. Returns a final reply if the client has released the request, or if the
+         * request number is already used for a single lock. Otherwise returns null.
          */
         private @Nullable LeaseReply ended() {
             LeaseKey key = lease.key();
@@ -311,7 +324,8 @@ public final class SeveralLocks {
                 return new LeaseReply(key.session(), number, LeaseStatus.OTHER_REQUEST, single.lock(), null, 0);
             }
             LeaseReply end = lease.engine().query(table -> table.endedRequest(key, number));
-            // A lease reports even unused numbers as forgotten, so open parts take precedence over that status.
+            // The lease can report a number as forgotten even if that number was never used. So unless the status is
+            // RELEASED, treat the request as active while any of its locks is held or awaited.
             return end == null
                             || (end.status() != LeaseStatus.RELEASED
                                     && !openParts().isEmpty())

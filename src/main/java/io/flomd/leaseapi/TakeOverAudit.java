@@ -10,7 +10,7 @@ import reactor.core.publisher.Mono;
 /** Records which holders lose their locks when an operator's lease takes them over. */
 public interface TakeOverAudit {
     /**
-     * Reads the current holders of the resources, which must happen before their locks are revoked. The result arrives
+     * Reads the current holders of the resources. Call this method before their locks are revoked. The result arrives
      * on an arbitrary thread.
      */
     Mono<TakeOver> prepareTakeOver(List<ResourceName> names, Caller operator, String reason);
@@ -20,7 +20,10 @@ public interface TakeOverAudit {
         /** Returns the holders that may lose their locks. */
         List<LockView.Holder> holders();
 
-        /** Records the revocations that the next command for this request causes. Call it before that command. */
+        /**
+         * Arranges for the audit log to record the locks that the next command for this request revokes. Call this
+         * method before submitting that command.
+         */
         void expect(SessionId lease, long request);
     }
 }

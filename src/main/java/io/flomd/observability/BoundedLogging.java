@@ -69,7 +69,8 @@ public final class BoundedLogging implements AutoCloseable {
     }
 
     private void report() {
-        // Report only if the queue has room. Otherwise the report itself would be dropped, and its count lost.
+        // Log the number of dropped lines only if a queue has room. Otherwise that message would be dropped too, and
+        // the number would be lost.
         if (outputs.stream().anyMatch(QueuedAppender::hasRoom)) {
             rate.takeDropped()
                     .forEach((kind, count) -> log.warn(
@@ -93,8 +94,8 @@ public final class BoundedLogging implements AutoCloseable {
     }
 
     /**
-     * Restores the original appenders. An appender that is blocked stays detached, so that it cannot delay the exit of
-     * the process.
+     * Restores the original appenders. If an appender is blocked, it is not restored, so that it cannot delay the exit
+     * of the process.
      */
     @Override
     public void close() {
@@ -183,8 +184,8 @@ public final class BoundedLogging implements AutoCloseable {
         }
 
         /**
-         * Writes the remaining lines and stops the wrapped appender. After a timeout, that appender is left open,
-         * because the writer thread may still be using it.
+         * Writes the remaining lines and stops the wrapped appender. If writing the lines times out, the wrapped
+         * appender is left open, because the writer thread may still be using it.
          */
         @Override
         public void stop() {
@@ -194,8 +195,8 @@ public final class BoundedLogging implements AutoCloseable {
         }
 
         /**
-         * Like {@link #stop}, but leaves the wrapped appender open. Returns false if that appender is blocked, or if
-         * this one was already stopped.
+         * Like {@link #stop}, but leaves the wrapped appender open. Returns false if the wrapped appender is blocked,
+         * or if this appender was already stopped.
          */
         boolean end() {
             boolean complete = false;
@@ -254,8 +255,8 @@ public final class BoundedLogging implements AutoCloseable {
         }
 
         /**
-         * Escapes the messages of an exception and of its causes. It is a subclass because structured logging requires
-         * a {@link ThrowableProxy}.
+         * Escapes the messages of an exception and of its causes. This class extends {@link ThrowableProxy} because
+         * structured logging accepts only that type.
          */
         private static final class EscapedThrowable extends ThrowableProxy {
             private final ThrowableProxy original;

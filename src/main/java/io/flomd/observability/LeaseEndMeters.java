@@ -22,7 +22,10 @@ import org.slf4j.LoggerFactory;
  * engine's lock.
  */
 public final class LeaseEndMeters implements EngineObserver {
-    /** Tag value for a lease that expired while it held locks. Lost connections use the same value. */
+    /**
+     * Tag value for a lease that expired while it held locks. The meter for lost connections uses the same tag value
+     * for a vanished peer.
+     */
     private static final String VANISHED = "vanished";
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaseEndMeters.class);
@@ -46,8 +49,8 @@ public final class LeaseEndMeters implements EngineObserver {
     }
 
     /**
-     * Forgets all known clients, because a restored snapshot may no longer contain their leases. Leases that end later
-     * are still counted.
+     * Forgets the clients of all leases after a snapshot was restored, because those leases may no longer exist. If one
+     * of them does exist and ends later, it is still counted.
      */
     void onRestore() {
         clients.clear();

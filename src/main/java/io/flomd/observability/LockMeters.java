@@ -60,7 +60,7 @@ public enum LockMeters implements MeterDocumentation {
             "Connections lost because the client vanished or stopped reading, the connection was reset, "
                     + "the session was revoked, or the node or server failed",
             Tag.REASON),
-    /** Kept for dashboards and alerts of the first release. */
+    /** This meter is kept because dashboards and alerts that were written for the first release use it. */
     CONNECTIONS_VANISHED(
             "flom.connections.vanished",
             COUNTER,

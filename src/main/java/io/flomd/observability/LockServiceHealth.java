@@ -6,8 +6,8 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
 /**
- * Reports whether the lock service can serve clients. It is part of the readiness group and not of liveness, because a
- * restart would not fix any of these conditions.
+ * Reports whether the lock service can serve clients. This check affects readiness but not liveness, because restarting
+ * the process would not fix any problem that it reports.
  */
 public final class LockServiceHealth implements HealthIndicator {
     private final Supplier<ServiceStatus> status;

@@ -36,7 +36,10 @@ public final class LockTableGauges {
         meters.gauge(LockMeters.OLDEST_WAITER, () -> secondsSince(counts().oldestWaitMicros(), clock));
     }
 
-    /** Returns the age of a timestamp in seconds, or 0 for {@link Long#MAX_VALUE}, which means "none". */
+    /**
+     * Returns the age of a timestamp in seconds. Returns 0 if the timestamp is {@link Long#MAX_VALUE}, which stands for
+     * "no timestamp".
+     */
     static double secondsSince(long micros, EngineClock clock) {
         return micros == Long.MAX_VALUE ? 0 : Math.max(0, clock.nowMicros() - micros) / 1e6;
     }

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts and times events in the lock table; {@link LockTableGauges} shows its contents. Each node counts only its own
- * clients, so the sum is that of the cluster. Called under the engine's lock, so all meters are registered in advance,
- * and nothing blocks.
+ * clients, so adding up the values of all nodes gives the total for the cluster. The engine calls this class while it
+ * holds its lock, so all meters are registered in advance, and nothing blocks.
  */
 public final class LockTableMeters implements EngineObserver {
     private enum Answer {
@@ -102,7 +102,10 @@ public final class LockTableMeters implements EngineObserver {
         node = own;
     }
 
-    /** Updates the meters for one effect. Effects that a gauge or a later effect already covers are ignored. */
+    /**
+     * Updates the meters for one effect. An effect is ignored if a gauge already shows its result, or if a later effect
+     * is counted in its place.
+     */
     private void count(LockCommand command, LockEffect effect) {
         if (effect instanceof LockEffect.Granted granted) {
             if (granted.immediate()) {
@@ -133,7 +136,10 @@ public final class LockTableMeters implements EngineObserver {
         }
     }
 
-    /** Whether the holder lost the lock. Neither a release by the holder nor the end of a kept lock is a loss. */
+    /**
+     * Whether the command took the lock away from its holder. The result is false if the holder released the lock
+     * itself, or if a kept lock became free.
+     */
     private static boolean isLost(LockCommand command, SessionId holder) {
         return !(command instanceof LockCommand.Release || command instanceof LeaseCommand || holder.isKept());
     }
@@ -145,7 +151,9 @@ public final class LockTableMeters implements EngineObserver {
         }
     }
 
-    /** Types without modes are counted under EX. */
+    /**
+     * Counts the answer to a request. If the resource type has no lock modes, the request is counted under the mode EX.
+     */
     private void count(ResourceName resource, LockMode mode, Enum<?> answer) {
         LockMode counted = resource.type().hasModes() ? mode : LockMode.EX;
         Map<Enum<?>, SafeCounter> byAnswer =

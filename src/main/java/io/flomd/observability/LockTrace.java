@@ -12,8 +12,9 @@ import io.micrometer.observation.transport.ReceiverContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observations of one lock: the wait, and the hold as its child, so that both belong to one trace. Their names and keys
- * must stay stable, because users search for them. Not thread-safe.
+ * The two Micrometer observations of one lock: the wait for the lock, and the time for which it is held. The hold is a
+ * child of the wait, so that both belong to one trace. The names and keys of the observations must stay stable, because
+ * users search for them. Not thread-safe.
  */
 final class LockTrace {
     /** Name of the observation that lasts from the request until it is granted, refused or abandoned. */

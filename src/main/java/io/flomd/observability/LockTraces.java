@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Traces the locks of this node's clients as {@link LockTrace}s. Observation handlers may be slow, so they run on a
- * separate thread; its queue is bounded by the number of traced locks. Tracing stops if a handler fails.
+ * separate thread. The limit on the number of traced locks also bounds that thread's queue. Tracing stops if a handler
+ * fails.
  */
 public final class LockTraces implements EngineObserver, RequestTraces, AutoCloseable {
     static final String MAX_TRACED_LOCKS = "max-traced-locks";
@@ -71,7 +72,7 @@ public final class LockTraces implements EngineObserver, RequestTraces, AutoClos
         begin(client, session.id(), session.nextNumber(), request, traceparent);
     }
 
-    /** Ignores repeated requests for the same lock, which belong to one trace. */
+    /** Starts a trace for a lease's lock request. If the client repeats the request, no new trace is started. */
     @Override
     public void onLeaseRequest(
             SessionInfo client, SessionId lease, long number, AcquireRequest request, @Nullable String traceparent) {
@@ -93,15 +94,16 @@ public final class LockTraces implements EngineObserver, RequestTraces, AutoClos
         LockTrace trace = new LockTrace(registry, client, session, request, traceparent);
         LockTrace ignored = traces.put(new LockKey(session, number), trace);
         if (ignored != null) {
-            // A request number repeats only if the session has ended and ignored the earlier request.
+            // A trace with the same request number already exists. This happens only if the session had ended and
+            // ignored the earlier request, so end that trace.
             end(ignored, LOST);
         }
         run(trace::begin);
     }
 
     /**
-     * Ends the traces of a session. This is needed on a node that was partitioned from its cluster, because its engine
-     * reports no effects to observers.
+     * Ends the traces of a session. This is needed on a node that was partitioned from its cluster, because the engine
+     * of such a node does not tell observers that the session has ended.
      */
     @Override
     public void onSessionEnded(SessionId session) {
@@ -141,7 +143,8 @@ public final class LockTraces implements EngineObserver, RequestTraces, AutoClos
         } else if (effect instanceof LockEffect.LeaseReply reply) {
             LeasedLock lock = reply.lock();
             if (lock != null && reply.status() == LeaseStatus.HELD) {
-                // The grant may have happened while the client was connected to another node, so record it now.
+                // Record the grant now in case this node has not seen it. The lock may have been granted while the
+                // client was connected to another node.
                 granted(reply.session(), reply.request(), lock.token());
             } else if (reply.status() != LeaseStatus.WAITING) {
                 end(reply.session(), reply.request(), MeterNames.of(reply.status()));
@@ -178,7 +181,8 @@ public final class LockTraces implements EngineObserver, RequestTraces, AutoClos
             try {
                 step.run();
             } catch (RuntimeException | LinkageError e) {
-                // Tracing libraries are added by users, and may be incompatible.
+                // Turn tracing off after a failure. Users add their own tracing libraries, which may be incompatible
+                // with this server.
                 failed = true;
                 traces.clear();
                 failures.increment();
@@ -204,12 +208,15 @@ public final class LockTraces implements EngineObserver, RequestTraces, AutoClos
     }
 
     /**
-     * The thread that runs the observation handlers. When its queue is empty, it sleeps briefly before it blocks, so
-     * that lock clients rarely pay for waking it; a wake-up costs more than a lock. Tasks submitted after shutdown are
-     * dropped.
+     * The thread that runs the observation handlers. When its queue is empty, the thread sleeps briefly and checks
+     * again before it blocks. The threads that serve lock requests then rarely have to wake it, which would take longer
+     * than granting a lock. Tasks submitted after shutdown are dropped.
      */
     private static final class TracingThread extends ThreadPoolExecutor {
-        /** Length of the pause, and therefore the maximum delay that it adds to the start or end of a span. */
+        /**
+         * How long the tracing thread sleeps when its queue is empty. The start or end of a span is delayed by at most
+         * this time.
+         */
         private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
         TracingThread() {

@@ -22,14 +22,20 @@ import org.slf4j.Marker;
  * most a quarter of the limit, so that it cannot suppress messages about other clients.
  */
 final class LogRateLimiter extends TurboFilter {
-    /** Maximum number of kinds; further ones are counted together. */
+    /**
+     * Maximum number of message kinds (logger and message template) that have their own rate limit. All further kinds
+     * share one limit.
+     */
     static final int MAX_KINDS = 1000;
 
     private static final String OTHERS = "others";
     private static final int IPV6_BYTES = 16;
     /** The peer address that log messages show for clients of the Unix domain socket. */
     private static final String LOCAL = "local";
-    /** One source may use 1/SHARE of the lines, but always at least one line. */
+    /**
+     * One client address may use at most the rate limit divided by this number, but it may always log at least one line
+     * per second.
+     */
     private static final int SHARE = 4;
 
     private final int maxLinesPerSecond;
@@ -59,7 +65,8 @@ final class LogRateLimiter extends TurboFilter {
         if (!bounded) {
             return FilterReply.NEUTRAL;
         }
-        // A message without arguments may have been built by concatenation, so its text cannot identify a kind.
+        // If a message has no arguments, group it by logger only. Its text may have been built by concatenation, and
+        // may then be different every time.
         String name = arguments == null || arguments.length == 0 ? logger.getName() : logger.getName() + ": " + format;
         Kind kind = kinds.get(name);
         if (kind == null) {
@@ -74,11 +81,11 @@ final class LogRateLimiter extends TurboFilter {
     }
 
     /**
-     * Returns the source in a message's first argument: an IPv4 address, or the first 64 bits of an IPv6 address; null
-     * if the message names no client.
+     * Extracts the client's address from the first argument of a log message. Returns an IPv4 address or the first 64
+     * bits of an IPv6 address, or null if the argument names no client.
      */
     private static @Nullable Object source(@Nullable Object argument) {
-        // The argument may continue with the client's process name after the address.
+        // Use only the first word, because the client's process name may follow the address.
         String text = String.valueOf(argument).split(" ", 2)[0];
         int port = text.lastIndexOf(':');
         InetAddress alone = NetUtil.createInetAddressFromIpAddressString(text);
@@ -108,7 +115,7 @@ final class LogRateLimiter extends TurboFilter {
         private long second;
         private int lines;
         private long dropped;
-        /** Lines in this second by source. */
+        /** Number of lines that each client address has logged in the current second. */
         private final Map<Object, Integer> ofSources = new HashMap<>();
 
         synchronized boolean take(long now, int max, @Nullable Object source) {

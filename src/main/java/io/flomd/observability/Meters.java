@@ -14,7 +14,8 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /**
- * Registers the meters that {@link LockMeters} describes, and counts refusals by each configured limit. Thread-safe.
+ * Registers the meters that {@link LockMeters} describes, and counts how often each configured limit refuses something.
+ * Thread-safe.
  */
 public final class Meters {
     /** Histogram buckets, ranging from a loopback round trip (1 ms) to one hour. */
@@ -32,7 +33,9 @@ public final class Meters {
         this.failures = plainCounter(LockMeters.METERS_FAILED);
     }
 
-    /** Registers a counter with the values of its tags, in the order of {@link LockMeters}. */
+    /**
+     * Registers a counter. The tag values must be in the order in which {@link LockMeters} declares the meter's tags.
+     */
     public SafeCounter counter(LockMeters meter, String... tagValues) {
         Counter counter = plainCounter(meter, tagValues);
         return new SafeCounter(counter, amount -> counter.increment((double) amount), failures);
@@ -46,8 +49,8 @@ public final class Meters {
     }
 
     /**
-     * Registers the counter of a limit, which is named by the last part of its configuration key. The counter starts at
-     * 0, so that the first refusal is visible in its rate.
+     * Registers the counter for a limit. The limit's name is the last part of its configuration key. The counter is
+     * registered in advance with the value 0, so that monitoring sees the first refusal as an increase.
      */
     public void registerLimit(String limit) {
         limits.computeIfAbsent(limit, name -> counter(LockMeters.LIMITS, name));
@@ -59,7 +62,7 @@ public final class Meters {
         gauge(LockMeters.LIMITS_ALLOWED, () -> allowed, limit);
     }
 
-    /** Counts a refusal by a registered limit. */
+    /** Counts that the given limit was reached. The limit must have been registered. */
     public void limitReached(String limit) {
         Objects.requireNonNull(limits.get(limit), limit).increment();
     }
@@ -83,7 +86,7 @@ public final class Meters {
                 .register(registry);
     }
 
-    /** Registers a gauge for a number that the caller changes. */
+    /** Registers a gauge, and returns the number that the gauge reports. The caller updates that number. */
     public AtomicLong gauge(LockMeters meter, String... tagValues) {
         AtomicLong number = new AtomicLong();
         gauge(meter, number::get, tagValues);

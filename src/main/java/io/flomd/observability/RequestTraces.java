@@ -19,7 +19,10 @@ public interface RequestTraces {
     default void onRequest(
             SessionInfo client, LockSession session, AcquireRequest request, @Nullable String traceparent) {}
 
-    /** Called before a lease's request for a lock, or for its state, is passed to the engine. */
+    /**
+     * Called before the engine receives a request from a lease, either to acquire a lock or to ask for the status of an
+     * earlier request.
+     */
     default void onLeaseRequest(
             SessionInfo client, SessionId lease, long number, AcquireRequest request, @Nullable String traceparent) {}
 

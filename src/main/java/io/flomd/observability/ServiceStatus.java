@@ -42,7 +42,7 @@ public record ServiceStatus(
             long leaseLeftMillis,
             @Nullable Tls tls) {}
 
-    /** Whether clients are served, and can find the server if discovery is on. */
+    /** Whether the service is ready: it serves clients and, if discovery is enabled, clients can discover it. */
     public boolean isReady() {
         return listening
                 && !draining

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Gauges for values that the table does not count: the oldest lock, the longest queue, and resources that the
- * configuration names. They need a scan of the table, page by page, so that lock clients do not wait. Reading a gauge
- * returns the last result and starts the next scan.
+ * configuration names. These values require a scan of the table. The scan reads one page at a time, so that it does not
+ * delay lock clients. Reading a gauge returns the last result and starts the next scan.
  */
 public final class TableScanGauges {
     /** Number of items that one page of the scan reads; see {@link ViewQuery#limit()}. */
@@ -33,7 +33,10 @@ public final class TableScanGauges {
     /** Minimum pause between two scans, as a multiple of the duration of the last scan. */
     private static final int PAUSE_FACTOR = 9;
 
-    /** Keeps the name that earlier releases used, because logging settings may refer to it. */
+    /**
+     * This logger keeps the name that it had in earlier releases, because users' logging settings may refer to that
+     * name.
+     */
     private static final Logger LOG = LoggerFactory.getLogger("io.flomd.observability.LockTableGauges$TableScanGauges");
 
     private final LockEngine engine;
@@ -48,8 +51,8 @@ public final class TableScanGauges {
     private record Counts(AtomicLong holders, AtomicLong waiters) {}
 
     /**
-     * Registers the gauges, including holder and waiter gauges for each of the names. The worker must run scans on
-     * another thread.
+     * Registers the gauges. Each of the given resource names also gets a gauge for its holders and one for its waiters.
+     * The {@code worker} executor must not run scans on the calling thread.
      */
     public TableScanGauges(
             Meters meters,
@@ -83,7 +86,7 @@ public final class TableScanGauges {
                 tagValues);
     }
 
-    /** Starts a scan, unless one is running or was just done. */
+    /** Starts a scan, unless a scan is already running or the last result is still recent enough. */
     private void scanIfDue() {
         if (nanoTime.getAsLong() - validUntilNanos >= 0 && scanning.compareAndSet(false, true)) {
             try {
@@ -120,7 +123,8 @@ public final class TableScanGauges {
                 for (LockView.Holder holder : resource.holders()) {
                     oldest = Math.min(oldest, holder.sinceMicros());
                 }
-                // A queue may continue on the next page.
+                // A resource's waiters may span several pages, so keep adding to the queue length while the resource is
+                // the same.
                 queueLength = (resource.name().equals(last) ? queueLength : 0)
                         + resource.waiters().size();
                 last = resource.name();
@@ -132,7 +136,10 @@ public final class TableScanGauges {
         named.forEach(this::count);
     }
 
-    /** Counts holders and waiters of one resource; for a path, including those below it. */
+    /**
+     * Counts the holders and waiters of one resource. If the resource is a path, the holders and waiters of all paths
+     * below it are included.
+     */
     private void count(ResourceName name, Counts counts) {
         long holders = 0;
         long waiters = 0;

@@ -37,7 +37,8 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(AdmissionHandler.class);
 
     /**
-     * Timeout for sending the TLS close_notify alert. It can be short, because all answers are sent before the alert.
+     * Timeout for sending the TLS close_notify alert. The timeout can be short, because all answers are sent before the
+     * alert.
      */
     private static final int CLOSE_NOTIFY_MILLIS = 200;
 
@@ -84,7 +85,7 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
         startTls(ctx, info, tls);
     }
 
-    /** Starts the handshake. The connection is admitted when {@link #userEventTriggered} sees it succeed. */
+    /** Starts the TLS handshake. When the handshake succeeds, {@link #userEventTriggered} admits the connection. */
     private void startTls(ChannelHandlerContext ctx, SessionInfo info, ServerSettings.Tls tls) {
         HandshakeTasks tasks = new HandshakeTasks(server.tlsTasks, ctx.channel().eventLoop());
         SslHandler handler = tls.context().get().newHandler(ctx.alloc(), tasks);
@@ -140,7 +141,10 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
         ctx.fireUserEventTriggered(event);
     }
 
-    /** Sends a TLS alert. Without it, the client would assume that the server is not ready yet, and retry. */
+    /**
+     * Sends a TLS alert to the client. If the connection were closed without an alert, the client would assume that the
+     * server is not ready yet, and would retry.
+     */
     private static void sendAlert(ChannelHandlerContext ctx) {
         ChannelHandlerContext tls = ctx.pipeline().context(SslHandler.class);
         if (tls != null) {
@@ -178,8 +182,8 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Closes the connection and logs the reason. Only the first call has an effect, because closing also fails a
-     * pending handshake, which calls this method again.
+     * Closes the connection and logs the reason. Closing the connection makes a pending TLS handshake fail, and that
+     * failure calls this method again. Only the first call therefore has an effect.
      */
     private void reject(ChannelHandlerContext ctx, SessionInfo info, Rejection rejection, String why) {
         if (!isRejected) {
@@ -191,8 +195,9 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Returns an encoder whose machine id is the common name of the certificate used in this handshake. The server's
-     * current certificate may already be a newer one.
+     * Returns an encoder for the answers on this connection. The encoder's machine id is the common name of the
+     * certificate that the server presented in this handshake. That certificate is read from the handshake, because the
+     * server may have loaded a newer one since.
      */
     private LockAnswers answers(ServerSettings.Tls tls, SslHandler handler) {
         Certificate[] shown = handler.engine().getSession().getLocalCertificates();
@@ -222,7 +227,8 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Checks the channel's type instead of its address, because the address is null after the peer has disconnected.
+     * Whether the channel is a TCP connection. This method checks the channel's type instead of its address, because
+     * the address is null after the peer has disconnected.
      */
     private static boolean isTcp(Channel channel) {
         return !(channel instanceof DomainSocketChannel);

@@ -34,7 +34,10 @@ import org.slf4j.LoggerFactory;
  * <p>Internal: public for technical reasons only. It may change in any release.
  */
 public final class BlockingSocketServer implements AutoCloseable {
-    /** The logger of the embedded server. Its name is that of earlier releases, because settings may refer to it. */
+    /**
+     * Name of the embedded server's logger. The name is the same as in earlier releases, because users' logging
+     * settings may refer to it.
+     */
     public static final String LOGGER_NAME = "io.flomd.server.EmbeddedServer";
 
     private static final Logger LOG = LoggerFactory.getLogger(LOGGER_NAME);
@@ -124,12 +127,15 @@ public final class BlockingSocketServer implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException e) {
-            // Nothing can be done, and the socket is no longer needed.
+            // Ignore the failure to close the socket, because the socket is no longer needed.
             return;
         }
     }
 
-    /** A client's connection. It has a thread that only reads; all other work runs on the server's loop. */
+    /**
+     * A client's connection. Each connection has its own thread for reading from the socket. All other work runs on the
+     * server's shared {@code loop} thread.
+     */
     private final class Connection implements ClientLink {
         final EffectInbox inbox;
         private final Socket socket;
@@ -147,7 +153,10 @@ public final class BlockingSocketServer implements AutoCloseable {
             }
         }
 
-        /** Reads until the end of the client's input. The conversation then closes the connection. */
+        /**
+         * Reads from the socket and passes the bytes to the conversation. When the client's input ends, the
+         * conversation closes the connection.
+         */
         void converse(Conversation begun) {
             conversation = begun;
             try {
@@ -158,7 +167,7 @@ public final class BlockingSocketServer implements AutoCloseable {
                     schedule(Duration.ZERO, () -> begun.onBytes(bytes, 0, bytes.length));
                 }
             } catch (IOException reset) {
-                // A reset is handled like a normal end of input.
+                // Handle a connection reset like a normal end of input.
             }
             schedule(Duration.ZERO, begun::onInputEnd);
         }
@@ -194,7 +203,8 @@ public final class BlockingSocketServer implements AutoCloseable {
             try {
                 socket.getOutputStream().write(message);
             } catch (IOException gone) {
-                // The reading thread will notice the disconnect, too.
+                // The write failed because the client has disconnected. The thread that reads from this socket will
+                // notice that too.
                 close();
             }
         }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Verified identity of a client.
  *
- * @param names names in its certificate; null without one
+ * @param names names in the client's certificate; null if the client has no certificate
  * @param boundToMachine whether the machine id in the client's messages must equal the common name of its certificate
  */
 record ClientIdentity(@Nullable PeerNames names, boolean boundToMachine) {
@@ -29,7 +29,10 @@ record ClientIdentity(@Nullable PeerNames names, boolean boundToMachine) {
         return names == null ? null : names.principal();
     }
 
-    /** Returns the client as access rules see it. The address of a Unix domain socket is ignored. */
+    /**
+     * Returns the description of the client that access rules are checked against. For a client of the Unix domain
+     * socket, the peer address is ignored.
+     */
     AccessSubject subject(SessionInfo info, SocketAddress peer) {
         List<String> principals = names == null
                 ? List.of()

@@ -4,8 +4,8 @@ import java.net.SocketAddress;
 import java.time.Duration;
 
 /**
- * The transport as a {@link Conversation} sees it. Only the conversation's thread calls these methods, and they must
- * not block.
+ * The operations that a {@link Conversation} needs from its network connection. Only the conversation's thread calls
+ * these methods, and they must not block.
  */
 interface ClientLink {
     enum CloseMode {
@@ -27,8 +27,8 @@ interface ClientLink {
     default void onMessage() {}
 
     /**
-     * Whether the rate limit delays the client's next message. If so, the transport calls {@link Conversation#proceed}
-     * when the delay is over.
+     * Whether the client's next message must wait because of the rate limit. If this method returns true, the transport
+     * calls {@link Conversation#proceed} when the delay is over.
      */
     default boolean mustPause() {
         return false;
@@ -43,7 +43,10 @@ interface ClientLink {
     /** Closes the connection and ignores later messages to the client. May be called again with another mode. */
     void close(CloseMode mode);
 
-    /** Starts or restarts the first-message timeout. When it expires, {@link Conversation#onTimeout} is called. */
+    /**
+     * Starts or restarts the timeout for the client's first message. When the timeout expires, the transport calls
+     * {@link Conversation#onTimeout}.
+     */
     default void startTimeout() {}
 
     default void cancelTimeout() {}

@@ -17,7 +17,7 @@ public final class ConnectionMeters implements ServerListener {
     private static final String REQUESTS_OF_SOURCE = "max-requests-per-source-per-second";
 
     /**
-     * Maps each event that a limit causes to the name of that limit. Such an event is also counted in
+     * Maps each event that is caused by a limit to the name of that limit. These events are also counted in the meter
      * {@code flom.limits}.
      */
     private static final Map<Enum<?>, String> LIMITS = Map.ofEntries(
@@ -36,7 +36,10 @@ public final class ConnectionMeters implements ServerListener {
     private final Map<String, AtomicLong> open = new ConcurrentHashMap<>();
     private final Map<String, SafeCounter> accepted = new ConcurrentHashMap<>();
 
-    /** Registers all meters with known tags, so that they start at 0. */
+    /**
+     * Registers each meter in advance for all known tag values, so that every counter is reported as 0 before its first
+     * event.
+     */
     public ConnectionMeters(Meters meters) {
         this.meters = meters;
         register(LockMeters.CONNECTIONS_LOST, Loss.values());

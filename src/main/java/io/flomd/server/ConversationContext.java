@@ -40,7 +40,7 @@ record ConversationContext(
         LeaseBounds leases) {
     private static final Logger LOG = LoggerFactory.getLogger(ConversationContext.class);
 
-    /** Shuts the server down if the client may request it. */
+    /** Handles a client's shutdown request. Shuts the server down if the access rules allow this client to do so. */
     void shutDown(FlomMessage.Shutdown message, SessionInfo client, AccessSubject subject) {
         boolean allowed = access.allows(new AccessRequest(subject, AccessAction.SHUTDOWN, null, null));
         listener.onShutdownMessage(allowed);

@@ -22,7 +22,10 @@ import org.springframework.context.SmartLifecycle;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // later steps are attached to the futures
 public final class Drain implements SmartLifecycle {
-    /** Lifecycle phase in which the drain stops before all components that serve locks. */
+    /**
+     * Spring lifecycle phase of the drain. Higher phases stop first, so the drain runs before any component that serves
+     * locks is stopped.
+     */
     public static final int PHASE = FlomServer.PHASE + 256;
 
     /** Sent to every connection when draining begins. */
@@ -53,8 +56,8 @@ public final class Drain implements SmartLifecycle {
     private volatile boolean running;
 
     /**
-     * @param timeout time for holders to finish; 0 means no time after a signal, but unlimited time after
-     *     {@link #begin}
+     * @param timeout how long lock holders may take to finish. If it is 0, a drain started by a signal does not wait at
+     *     all, and a drain started by {@link #begin} waits indefinitely
      * @param shutdown shuts the application down; must not block
      */
     public Drain(FlomServer server, Duration timeout, Meters meters, Runnable shutdown) {
@@ -66,8 +69,8 @@ public final class Drain implements SmartLifecycle {
     }
 
     /**
-     * Drains the server, then shuts the application down after the last holder or the timeout. Does not block; may be
-     * called repeatedly.
+     * Drains the server, then shuts the application down when the last holder has finished or the timeout has expired.
+     * Does not block; may be called repeatedly.
      *
      * @param reason who requests it and why, for the log
      */
@@ -101,8 +104,8 @@ public final class Drain implements SmartLifecycle {
                     })
                     .thenRun(() -> {
                         clientsDisconnected = true;
-                        // Complete it here, because the engine sends no effects for sessions that were disconnected
-                        // this way.
+                        // Complete the future explicitly. The engine does not report the end of sessions that were
+                        // disconnected this way, so the future would not complete by itself.
                         finished.complete(null);
                     });
         }
@@ -171,7 +174,8 @@ public final class Drain implements SmartLifecycle {
         try {
             future.get(millis, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            // Expected: the remaining clients are disconnected when the server stops.
+            // The drain has timed out, which is not an error. The remaining clients are disconnected when the server
+            // stops.
         } catch (ExecutionException e) {
             throw new IllegalStateException("the clients could not be notified", e);
         } catch (InterruptedException e) {

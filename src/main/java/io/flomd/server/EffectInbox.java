@@ -33,8 +33,8 @@ final class EffectInbox implements EffectSink {
     private boolean polling;
 
     /**
-     * Creates an inbox that runs {@code onEffects} on the conversation's thread when effects arrive while it is not
-     * polling.
+     * Creates an inbox. If effects arrive while the conversation is not polling, the inbox runs {@code onEffects} on
+     * the conversation's thread.
      */
     EffectInbox(Executor thread, BooleanSupplier isOnThread, Runnable onEffects) {
         this.thread = thread;
@@ -66,8 +66,8 @@ final class EffectInbox implements EffectSink {
     }
 
     /**
-     * Sets whether the conversation is polling until the inbox is empty, and therefore needs no wake-up. Call it on the
-     * conversation's thread only.
+     * Records whether the conversation is currently polling this inbox. A polling conversation reads until the inbox is
+     * empty, so new effects do not need to wake it. Call this method on the conversation's thread only.
      */
     void setPolling(boolean isPolling) {
         polling = isPolling;

@@ -20,8 +20,8 @@ import reactor.core.scheduler.NonBlocking;
 import reactor.netty.resources.LoopResources;
 
 /**
- * The event loops of a server, all with the same {@link SocketTransport}. Reactor Netty's default loops would probe for
- * io_uring first, and some systems kill a process that tries to use it.
+ * The event loops of a server, which all use the same {@link SocketTransport}. Reactor Netty's default loops are not
+ * used, because they probe for io_uring, and some systems kill a process that tries to use io_uring.
  */
 public final class EventLoops implements LoopResources {
     private final SocketTransport transport;
@@ -59,7 +59,7 @@ public final class EventLoops implements LoopResources {
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // the listener is called in any case
+    @SuppressWarnings("FutureReturnValueIgnored") // the listener runs whether the shutdown succeeds or fails
     public Mono<Void> disposeLater(Duration quietPeriod, Duration timeout) {
         return Mono.create(
                 disposed -> group.shutdownGracefully(quietPeriod.toMillis(), timeout.toMillis(), TimeUnit.MILLISECONDS)

@@ -67,7 +67,10 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
     private boolean blocked;
     /** Whether the rate limit has paused this connection, and a timer is set to resume it. */
     private boolean pausing;
-    /** Whether the loss of this connection was already counted. Each unsent answer reports the same failure again. */
+    /**
+     * Whether the loss of this connection has already been counted. This flag prevents double counting, because Netty
+     * reports the failure once for each unsent answer.
+     */
     private boolean lost;
 
     FlomConnection(FlomServer server, Channel channel, SessionInfo info, SourceLimits.Permit permit) {
@@ -115,7 +118,8 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
     public void channelReadComplete(ChannelHandlerContext ctx) {
         reading = false;
         flush();
-        // If flush() found too many unread answers, it has already ended the conversation, so reading is safe.
+        // It is safe to continue reading here. If the client has left too many answers unread, flush() has already
+        // ended the conversation.
         continueReading();
     }
 
@@ -180,9 +184,9 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     /**
-     * Handles a TCP timeout, which means that the peer has either vanished or stopped reading. While the socket is
-     * open, {@link #watch} can tell the two cases apart. After a failed write, a backlog of unread answers indicates
-     * that the peer was alive but not reading.
+     * Handles a TCP timeout, which means that the peer has either vanished or stopped reading. If the socket is still
+     * open, {@link #watch} can tell the two cases apart. If a failed write has already closed the socket, the peer
+     * counts as alive but not reading when it has a backlog of unread answers.
      */
     private void onPeerTimeout() {
         boolean isAlive = channel.isOpen() ? watch != null && watch.isPeerAlive() : outbox.hasUnreadAnswers();

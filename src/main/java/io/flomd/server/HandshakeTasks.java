@@ -6,8 +6,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Runs the CPU-intensive steps of one TLS handshake on a shared pool, and measures how long the server has been waiting
- * for the client. Steps may queue behind those of other clients, so the client's timeout restarts after each step. A
- * handshake has only a few steps, so its total time is still bounded. Use on the event loop only.
+ * for the client. A step may have to wait in the pool behind the steps of other clients. That delay is not the client's
+ * fault, so the client's timeout restarts after each step. A handshake has only a few steps, so its total time is still
+ * bounded. Use on the event loop only.
  */
 final class HandshakeTasks implements Executor {
     private final Executor tasks;
@@ -33,7 +34,8 @@ final class HandshakeTasks implements Executor {
     }
 
     /**
-     * Marks the step as finished. This runs on the event loop after the task in which Netty handles the step's result.
+     * Marks the current handshake step as finished. The update is queued on the event loop, so it runs after Netty has
+     * handled the step's result.
      */
     private void finish() {
         try {

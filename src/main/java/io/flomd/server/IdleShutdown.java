@@ -31,9 +31,12 @@ public final class IdleShutdown implements AutoCloseable {
         this.timer = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("flom-idle-shutdown", true));
     }
 
-    /** Starts the periodic idle checks for this lifespan. A value of 0 or less is ignored. */
+    /**
+     * Starts to check periodically whether the server is idle, three times per lifespan. If the lifespan is 0 or less,
+     * this method does nothing.
+     */
     public synchronized void after(long lifespanMillis) {
-        // Ignored while the server is shutting down.
+        // Do nothing if no lifespan is set, or if the server is already shutting down.
         if (lifespanMillis <= 0 || timer.isShutdown()) {
             return;
         }

@@ -6,8 +6,8 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Delays the end-of-input event while a handshake step is running. When Netty 4.2's TLS handler sees that event, it
- * drops any messages that the client sent directly after the handshake.
+ * Delays the end-of-input event while a TLS handshake step is running. If Netty 4.2's TLS handler received that event
+ * during a step, it would drop any messages that the client sent directly after the handshake.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the scheduled retry has no result
 final class InputEndDelay extends ChannelInboundHandlerAdapter {

@@ -19,7 +19,10 @@ public final class ListenException extends RuntimeException {
                 failure);
     }
 
-    /** Returns the reason and a remedy, which names one of these settings. */
+    /**
+     * Returns why the server cannot listen, followed by a remedy. The remedy may tell the user to change the setting
+     * {@code addressKey} or {@code portKey}.
+     */
     public static String reason(Throwable failure, String addressKey, String portKey) {
         Throwable root = failure;
         while (root.getCause() != null && root.getCause() != root) {
@@ -45,8 +48,9 @@ public final class ListenException extends RuntimeException {
     }
 
     /**
-     * Whether the message of a failed system call describes this error. The message may be localized, so the Linux
-     * error number that Netty's native transport adds is checked too.
+     * Whether the message of a failed system call describes the given error. The message may be localized, so this
+     * method looks for the Linux error number as well as the English text. Netty's native transport includes that
+     * number in the message.
      */
     private static boolean isError(String text, int number, String english) {
         return text.contains("error(-" + number + ")")

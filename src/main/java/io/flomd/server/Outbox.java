@@ -22,11 +22,14 @@ final class Outbox {
     private final boolean sendsLater;
     /** Answers written since the last flush. */
     private @Nullable ByteBuf unsent;
-    /** Size of the last flush, as an estimate for the next one. */
+    /** Number of bytes in the last flush. It is used to estimate the buffer size for the next flush. */
     private int lastBytes;
 
     private boolean closed;
-    /** Number of bytes that were waiting for the socket at the last check. They are included in {@link #total}. */
+    /**
+     * Number of bytes that were still waiting to be written to the socket when they were last counted. These bytes are
+     * included in {@link #total}.
+     */
     private long unreadBytes;
 
     private boolean recounting;
@@ -78,12 +81,12 @@ final class Outbox {
         }
     }
 
-    /** Whether answers were waiting for the socket at the last check. */
+    /** Whether any answers were still waiting to be written to the socket when they were last counted. */
     boolean hasUnreadAnswers() {
         return unreadBytes > 0;
     }
 
-    /** Returns the exceeded limit for unread answers, or null. */
+    /** Returns which limit on unread answers the client has exceeded, or null if it has exceeded none. */
     @Nullable
     Violation overflow() {
         if (unreadBytes > maxPendingBytes) {
@@ -93,10 +96,10 @@ final class Outbox {
     }
 
     /**
-     * Updates the number of unread bytes. If there are any, schedules another update for when they are sent or the peer
-     * is gone.
+     * Updates the number of bytes that the client has not read yet. If some bytes are unread, they are counted again
+     * once they have been sent or the peer has disconnected.
      */
-    @SuppressWarnings("FutureReturnValueIgnored") // the listener is called in any case
+    @SuppressWarnings("FutureReturnValueIgnored") // the listener runs whether the write succeeds or fails
     private void count() {
         ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
         long pending = buffer == null ? 0 : buffer.totalPendingWriteBytes();
@@ -106,8 +109,9 @@ final class Outbox {
         }
         if (pending > 0 && !recounting) {
             recounting = true;
-            // This empty write completes after all earlier writes have succeeded or failed. Netty counts it as pending
-            // until its listeners have run, so the recount is scheduled as a separate task.
+            // This empty write completes after all earlier writes have succeeded or failed. Netty counts the empty
+            // write itself as pending until its listeners have run, so the listener schedules the recount as a separate
+            // task.
             channel.writeAndFlush(Unpooled.EMPTY_BUFFER)
                     .addListener(done -> channel.eventLoop().execute(() -> {
                         recounting = false;
@@ -117,7 +121,7 @@ final class Outbox {
     }
 
     /** Closes the connection after all written answers are sent, or immediately for {@link CloseMode#ABORT}. */
-    @SuppressWarnings("FutureReturnValueIgnored") // if this fails, the timeout or the peer closes the connection
+    @SuppressWarnings("FutureReturnValueIgnored") // if closing fails, the timeout or the peer closes the connection later
     void close(CloseMode mode) {
         closed = true;
         if (mode == CloseMode.ABORT) {
@@ -141,8 +145,8 @@ final class Outbox {
         if (tls == null) {
             duplex.shutdownOutput();
         } else {
-            // TLS clients expect close_notify as proof that the stream was not truncated. FLoM's client waits only for
-            // the end of the TCP stream, so send both.
+            // Send close_notify and then shut down the TCP output. TLS clients expect close_notify as proof that the
+            // stream was not truncated, but FLoM's client waits only for the end of the TCP stream.
             tls.closeOutbound().addListener(told -> duplex.shutdownOutput());
         }
     }
@@ -150,8 +154,9 @@ final class Outbox {
     /**
      * Total size of the answers that clients have not read. Thread-safe.
      *
-     * <p>Above the limit, clients with more than an even share of it are disconnected. Clients that read their answers
-     * are never affected. The total stays below twice the limit, plus what was written before a check.
+     * <p>If the total exceeds the limit, each client whose unread answers exceed its even share of the limit is
+     * disconnected. Clients that read their answers are never affected. The total can therefore reach at most twice the
+     * limit, plus the answers that were written since the last check.
      */
     static final class PendingAnswers {
         private final AtomicLong bytes = new AtomicLong();

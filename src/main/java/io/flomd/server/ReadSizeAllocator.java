@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class ReadSizeAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
     /** Size of a large read, which is enough for about eighty requests. */
     static final int BYTES = 16_384;
-    /** Number of blocked clients at which large reads stop. */
+    /** When this many clients are waiting for answers from the engine, the server switches to small reads. */
     static final int MAX_BLOCKED = 64;
 
     private final AtomicInteger blockedClients = new AtomicInteger();

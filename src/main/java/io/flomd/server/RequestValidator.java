@@ -159,7 +159,8 @@ record RequestValidator(LeaseBounds bounds) {
         AcquireRequest plain = new AcquireRequest(
                 name,
                 type.hasModes() ? LockMode.ofCode(request.mode()) : LockMode.EX,
-                // FLoM's clients always get one element of a set, regardless of the quantity that they send.
+                // If a request for a set has no options, ignore its quantity, because FLoM's clients always get exactly
+                // one element of a set.
                 type == ResourceType.SET && options == null ? 0 : request.quantity(),
                 request.mayWait(),
                 request.mayCreate(),

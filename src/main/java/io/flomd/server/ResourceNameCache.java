@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Caches parsed resource names, so that a repeated name is parsed only once and can be compared by reference. The cache
- * is two-way set-associative. It is thread-safe without locks, because a stale read only causes another parse.
+ * is two-way set-associative. It is thread-safe without locks, because a thread that sees an outdated slot merely
+ * parses the name again.
  */
 final class ResourceNameCache {
     /** Number of cache slots; must be a power of 2. */

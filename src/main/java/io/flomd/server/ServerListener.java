@@ -9,13 +9,19 @@ public interface ServerListener {
         TOO_MANY_CONNECTIONS,
         /** The client's address has the maximum number of connections. */
         TOO_MANY_CONNECTIONS_OF_SOURCE,
-        /** Too many connections from the client's address have not sent a message. */
+        /** Too many connections from the client's address are open but have not sent their first message yet. */
         TOO_MANY_HANDSHAKES_OF_SOURCE,
-        /** The operating system had no file descriptor or memory to accept the connection. It stays in the backlog. */
+        /**
+         * The operating system had no file descriptor or memory to accept the connection. The connection stays in the
+         * listen backlog.
+         */
         NOT_ACCEPTED,
         NOT_READY,
         DRAINING,
-        /** The TLS handshake failed: no certificate, an untrusted one, or no TLS. */
+        /**
+         * The TLS handshake failed, because the client sent no certificate, sent an untrusted certificate, or did not
+         * use TLS.
+         */
         TLS_HANDSHAKE,
         /** The TLS handshake exceeded the first-message timeout. */
         TLS_HANDSHAKE_TIMEOUT
@@ -33,12 +39,12 @@ public interface ServerListener {
         /** An unlock of a resource that was never locked on this connection. */
         WRONG_UNLOCK,
         FIRST_MESSAGE_TIMEOUT,
-        /** A machine id that differs from the client's certificate. */
+        /** The client sent a machine id that differs from the common name in its certificate. */
         PEER_ID_MISMATCH,
         UNREAD_ANSWERS,
         /**
-         * The unread answers of all clients exceed the total limit, and this client has more than an even share of
-         * them.
+         * The unread answers of all clients together exceed the total limit, and this client's unread answers exceed
+         * its even share of that limit.
          */
         UNREAD_ANSWERS_TOTAL
     }
@@ -75,7 +81,7 @@ public interface ServerListener {
      */
     default void onRequestsPaused() {}
 
-    /** Called when the rate limit of a client's address delays its next message. */
+    /** Called when a client's next message is delayed because its address has reached the rate limit. */
     default void onSourcePaused() {}
 
     default void onLost(Loss why) {}

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param socketPath path of an additional Unix domain socket; empty for none
  * @param peerId machine id that the server sends in its answers
- * @param firstMessageTimeout time for a new connection to send its first complete message, and for a refused one to
- *     close
+ * @param firstMessageTimeout how long a new client may take to send its first complete message. A refused client has
+ *     the same time to close its connection
  * @param tls null if TLS is disabled
  * @param perSource limits for clients of one address
  */
@@ -59,7 +59,10 @@ public record ServerSettings(
      *     has one
      */
     public record Tls(Supplier<SslContext> context, boolean checkPeerId, boolean givesCommonName) {
-        /** Limits how long a resumed session can outlive an expired or distrusted certificate. */
+        /**
+         * How long a TLS session can be resumed, in seconds. Resuming skips the certificate check, so a short time
+         * keeps clients from reconnecting with a certificate that has expired or is no longer trusted.
+         */
         private static final int SESSION_SECONDS = 1;
 
         /**
@@ -80,7 +83,10 @@ public record ServerSettings(
         }
     }
 
-    /** TCP keepalive of accepted sockets. After this many unanswered probes the peer counts as gone. */
+    /**
+     * TCP keepalive settings for client connections. After {@code probes} unanswered keepalive probes, the peer is
+     * considered gone.
+     */
     public record Keepalive(int timeSeconds, int intervalSeconds, int probes) {
         /** Longest time until a vanished peer is detected. */
         public Duration detectionTime() {

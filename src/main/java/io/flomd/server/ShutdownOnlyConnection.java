@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A connection that was opened while the server is draining. It has no session and cannot acquire locks. The only
- * message that it accepts is a shutdown request, with which an operator can stop the wait for the remaining holders.
- * Use on its event loop only.
+ * message that it accepts is a shutdown request, so that an operator can still stop the server without waiting for the
+ * remaining lock holders. Use on its event loop only.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the result of closing a channel is not needed
 final class ShutdownOnlyConnection extends SimpleChannelInboundHandler<ByteBuf> {

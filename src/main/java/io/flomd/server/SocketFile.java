@@ -40,12 +40,14 @@ final class SocketFile {
     private final Path temporary;
     /** Directory for the symbolic links that shorten long paths; null if none was needed. */
     private @Nullable Path links;
-    /** Device and inode of the published file, or null. */
+    /**
+     * Identity (device and inode) of the socket file that this server has published, or null if it has published none.
+     */
     private @Nullable Object published;
 
     /**
-     * @param temporary directory for symbolic links. It is used only for long paths, because many containers can write
-     *     only to the socket's directory
+     * @param temporary directory for the symbolic links that shorten a long socket path. This directory is used only if
+     *     the path is too long, because many containers can write nowhere except in the socket's own directory
      */
     SocketFile(Path path, Path temporary) {
         this.path = path.toAbsolutePath();
@@ -57,7 +59,10 @@ final class SocketFile {
         void bind(Path file) throws IOException;
     }
 
-    /** Binds a socket and publishes it with these permissions, unless another server listens there. */
+    /**
+     * Binds a socket and makes it available at the configured path, with the given permissions. Fails if another server
+     * is already listening at that path.
+     */
     void publish(String permissions, Binder binder) throws IOException {
         Path folder = Files.createTempDirectory(parent(), ".flomd-");
         try {
@@ -66,7 +71,8 @@ final class SocketFile {
             Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString(permissions));
             removeStale(folder.resolve("old"));
             published = key(socket);
-            // Use a hard link, because unlike a rename it fails if another server has published its socket first.
+            // Use a hard link instead of a rename. If another server has published its socket first, creating the link
+            // fails, whereas a rename would overwrite that socket.
             Files.createLink(path, socket);
         } catch (FileAlreadyExistsException e) {
             throw inUse();
@@ -137,14 +143,18 @@ final class SocketFile {
             return;
         }
         if (isListenedOn(isLong(aside) ? link("old", aside) : aside)) {
-            // Another server has replaced the stale socket in the meantime, so its file is restored.
+            // The file that was just moved aside is not the stale socket: another server has put its live socket there
+            // in the meantime. Put the file back.
             Files.createLink(path, aside);
             throw inUse();
         }
         LOG.info("replacing the socket {} that a server left behind", path);
     }
 
-    /** Whether a server listens on the socket. Only a refused connection proves that there is none. */
+    /**
+     * Whether a server listens on the socket. The result is false only if a test connection is refused, because no
+     * other failure proves that the socket is unused.
+     */
     private boolean isListenedOn(Path socket) {
         try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             probe.configureBlocking(false);

@@ -28,17 +28,20 @@ import jdk.net.ExtendedSocketOptions;
 public enum SocketTransport {
     /** The default on Linux. */
     EPOLL,
-    /** Linux only, if permitted. One system call per iteration reads and writes all sockets. */
+    /**
+     * Linux's io_uring, which some systems forbid. It reads and writes all sockets with one system call per event loop
+     * iteration.
+     */
     IO_URING,
     /**
-     * Available on every system. It lacks TCP_USER_TIMEOUT, so a peer that vanishes while data is unacknowledged is
-     * detected late.
+     * Java NIO, which is available on every system. NIO does not support TCP_USER_TIMEOUT, so it takes longer to detect
+     * a peer that vanishes before acknowledging the data sent to it.
      */
     NIO;
 
     /**
-     * Linux error numbers of ETIMEDOUT, ENETUNREACH and EHOSTUNREACH. The last two come from a router or the neighbour
-     * table.
+     * Linux error numbers of ETIMEDOUT, ENETUNREACH and EHOSTUNREACH. The kernel reports the last two instead of a
+     * timeout if a router or the neighbour table has found the peer unreachable.
      */
     private static final Set<Integer> TIMEOUT_ERRNOS = Set.of(110, 101, 113);
 
@@ -88,8 +91,8 @@ public enum SocketTransport {
     }
 
     /**
-     * Whether the kernel closed the connection because of a timeout rather than a reset. The peer was either silent or
-     * not reading.
+     * Whether the kernel closed the connection because of a timeout rather than a reset. A timeout means that the peer
+     * has either vanished or stopped reading.
      */
     static boolean isPeerTimeout(Throwable cause) {
         return cause instanceof Errors.NativeIoException failure && TIMEOUT_ERRNOS.contains(-failure.expectedErr());

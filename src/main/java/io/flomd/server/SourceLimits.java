@@ -17,15 +17,18 @@ import org.jspecify.annotations.Nullable;
  * connection, so that a client cannot reset its rate limit by reconnecting. Thread-safe.
  */
 final class SourceLimits {
-    /** Burst size, as a duration: an idle source may send this much time's worth of requests at once. */
+    /**
+     * Size of the allowed burst, expressed as a duration. An idle source may send at once as many requests as its rate
+     * limit allows in this duration.
+     */
     private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final ServerSettings.PerSource bounds;
     private final LongSupplier nanoTime;
     private final Map<String, Source> sources = new HashMap<>();
     /**
-     * Sources that have no connections but whose recent requests still count, ordered by the time of their last
-     * disconnect.
+     * Sources that have no connections, but whose recent requests still count towards their rate limit. They are
+     * ordered by the time of their last disconnect.
      */
     private final Set<Source> idle = new LinkedHashSet<>();
 
@@ -35,8 +38,8 @@ final class SourceLimits {
     }
 
     /**
-     * Counts a new connection until {@link Permit#leave}, even if it is rejected. A connection without a source is not
-     * counted.
+     * Counts a new connection towards the limits of its source address until {@link Permit#leave} is called. Rejected
+     * connections are counted too. A connection that has no source address is not counted.
      */
     Permit enter(SessionInfo client) {
         String key = bounds.equals(ServerSettings.PerSource.UNBOUNDED) ? null : client.source();
@@ -76,7 +79,8 @@ final class SourceLimits {
         while (next.hasNext()) {
             Source source = next.next();
             if (source.remainingNanos(nowNanos) > 0) {
-                // The remaining sources became idle later, so a later call will remove them.
+                // This source's requests still count, so stop here. The sources after it became idle more recently, and
+                // a later call will remove them.
                 return;
             }
             next.remove();
@@ -95,8 +99,8 @@ final class SourceLimits {
         private int connections;
         private int handshakes;
         /**
-         * Monotonic time at which the source's requests so far would be complete if they were evenly spaced at the
-         * allowed rate.
+         * The monotonic time at which this source's past requests stop counting towards its rate limit. Each request
+         * moves this time forward by the interval that the limit allows between two requests.
          */
         private long theoreticalArrivalNanos = nanoTime.getAsLong();
 

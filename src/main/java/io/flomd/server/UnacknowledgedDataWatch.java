@@ -78,14 +78,18 @@ final class UnacknowledgedDataWatch {
 
     /**
      * Whether the peer is still alive after the kernel has timed out its connection. A vanished peer has been silent
-     * for almost the whole detection time. A peer with a full receive buffer answers window probes, whose interval
-     * doubles, so it has been silent for at most half of that time.
+     * for almost the whole detection time. A peer that is alive but not reading still answers the kernel's window
+     * probes, and has been silent for at most half of the detection time. The threshold of three quarters separates the
+     * two cases.
      */
     boolean isPeerAlive() {
         return peer.silentMillis() < detectionMillis / 4 * 3;
     }
 
-    /** Starts to wait for the acknowledgement of sent data. */
+    /**
+     * Called after data was sent to the peer. Schedules a check that the peer acknowledges the data, unless a check is
+     * already scheduled.
+     */
     void sent() {
         if (check == null) {
             schedule();

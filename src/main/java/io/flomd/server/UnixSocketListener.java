@@ -28,7 +28,7 @@ final class UnixSocketListener {
         this.transport = settings.transport();
     }
 
-    /** @param unbound listener without an address */
+    /** @param unbound a configured server whose listen address has not been set yet */
     void start(TcpServer unbound) {
         if (transport == SocketTransport.NIO) {
             throw new ListenException(

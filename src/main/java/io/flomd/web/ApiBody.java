@@ -20,8 +20,8 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Reads the parameters in a request body. The first character decides whether the body is a JSON object or a form,
- * because {@code curl -d} sends the form content type for both.
+ * Reads the parameters in a request body. The body's first character decides whether it is parsed as a JSON object or
+ * as a form. The content type is ignored, because {@code curl -d} sends the form content type for both.
  */
 final class ApiBody {
     /** Maximum size of a body. It is enough for the longest resource name in percent-encoding. */
@@ -31,7 +31,10 @@ final class ApiBody {
     private static final String ALLOWED = "name=value&name=value, or an object of JSON";
     private static final Pattern TYPE = Pattern.compile(
             "application/(x-www-form-urlencoded|json)\\s*(;\\s*charset=\"?utf-8\"?\\s*)?", Pattern.CASE_INSENSITIVE);
-    /** Byte order mark of UTF-8. Some editors write it, and {@code curl -d @FILE} sends it. */
+    /**
+     * The UTF-8 byte order mark. Some editors write it at the start of a file, and {@code curl -d @FILE} then sends it
+     * as part of the body.
+     */
     private static final String BYTE_ORDER_MARK = "\u00EF\u00BB\u00BF";
 
     private static final int MAX_EXCERPT = 100;

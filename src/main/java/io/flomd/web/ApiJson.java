@@ -25,8 +25,8 @@ public final class ApiJson {
     }
 
     /**
-     * Escapes control characters and bidirectional overrides, which could manipulate a terminal. The JSON must not
-     * contain whitespace between its tokens.
+     * Escapes control characters and bidirectional overrides, which could manipulate a terminal. The JSON must be
+     * compact, because line breaks or tabs between its tokens would be escaped too.
      */
     public static String escapeInvisible(String json) {
         if (json.codePoints().noneMatch(EscapedText::isUnprintable)) {

@@ -54,8 +54,8 @@ public record ApiParameter<T>(
     }
 
     /**
-     * Returns a parameter for a number of up to 64 bits. It is declared as a string, because not every language can
-     * represent such a number.
+     * Returns a parameter for a number of up to 64 bits. OpenAPI declares the parameter as a string, because not every
+     * programming language can represent a 64-bit number.
      */
     public static ApiParameter<Long> digits(String name, String description, String allowed) {
         return form(name, description, allowed, "^[0-9]{1,19}$", ApiParameter::whole);
@@ -119,8 +119,8 @@ public record ApiParameter<T>(
 
     /**
      * Returns a copy of this parameter that accepts several values, as a repeated form field or a JSON array. A single
-     * JSON string is also accepted. The schema does not mention that, because OpenAPI Generator would then not generate
-     * a list type.
+     * JSON string is also accepted. The schema declares only the array form, because OpenAPI Generator would otherwise
+     * not generate a list type.
      */
     public ApiParameter<T> repeated(int max) {
         ObjectNode several = schema("array").put("maxItems", max);

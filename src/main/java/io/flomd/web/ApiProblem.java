@@ -10,7 +10,10 @@ import org.springframework.http.MediaType;
 import org.springframework.http.server.reactive.ServerHttpResponse;
 import reactor.core.publisher.Mono;
 
-/** Error response in the format of RFC 9457: what is wrong, the value, and what is allowed. */
+/**
+ * An error response in the format of RFC 9457. It says what is wrong, which value was received, and which values are
+ * allowed.
+ */
 public final class ApiProblem extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -18,8 +21,8 @@ public final class ApiProblem extends RuntimeException {
     private final Body body;
 
     /**
-     * The JSON body of the problem. {@code type} is a URN. If a type has several causes, {@code reason} identifies the
-     * cause for programs.
+     * The JSON body of the problem. {@code type} is a URN. If a problem type can have several causes, {@code reason} is
+     * a machine-readable name for the cause.
      */
     public record Body(
             String type,
@@ -73,7 +76,8 @@ public final class ApiProblem extends RuntimeException {
     }
 
     /**
-     * Returns a copy of this problem that names the blocking holder or the replacing client.
+     * Returns a copy of this problem that names the other client involved: either the holder that blocks the request,
+     * or the client whose request has replaced it.
      *
      * @param successor client whose request has replaced the refused one, or null
      */

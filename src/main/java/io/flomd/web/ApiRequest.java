@@ -15,7 +15,7 @@ import org.springframework.util.MultiValueMap;
 import org.springframework.web.reactive.function.server.ServerRequest;
 import reactor.netty.http.server.HttpServerRequest;
 
-/** Reads the parameters of a request. The route must declare each of them. */
+/** Reads the parameters of an HTTP request. Every parameter must be declared by the request's route. */
 public final class ApiRequest {
     private final ApiRoute route;
     private final ServerRequest request;
@@ -33,7 +33,7 @@ public final class ApiRequest {
         this.channel = Objects.requireNonNull(found.get());
     }
 
-    /** Reads the parameters in the path, the query and the headers. None may be unknown or repeated. */
+    /** Reads the parameters in the path, the query and the headers. Unknown or repeated parameters are rejected. */
     void readPathQueryAndHeaders() {
         given.put(Location.PATH, MultiValueMap.fromSingleValue(request.pathVariables()));
         take(Location.QUERY, request.queryParams());
@@ -51,7 +51,7 @@ public final class ApiRequest {
     void take(Location location, MultiValueMap<String, String> parameters) {
         given.put(location, parameters);
         parameters.forEach((name, values) -> {
-            // Headers may contain secrets, so the message does not show them.
+            // Headers may contain secrets, so for a header the error message shows only the number of values.
             String value = location == Location.HEADER ? values.size() + " values" : String.join(", ", values);
             int max = route.maxValues(location, name);
             if (max == 0) {

@@ -58,7 +58,9 @@ public final class ApiRoute {
     public final HttpMethod method;
     /** Path below {@link ApiRoutes#BASE}, with parameters in braces. */
     public final String template;
-    /** Operation id in OpenAPI. It must not change, because generated clients use it as a name. */
+    /**
+     * The route's operation id in OpenAPI. The id must not change, because generated clients use it as a method name.
+     */
     public final String id;
 
     final String summary;
@@ -120,7 +122,10 @@ public final class ApiRoute {
         return with(Location.HEADER, known);
     }
 
-    /** Declares body parameters. If it is called without any, the route accepts only an empty body. */
+    /**
+     * Declares the parameters of the request body. If this method is called without parameters, the route accepts only
+     * an empty body.
+     */
     public ApiRoute body(ApiParameter<?>... known) {
         return with(Location.BODY, known);
     }

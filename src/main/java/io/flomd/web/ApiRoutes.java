@@ -42,7 +42,10 @@ import reactor.core.scheduler.Schedulers;
 public final class ApiRoutes {
     public static final String BASE = "/api/v1";
 
-    /** Keeps the name that earlier releases used, because logging settings may refer to it. */
+    /**
+     * This logger keeps the name that it had in earlier releases, because users' logging settings may refer to that
+     * name.
+     */
     private static final Logger LOG = LoggerFactory.getLogger("io.flomd.admin.api.ApiRoutes");
 
     private final List<ApiRoute> table;
@@ -52,7 +55,7 @@ public final class ApiRoutes {
 
     /**
      * @param version version of the service, for the OpenAPI document
-     * @param whyNoChanges explains why the service has no operator; returns null if it has one
+     * @param whyNoChanges returns why no caller can have the operator role, or null if callers can have it
      */
     public ApiRoutes(
             List<ApiRoute> handled,
@@ -78,7 +81,7 @@ public final class ApiRoutes {
         RouterFunctions.Builder builder = RouterFunctions.route();
         Map<String, Set<HttpMethod>> methods = new LinkedHashMap<>();
         for (ApiRoute route : table) {
-            // The web server drops the body of a response to HEAD.
+            // A GET route also answers HEAD requests. The web server removes the body from those responses.
             List<HttpMethod> answered = route.method.equals(HttpMethod.GET)
                     ? List.of(HttpMethod.GET, HttpMethod.HEAD)
                     : List.of(route.method);
@@ -150,8 +153,8 @@ public final class ApiRoutes {
     }
 
     /**
-     * Writes events until the stream ends or the client disconnects. It cancels the stream explicitly, because a
-     * connection that is already closed may never do so.
+     * Writes events until the stream ends or the client disconnects. This method cancels the event stream explicitly,
+     * because a connection that is already closed may never cancel its subscription.
      */
     private static Mono<Void> write(Flux<String> events, ServerHttpResponse response) {
         Sinks.Empty<Void> end = Sinks.empty();

@@ -23,7 +23,7 @@ import org.springframework.web.server.WebFilterChain;
 import reactor.core.publisher.Mono;
 
 /**
- * Protects the service from pages of other sites that use the browser of an authorized user.
+ * Protects the service from malicious web pages that send requests through the browser of an authorized user.
  *
  * <p>Rejects unknown values of {@code Host}. A page can point its own host name to this service (DNS rebinding) and
  * would then read the locks. IP addresses are always accepted, because they cannot be rebound.
@@ -98,9 +98,11 @@ public final class BrowserSecurityFilter implements WebFilter {
             return false;
         }
         return switch (String.valueOf(headers.getFirst("Sec-Fetch-Site"))) {
-            // Trust this header rather than comparing Origin with Host, because a proxy may rewrite Host.
+            // If the browser reports a same-origin request, trust it. Comparing Origin with Host is less reliable,
+            // because a proxy may rewrite Host.
             case "same-origin" -> false;
-            // Browsers treat other ports of this host as "same-site", so that value is not trusted either.
+            // Treat "same-site" like "cross-site", because browsers also send "same-site" for pages on other ports of
+            // this host.
             case "same-site", "cross-site" ->
                 !(method.equals(HttpMethod.GET) && "navigate".equals(headers.getFirst("Sec-Fetch-Mode")));
             default -> !isSameOrigin(headers.getOrigin(), headers.getFirst(HttpHeaders.HOST));

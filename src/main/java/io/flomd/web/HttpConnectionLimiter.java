@@ -63,8 +63,8 @@ public final class HttpConnectionLimiter {
 
     /**
      * @param max maximum number of connections, not counting long polls and streams
-     * @param maxAwaiting maximum number of long polls and streams. New connections may use the unused part of this
-     *     allowance during their grace period
+     * @param maxAwaiting maximum number of long polls and streams. While fewer long polls and streams are open, new
+     *     connections may use the free slots during their grace period
      * @param idleTimeout longest time in which a client neither sends a request nor reads its answer
      * @param onTooMany called for each connection that is closed, and each request that is refused, at the limit
      * @param onUnread called for each connection that is closed because its client does not read the response
@@ -80,9 +80,9 @@ public final class HttpConnectionLimiter {
 
     /** Installs the limiter's handlers on a connection that is not active yet. */
     public void watch(Channel channel) {
-        // By default, the kernel retransmits to a vanished client for about 15 minutes. The TCP timeout can fire
-        // before the idle check, because it starts when the client's buffer is full, while our send buffer may still
-        // have room.
+        // Set a TCP timeout, because by default the kernel retransmits to a vanished client for about 15 minutes. This
+        // timeout can fire before the idle check does: it starts as soon as the client's receive buffer is full, when
+        // the server can still write to its own send buffer.
         channel.config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, 2 * (int) idleTimeout.toMillis());
         Watch watch = new Watch(channel);
         channel.pipeline().addFirst("flomd-http-connections", watch);
@@ -129,7 +129,7 @@ public final class HttpConnectionLimiter {
             };
             newest.channel.eventLoop().schedule(again, GRACE_NANOS, TimeUnit.NANOSECONDS);
         } else if (open.remove(longestIdle)) {
-            // Closing is asynchronous, but the connection stops counting immediately.
+            // The connection is closed asynchronously, but it no longer counts towards the limit from this point on.
             onTooMany.run();
             longestIdle.channel.close();
         }
@@ -167,8 +167,8 @@ public final class HttpConnectionLimiter {
         private volatile boolean isRemoved;
         private volatile boolean hasRequested;
         /**
-         * Time of the last request. The time of the last response would be less reliable, because a busy machine may
-         * finish responses out of order.
+         * Time of the connection's last request, used to find the longest-idle connection. The time of the last
+         * response would be less reliable, because a busy machine may finish responses out of order.
          */
         private volatile long lastNanos = System.nanoTime();
 
@@ -192,7 +192,8 @@ public final class HttpConnectionLimiter {
                 awaiting.addAndGet(now ? 1 : -1);
             }
             if (now && isRemoved) {
-                // The connection was closed while another thread was starting a long poll on it, so undo the count.
+                // The connection was closed while another thread was starting a long poll on it, so stop counting that
+                // long poll.
                 setAwaiting(false);
             }
         }
@@ -216,7 +217,10 @@ public final class HttpConnectionLimiter {
             super.channelInactive(context);
         }
 
-        /** Clears the counts, because later calls of {@link #endLongWait} do not find this handler. */
+        /**
+         * Stops counting this connection as busy or as a long poll. This must happen now, because {@link #endLongWait}
+         * cannot find this handler once it has been removed from the pipeline.
+         */
         @Override
         public void handlerRemoved(ChannelHandlerContext context) throws Exception {
             isRemoved = true;

@@ -6,7 +6,7 @@ import io.flomd.table.AcquireOptions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the properties of a lock that the operator API and the lease API both show. */
+/** Converts lock properties to their JSON values. The operator API and the lease API share these conversions. */
 public final class LockFields {
     private LockFields() {}
 

@@ -16,7 +16,7 @@ import reactor.core.publisher.Mono;
  */
 @Order(Ordered.HIGHEST_PRECEDENCE + 1)
 public final class MalformedRequestFilter implements WebFilter {
-    /** Maximum number of media types; Spring does not sort longer lists. */
+    /** Maximum number of media types in an {@code Accept} header. Spring refuses to sort a longer list. */
     static final int MAX_TYPES = 50;
 
     private final PathPattern belowHealth;

@@ -76,7 +76,7 @@ public final class OpenApi {
                         .put("name", parameter.name())
                         .put("in", location.name().toLowerCase(Locale.ROOT))
                         .put("description", parameter.description())
-                        // OpenAPI demands that parameters of a path are required.
+                        // The OpenAPI specification says that path parameters must be marked as required.
                         .put("required", location == Location.PATH || parameter.required())
                         .set("schema", parameter.schema());
             }
@@ -116,7 +116,7 @@ public final class OpenApi {
         return content.set("schema", schema(body));
     }
 
-    /** Describes a form, and a JSON object with the same members. */
+    /** Describes the request body in OpenAPI twice, with the same parameters: as a JSON object and as a form. */
     private static void describeBody(List<ApiParameter<?>> parameters, ObjectNode body) {
         ObjectNode schema = ApiParameter.schema("object");
         ObjectNode properties = schema.putObject("properties");
@@ -148,7 +148,7 @@ public final class OpenApi {
             return JsonNodeFactory.instance.objectNode().put("$ref", "#/components/schemas/" + nameOf(plain));
         }
         ObjectNode schema = ApiParameter.schema(TYPES.getOrDefault(plain, "object"));
-        // Without the format, generated clients would use 32-bit integers.
+        // Declare the format int64 for long values, because generated clients would otherwise use 32-bit integers.
         return plain == Long.class ? schema.put("format", "int64") : schema;
     }
 

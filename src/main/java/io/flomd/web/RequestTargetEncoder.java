@@ -29,7 +29,8 @@ public final class RequestTargetEncoder extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        // Leave absolute URLs, as sent to proxies, unchanged.
+        // Escape only targets that start with a slash. Absolute URLs, which clients send to proxies, are left
+        // unchanged.
         if (message instanceof HttpRequest request && request.uri().startsWith("/")) {
             request.setUri(escaped(request.uri()));
         }

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
  * task's duration, but for at most 10 ms, to leave CPU time for lock clients.
  */
 public final class ThrottledExecutor extends ScheduledThreadPoolExecutor {
-    /** Duration of a pause, as a multiple of the task before it. */
+    /** The pause after a task lasts this many times as long as the task did. */
     private static final int PAUSE_FACTOR = 4;
     /** Maximum pause, which is short enough that users do not notice it. */
     private static final long MAX_PAUSE_NANOS = 10_000_000;

@@ -77,7 +77,8 @@ final class ApiModel {
      *
      * @param element element of a set that the request needs; absent if any will do
      * @param reason purpose of the lock, as given by the client
-     * @param group label; a later request for the same name with the same label replaces this one
+     * @param group name of the request's group. A later request for the same resource in the same group replaces this
+     *     request
      * @param position position in the queue, starting at 1; absent if the request waits for the resource to be created
      * @param relation as in {@link Holder}
      * @param blockedBy fencing token of a holder that blocks the request; present only in the response for one
@@ -292,8 +293,8 @@ final class ApiModel {
     /**
      * Reports how many events a stream has skipped.
      *
-     * @param more true if more may be missing, because the reader's last event is from an earlier process or another
-     *     node
+     * @param more true if more may be missing, because the last event that the client received came from an earlier
+     *     server process or from another node
      */
     record Gap(long missed, @Nullable Boolean more) {}
 
@@ -320,7 +321,7 @@ final class ApiModel {
 
     record Draining(boolean draining) {}
 
-    /** Permissions of the caller, or the reason why it may not change anything. */
+    /** The caller's role, and whether the caller may make changes. If it may not, {@code why} gives the reason. */
     record Access(String role, boolean changes, @Nullable String why) {}
 
     record Counts(long sessions, Map<String, Integer> resources, long holders, long waiters) {}
@@ -329,8 +330,8 @@ final class ApiModel {
      * The service, and the permissions of the caller.
      *
      * @param alone whether the server belongs to no cluster
-     * @param cutOffMillis time since the node was partitioned from its cluster, which is also the age of the locks that
-     *     it shows; absent if it is connected
+     * @param cutOffMillis time since the node was partitioned from its cluster; absent if the node is connected. The
+     *     node's view of the locks is outdated by this much
      */
     record Info(
             String version,

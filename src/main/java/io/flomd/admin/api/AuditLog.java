@@ -42,7 +42,10 @@ record AuditLog(
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
     /** Time after which a take-over command is assumed to be lost. */
     private static final Duration TAKE_OVER_TIMEOUT = Duration.ofMinutes(1);
-    /** Placeholder for a client that acquired its lock after the holders were read. */
+    /**
+     * Placeholder for an unknown client in the audit log. It is used if a revoked lock was acquired only after the list
+     * of holders was read.
+     */
     private static final SessionInfo NEW_HOLDER = new SessionInfo("", "unknown address", null, 0);
 
     void released(Caller caller, Claim lock, String reason) {
@@ -91,8 +94,8 @@ record AuditLog(
     }
 
     /**
-     * Logs the start of a change that may take minutes or be refused. In the message, {@code what} follows the
-     * operator's name.
+     * Logs the start of a change that may take minutes or be refused. The log message consists of the operator's name
+     * followed by {@code what}.
      */
     void logStart(Caller caller, String what, String reason) {
         LOG.atWarn()
@@ -139,7 +142,10 @@ record AuditLog(
                 .map(holder -> Claim.of(holder, page));
     }
 
-    /** Logs the locks that the next command for this request revokes, once the engine has applied that command. */
+    /**
+     * Waits in the background until the engine has applied the next command for this request, and then logs each lock
+     * that the command has revoked.
+     */
     private void logRevocations(SessionId session, long request, List<Claim> holders, Caller caller, String reason) {
         CompletableFuture<List<LockEffect>> done = revocations.expectTakeOver(session, request);
         Mono.fromFuture(done)

@@ -35,8 +35,8 @@ final class ClientFilter {
     }
 
     /**
-     * Returns a prefix condition on one part of the process description. A trailing space in the search text requires
-     * an exact match.
+     * Returns a condition that matches clients by one part of their process description, such as the user or host. That
+     * part must begin with the search text. If the search text ends with a space, the part must match exactly.
      */
     private static Condition condition(String name, Function<ClientProgram, @Nullable String> part) {
         return condition(name, name + " begins with this; a blank at the end means the whole text", (client, text) -> {
@@ -46,7 +46,7 @@ final class ClientFilter {
         });
     }
 
-    /** Returns null if the request has no condition. */
+    /** Returns a filter for the conditions in the request, or null if the request has none. */
     static @Nullable Predicate<SessionInfo> of(ApiRequest request) {
         Predicate<SessionInfo> wanted = null;
         for (Condition condition : CONDITIONS) {

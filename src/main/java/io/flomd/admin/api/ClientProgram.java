@@ -18,10 +18,13 @@ record ClientProgram(
         String command,
         @Nullable Long pid) {
     private static final Pattern FORM =
-            // Names of users may contain an @, names of hosts may not.
+            // A user name may contain an @ but a host name may not, so the last @ separates the two.
             Pattern.compile("(?:([^ ]+)@([^ @]*)|([^ @]+)) ([^ ]+?)(?:\\[([0-9]{1,18})])?");
 
-    /** Returns null if the text has another form, for example the name of a lease. */
+    /**
+     * Splits a process description into its parts. Returns null if the text does not have the expected form, for
+     * example because it is the name of a lease.
+     */
     static @Nullable ClientProgram of(@Nullable String process) {
         Matcher parts = FORM.matcher(process == null ? "" : process);
         if (process == null || !parts.matches()) {

@@ -131,8 +131,8 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog audit) {
 
     /**
      * Completes the definition of a route that changes the cluster. A change may take minutes, because a new node first
-     * receives the whole log. It continues even if the operator disconnects, because a half-finished change could leave
-     * a node unable to serve clients.
+     * receives the whole log. The change continues even if the operator disconnects, because a half-finished change
+     * could leave a node unable to serve clients.
      *
      * @param description describes the change for the log; the text follows the operator's name
      */

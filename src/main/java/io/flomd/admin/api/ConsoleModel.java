@@ -44,7 +44,7 @@ final class ConsoleModel {
      * What the revocation of a lock would do now.
      *
      * @param disconnects whether the holder's connection is closed
-     * @param alsoReleased other locks that end
+     * @param alsoReleased other locks that would be released too
      * @param granted waiters that get a lock, on any resource
      * @param cancelled waiters that end without their lock
      * @param holders other holders that remain on the same name, or on a path above or below it
@@ -70,7 +70,7 @@ final class ConsoleModel {
      * @param spans sorted by end time, latest first
      * @param recordedSince start time of this server process; nothing earlier was recorded
      * @param completeSince no span that ended after this time is missing
-     * @param longCompleteSince the same for spans of a second or longer
+     * @param longCompleteSince no span of a second or longer that ended after this time is missing
      */
     record Timeline(
             String at,

@@ -28,7 +28,10 @@ import reactor.core.scheduler.Scheduler;
 final class EventStreams {
     /** Interval at which a stream reads the journal. */
     static final Duration PERIOD = Duration.ofMillis(50);
-    /** Maximum number of events that a stream sends per period. Further events are reported as a gap. */
+    /**
+     * Maximum number of events that a stream sends per period. If there are more, the stream skips the excess and tells
+     * the client how many it skipped.
+     */
     static final int MAX_PER_PERIOD = 100;
     /** Number of past events that a new client receives, so that its screen does not start empty. */
     static final int BACKLOG = 50;
@@ -76,8 +79,8 @@ final class EventStreams {
     }
 
     /**
-     * Returns a stream that continues until its client disconnects or stops reading. If there are too many, it fails
-     * with an {@link ApiProblem}.
+     * Returns a stream that continues until its client disconnects or stops reading. If too many streams are open, the
+     * stream fails with an {@link ApiProblem}.
      *
      * @param after id of the last event that the client has received; null for a new client
      */
@@ -167,8 +170,8 @@ final class EventStreams {
         }
 
         /**
-         * Writes a gap event. It carries the id of the last skipped event, so that a client that reconnects does not
-         * receive the same gap again.
+         * Writes an event that tells the client that events were skipped. This gap event carries the id of the last
+         * skipped event, so that a client that reconnects is not told about the same gap again.
          */
         private void gap(StringBuilder text, ApiModel.Gap gap) {
             text.append(ServerSentEvents.format("gap", Long.toString(next - 1), gap));

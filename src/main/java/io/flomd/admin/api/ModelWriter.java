@@ -21,8 +21,8 @@ import io.flomd.web.LockFields;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts views of the lock table to API responses. If {@code asked} is a path, each lock is described relative to
- * that path.
+ * Converts views of the lock table to API responses. If the caller asked for a path ({@code asked}), the response also
+ * says whether each lock is above, at or below that path.
  */
 record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
     ModelWriter(long nowMicros) {

@@ -23,24 +23,33 @@ import reactor.core.scheduler.Scheduler;
  */
 final class OverviewCache<T> {
     static final Duration MAX_WAIT = Duration.ofMillis(40);
-    /** Length of one slice of a background scan. A scan that takes less than this is repeated for every call. */
+    /**
+     * Duration of one slice of a background scan. If a whole scan takes less time than this, its result is not cached,
+     * and every call scans again.
+     */
     private static final Duration SLICE = Duration.ofMillis(5);
-    /** An overview stays valid for this multiple of the time that its scan took. */
+    /** A cached overview is reused for the duration of its scan multiplied by this factor. */
     private static final int PAUSE_FACTOR = 9;
     /** Maximum time for which an overview is reused, so that users do not see locks that are long gone. */
     static final Duration MAX_AGE = Duration.ofSeconds(5);
-    /** Minimum time between two full scans. They pick up changes that the journal did not report. */
+    /**
+     * Minimum time between two scans of the whole table. Full scans are repeated in order to pick up changes that the
+     * journal did not report.
+     */
     private static final Duration FULL_SCAN_PERIOD = Duration.ofMinutes(1);
-    /** Minimum time between two scans of the whole table, as a multiple of the duration of the last one. */
+    /**
+     * The time between two scans of the whole table is at least the duration of the last such scan multiplied by this
+     * factor.
+     */
     private static final int FULL_SCAN_PAUSE_FACTOR = 99;
-    /** Time after which an unused overview is released, because it may be large. */
+    /** Time after which an unused overview is dropped from the cache, because an overview may use a lot of memory. */
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
 
     private final Supplier<Overview<T>> source;
     private final Scheduler worker;
     private final LongSupplier nanoTime;
     private @Nullable Overview<T> latest;
-    /** Whether the last full scan was fast enough for a caller to wait for the next one. */
+    /** Whether the last full scan was so fast that a caller can wait for the next full scan to finish. */
     private boolean isSmall = true;
 
     private long freshUntilNanos;
@@ -84,7 +93,10 @@ final class OverviewCache<T> {
         return found == null ? current : found;
     }
 
-    /** Scans for at most this time, then continues in the background. */
+    /**
+     * Continues the scan for at most {@code max}. If the scan is still unfinished then, the rest runs in the
+     * background.
+     */
     private void proceed(Overview<T> current, Duration max) {
         long begin = nanoTime.getAsLong();
         long spent = 0;
@@ -133,8 +145,8 @@ final class OverviewCache<T> {
     }
 
     /**
-     * All resources or all sessions of the table, collected by an incremental scan. Other clients are served between
-     * its steps. Not thread-safe.
+     * All resources or all sessions of the table, collected by an incremental scan. Lock clients are served between the
+     * steps of the scan. Not thread-safe.
      */
     interface Overview<T> {
         /** Maximum number of items that one step reads. It is small because lock requests wait while a page is read. */

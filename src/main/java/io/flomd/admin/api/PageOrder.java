@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param word value of the query parameter that selects this order
  * @param number null to sort by the key only
  * @param reader converts a text to a key; returns null if the text is invalid
- * @param descending whether the largest number comes first; without numbers, the largest key
+ * @param descending whether the largest number comes first. If {@code number} is null, the largest key comes first
  */
 record PageOrder<T, K extends Comparable<K>>(
         String word,
@@ -77,7 +77,8 @@ record PageOrder<T, K extends Comparable<K>>(
         for (T item : rows) {
             if (wanted.test(item)) {
                 total++;
-                // Presorted rows that follow a full page only need to be counted.
+                // If the rows are already in the requested order and the page is full, the remaining rows are only
+                // counted and not added to the heap.
                 if (!(isPresorted && hasMore) && after.test(item)) {
                     hasMore |= heap.size() == max;
                     offer(heap, max, item);
@@ -87,7 +88,10 @@ record PageOrder<T, K extends Comparable<K>>(
         return new Page<>(heap.stream().sorted(this).toList(), total, hasMore ? cursorAfter(heap.element()) : null);
     }
 
-    /** Keeps the first {@code max} items in the heap, whose head is the last of them. */
+    /**
+     * Adds the item to the heap, and keeps only the {@code max} items that come first in the sort order. The head of
+     * the heap is the kept item that comes last.
+     */
     private void offer(PriorityQueue<T> heap, int max, T item) {
         if (heap.size() < max) {
             heap.add(item);

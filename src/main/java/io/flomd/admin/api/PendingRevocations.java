@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Delivers the effects of a revocation to the handler that submitted it, once the engine has applied it. Several
- * operators may revoke the same lock or session, on this node or another, but only one succeeds. Their commands are
- * told apart by the reason, which includes the operator's name. Thread-safe.
+ * operators may revoke the same lock or session, on this node or another, but only one succeeds. This class tells their
+ * commands apart by the reason text, which includes the operator's name. Thread-safe.
  */
 public final class PendingRevocations implements EngineObserver {
     private static final long WHOLE_SESSION = -1;
@@ -63,7 +63,10 @@ public final class PendingRevocations implements EngineObserver {
         return expect(session, WHOLE_SESSION, reason);
     }
 
-    /** Like {@link #expect(SessionId, long, String)}, for a request of a lease that takes locks over. */
+    /**
+     * Like {@link #expect(SessionId, long, String)}, but for a take-over, in which a lease's request revokes the locks
+     * of the current holders.
+     */
     CompletableFuture<List<LockEffect>> expectTakeOver(SessionId lease, long request) {
         return expect(lease, request, TAKE_OVER);
     }

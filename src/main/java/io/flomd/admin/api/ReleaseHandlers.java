@@ -32,7 +32,10 @@ import reactor.core.publisher.Mono;
 
 /** Revokes locks and ends sessions, and shows in advance what a revocation would do. */
 record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
-    /** How long to wait until the engine has applied a revocation, which in a cluster needs a majority of the nodes. */
+    /**
+     * How long to wait for the engine to apply a revocation. In a cluster, the revocation is applied only after a
+     * majority of the nodes has stored it.
+     */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     /** Maximum number of holders or waiters in each list of a preview. */
     private static final int MAX_NAMED = 5;
@@ -71,7 +74,10 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
                                         end(request.get(SessionHandlers.ID), request.get(REASON), request.caller())));
     }
 
-    /** Finds the lock page by page, so that other clients are served in between. Fails if no client holds it. */
+    /**
+     * Finds the lock with this fencing token, and fails if no client holds it. The table is read page by page, so that
+     * lock clients are served between pages.
+     */
     private Claim find(long token) {
         Iterator<LockPage> pages = new TablePages(engine, ViewQuery.all(Overview.PAGE));
         while (pages.hasNext()) {
@@ -222,8 +228,8 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
                         granted.quantity(),
                         nowMicros - granted.waitedMicros(),
                         AcquireOptions.NONE);
-                // A page describes a client only if it includes one of its locks, and the resource counts as an item
-                // too. Hence the limit of 2.
+                // Query two items in order to get the client's details. A page describes a client only if the page
+                // contains one of that client's locks, and the lock's resource counts as the first item.
                 LockPage page = engine.view(ViewQuery.ofSession(granted.session(), 2));
                 next.add(writer.waiter(Claim.of(waiter, page), null, null));
             }

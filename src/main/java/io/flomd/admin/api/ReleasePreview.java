@@ -22,8 +22,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the revocation of a lock would do now. The revocation is applied to a {@linkplain TableExcerpt copy}, so the
- * lock table itself decides.
+ * What the revocation of a lock would do now. The preview applies the revocation to a {@linkplain TableExcerpt copy} of
+ * the lock table, so it follows the same rules as a real revocation.
  *
  * @param disconnects whether the server closes the holder's connection
  * @param alsoReleased other locks that end
@@ -56,12 +56,18 @@ record ReleasePreview(
         return !session.isLease() && !session.isKept();
     }
 
-    /** Whether the lock is part of a request that {@link SeveralLocks} serves. */
+    /**
+     * Whether the lock belongs to a request for several locks that is handled by {@link SeveralLocks} rather than by
+     * the lock table.
+     */
     private static boolean isOneOfSeveral(LockView.Holder lock) {
         return lock.session().isLease() && SeveralLocks.clientNumber(lock.request()) != lock.request();
     }
 
-    /** Returns null if the lock had ended before the copy was made. */
+    /**
+     * Computes the preview on the copied part of the table. Returns null if the lock was no longer held when the copy
+     * was made.
+     */
     static @Nullable ReleasePreview of(TableExcerpt excerpt, LockView.Holder lock, long nowMicros) {
         LockTable table = excerpt.restore();
         Contents before = Contents.of(table);
@@ -70,7 +76,8 @@ record ReleasePreview(
                         && holder.lock().session().equals(lock.session()))) {
             return null;
         }
-        // This mirrors EffectAnswers: the server disconnects a client whose simple lock is revoked.
+        // The server disconnects a client whose simple (not compound) lock is revoked. This check must match the
+        // behavior of EffectAnswers.
         boolean disconnects = revoke(table, lock, nowMicros).stream()
                 .anyMatch(effect -> effect instanceof LockEffect.Revoked revoked
                         && revoked.session().equals(lock.session())
@@ -80,8 +87,8 @@ record ReleasePreview(
         } else if (isOneOfSeveral(lock)) {
             revokeOthers(table, before, lock, nowMicros);
         }
-        // The table limits the grants per command, so a long queue needs further ticks. Each tick grants at least one
-        // waiter.
+        // The table grants only a limited number of locks per command, so send Tick commands until it has worked
+        // through the queue. Each tick grants at least one waiter.
         for (int i = 0; i < MAX_COPIED && table.hasOverdueWork(); i++) {
             table.apply(new LockCommand.Tick(nowMicros));
         }
@@ -113,8 +120,9 @@ record ReleasePreview(
         }
         after.waiters.forEach(waiter -> requests.add(waiter.requestId()));
         List<Claim> granted = grantedWaiters(before, after);
-        // Comparing tokens is not enough. A kept child lock gets a new token when it moves to its own name, and so
-        // does a lock of an incomplete compound request when it is acquired again.
+        // Decide which locks survive the revocation. Comparing fencing tokens is not enough, because two kinds of lock
+        // can survive with a new token: a kept child lock that moves to its own name, and a lock of an incomplete
+        // compound request that is acquired again.
         Predicate<Claim> continues = holder -> tokens.contains(holder.lock().token())
                 || ((holder.lock().session().isKept() || holder.isProvisional())
                         && requests.contains(holder.requestId()));

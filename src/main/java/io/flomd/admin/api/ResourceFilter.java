@@ -73,7 +73,10 @@ final class ResourceFilter {
         return conditions.stream().reduce(Predicate::and).orElse(row -> true);
     }
 
-    /** Returns a filter for names. It compares raw bytes, because decoding 100,000 names would be many times slower. */
+    /**
+     * Returns a filter for resource names. The filter compares raw bytes, because decoding each name first would be
+     * many times slower on a table with 100,000 resources.
+     */
     static Predicate<ResourceName> ofNames(ApiRequest request) {
         String prefix = request.find(PREFIX).map(ResourceName::bytesOf).orElse("");
         String part = request.find(CONTAINS).map(ResourceName::bytesOf).orElse("");

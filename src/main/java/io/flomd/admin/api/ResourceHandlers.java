@@ -159,8 +159,9 @@ record ResourceHandlers(LockEngine engine, EngineClock clock, Journal journal, O
     }
 
     /**
-     * Collects the holders and waiters of one resource, starting after a cursor. In a large tree, few locks may concern
-     * the requested path, so it reads pages until it has enough. Not thread-safe.
+     * Collects the holders and waiters of one resource, starting after a cursor. In a large tree, a page of the table
+     * may contain few locks on the requested path, so this class reads pages until the response is full. Not
+     * thread-safe.
      */
     private static final class Content {
         /** Maximum number of locks and requests that are read for one response. */
@@ -173,7 +174,7 @@ record ResourceHandlers(LockEngine engine, EngineClock clock, Journal journal, O
         private final ModelWriter writer;
         /** Lifespan of the resource; null if the resource does not exist, or if it has no entries after the cursor. */
         private @Nullable Long lifespanMillis;
-        /** Number of waiters up to {@link #next}. */
+        /** Number of waiters that come before the cursor {@link #next}. */
         private long position;
 
         private @Nullable ViewCursor next;
@@ -189,7 +190,7 @@ record ResourceHandlers(LockEngine engine, EngineClock clock, Journal journal, O
             next = cursor;
             int scanned = 0;
             do {
-                // On the first page, the resource itself counts towards the limit.
+                // On the first page, ask for one extra item, because the table counts the resource itself as an item.
                 ViewQuery query = ViewQuery.ofName(name, next == null ? limit + 1 : limit);
                 LockPage page = engine.view(next == null ? query : query.after(next));
                 if (size() > 0 && size() + size(page.view()) > limit) {

@@ -22,8 +22,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An overview of all resources, including those that do not exist yet but have waiting requests. After the first scan,
- * reads only resources that the journal reports as changed, and those that share requests with them.
+ * An overview of all resources, including those that do not exist yet but have waiting requests. The first scan reads
+ * the whole table. Later scans read only the resources that the journal reports as changed, and any other resources
+ * that the same requests involve.
  */
 final class ResourceOverview implements Overview<ResourceRow> {
     private final LockEngine engine;
@@ -31,12 +32,15 @@ final class ResourceOverview implements Overview<ResourceRow> {
     private final Journal journal;
     private final long atMicros;
     private final SortedMap<ResourceName, ResourceRow> rows;
-    /** Queue of resources to read again. The scan of the first one may be in progress. */
+    /** Queue of resources that must be read again. The resource at the head of the queue may already be partly read. */
     private final Queue<ResourceName> changed;
 
-    /** Resources that the journal has reported. */
+    /** Resources that the journal has reported as changed. */
     private final Set<ResourceName> reported;
-    /** Resources that are read only because they are {@linkplain ResourceRow#linked linked} to reported ones. */
+    /**
+     * Resources that the journal has not reported as changed, but that are read again because they are {@linkplain
+     * ResourceRow#linked linked} to a changed resource.
+     */
     private final Set<ResourceName> linked = new HashSet<>();
 
     private Iterator<LockPage> pages = Collections.emptyIterator();
@@ -60,7 +64,7 @@ final class ResourceOverview implements Overview<ResourceRow> {
     }
 
     static ResourceOverview ofAll(LockEngine engine, EngineClock clock, Journal journal) {
-        // Discards earlier changes, because the scan covers them.
+        // Reset the journal's set of changed resources, because this full scan will read all resources anyway.
         journal.changedResources();
         ResourceOverview all = new ResourceOverview(engine, clock, journal, new TreeMap<>(), Set.of());
         all.pages = new TablePages(engine, ViewQuery.all(PAGE).only(Part.RESOURCES));

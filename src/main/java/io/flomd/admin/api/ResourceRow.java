@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A resource in a list, with the values by which it is selected and sorted. */
 final class ResourceRow {
-    /** Maximum number of holders, and of waiters, that are shown. */
+    /** A row shows at most this many holders and this many waiters. */
     private static final int MAX_SHOWN = 3;
 
     private static final int MAX_PATHS = 8;
-    /** Maximum number of holders that are searched for a blocker. */
+    /** Maximum number of holders that are examined to find one that blocks a waiter. */
     private static final int MAX_SEARCHED = 1_000;
 
     /**
@@ -52,7 +52,10 @@ final class ResourceRow {
     private final boolean exists;
     private final long lifespanMillis;
     private final List<Claim> firstHolders = new ArrayList<>(1);
-    /** Further holders of a tree. They are kept only until the waiters are read, in order to find blockers. */
+    /**
+     * The holders of a tree that the row does not show. They are needed to find out which holder blocks a waiter, and
+     * are discarded once all waiters have been read.
+     */
     private List<Claim> others = List.of();
 
     private final List<SessionInfo> clients = new ArrayList<>(1);
@@ -65,8 +68,9 @@ final class ResourceRow {
     private final List<Awaited> awaited = new ArrayList<>(0);
 
     /**
-     * Other resources that this resource's requests involve, as further locks or as parents. Their rows show the same
-     * requests, so they must be refreshed together.
+     * Other resources that the requests on this resource also involve, either as another lock of the same request or as
+     * the parent lock. The rows of those resources show the same requests, so they must be refreshed together with this
+     * row.
      */
     private Set<ResourceName> linked = Set.of();
 
@@ -77,7 +81,7 @@ final class ResourceRow {
     /** Start of the longest wait, in microseconds since the epoch; {@link Long#MAX_VALUE} if no request waits. */
     long longestWaitMicros = Long.MAX_VALUE;
 
-    /** @param resource null if the resource does not exist, but is awaited */
+    /** @param resource null if the resource does not exist yet, but requests are waiting for it to be created */
     ResourceRow(ResourceName name, LockView.@Nullable Resource resource) {
         this.name = name;
         this.exists = resource != null;
@@ -164,7 +168,10 @@ final class ResourceRow {
         }
     }
 
-    /** Removes the lease's expiry time, which would become stale because a renewal does not refresh this row. */
+    /**
+     * Returns the claim without the expiry time of its lease. That time would become stale, because renewing a lease
+     * does not refresh this row.
+     */
     private static Claim withoutLeaseExpiry(Claim claim) {
         SessionClient client = claim.client();
         return client == null || client.session().isKept()
@@ -188,7 +195,7 @@ final class ResourceRow {
         return clients.stream().anyMatch(wanted);
     }
 
-    /** @param wanted names that were searched for */
+    /** @param wanted matches the names that the user searched for */
     ApiModel.ResourceSummary summary(ModelWriter writer, Predicate<ResourceName> wanted) {
         List<ApiModel.Waiter> waiting = new ArrayList<>();
         for (Claim waiter : firstWaiters) {

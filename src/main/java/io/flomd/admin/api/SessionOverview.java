@@ -36,7 +36,7 @@ final class SessionOverview implements Overview<SessionOverview.Row> {
     private final long atMicros;
     private final Iterator<LockPage> pages;
     private Map<SessionId, Row> rows = new HashMap<>();
-    /** Last lease of the previous page. */
+    /** The last lease that the scan has read. The next page starts after this lease. */
     private @Nullable SessionId last;
 
     private boolean isComplete;
@@ -48,7 +48,7 @@ final class SessionOverview implements Overview<SessionOverview.Row> {
     }
 
     static final class Row {
-        /** Maximum number of locks, and of waiting requests, that a row lists. */
+        /** A row lists at most this many locks and this many waiting requests. */
         private static final int MAX_SHOWN = 3;
 
         private final SessionClient client;

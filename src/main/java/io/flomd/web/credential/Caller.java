@@ -41,7 +41,10 @@ public record Caller(String name, String address, int port, Set<Role> roles, boo
         return Role.first(roles);
     }
 
-    /** Returns the reason followed by the caller's name, as it appears in events and in messages to clients. */
+    /**
+     * Returns the operator's reason followed by the caller's name in parentheses. Events and messages to clients show
+     * the reason in this form.
+     */
     public String signedReason(String reason) {
         return EscapedText.of(reason) + " (" + EscapedText.of(name) + ")";
     }

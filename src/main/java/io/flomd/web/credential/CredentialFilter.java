@@ -41,7 +41,10 @@ public record CredentialFilter(
         @Nullable ReactiveAuthenticationManager provider,
         Consumer<HttpEvent> listener)
         implements WebFilter {
-    /** Keeps the name that earlier releases used, because logging settings may refer to it. */
+    /**
+     * This logger keeps the name that it had in earlier releases, because users' logging settings may refer to that
+     * name.
+     */
     private static final Logger LOG = LoggerFactory.getLogger("io.flomd.admin.credential.CredentialFilter");
 
     private static final String BEARER = "Bearer";

@@ -26,11 +26,14 @@ import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.context.event.EventListener;
 
 /**
- * Operator token for the service's own user. Each process writes a new token to a file that only this user and root can
- * read. The {@code flom} command finds it there. Thread-safe.
+ * An operator token for the operating system user that runs the service. Each server process writes a new token to a
+ * file that only this user and root can read. The {@code flom} command reads the token from that file. Thread-safe.
  */
 public final class LocalOperatorToken {
-    /** Keeps the name that earlier releases used, because logging settings may refer to it. */
+    /**
+     * This logger keeps the name that it had in earlier releases, because users' logging settings may refer to that
+     * name.
+     */
     private static final Logger LOG = LoggerFactory.getLogger("io.flomd.admin.credential.LocalOperatorToken");
 
     private static final int DEFAULT_PORT = 8080;
@@ -49,8 +52,8 @@ public final class LocalOperatorToken {
     private int port;
 
     /**
-     * @param folders directories for the token file, of which the first writable one is used; empty to disable the
-     *     token
+     * @param folders candidate directories for the token file. The first writable directory is used. An empty list
+     *     disables the token
      */
     public LocalOperatorToken(List<Path> folders) {
         byte[] bytes = new byte[RANDOM_BYTES];
@@ -60,8 +63,8 @@ public final class LocalOperatorToken {
     }
 
     /**
-     * Returns the folders in which the command looks for the file. Home directories are not used, because several hosts
-     * may share one and would overwrite each other's files.
+     * Returns the directories in which the {@code flom} command looks for the token file. Home directories are not
+     * used, because several hosts may share a home directory and would overwrite each other's files.
      */
     public static List<Path> defaultFolders() {
         Path ofUser = Path.of(System.getProperty("java.io.tmpdir"), "flomd-" + user());
@@ -69,8 +72,8 @@ public final class LocalOperatorToken {
     }
 
     /**
-     * Returns the user name, or the numeric user id if the user has no name, as in some containers. Java reports that
-     * case as "?".
+     * Returns the name of the user that runs this process. In some containers the user has no name, and Java reports
+     * "?". This method then returns the numeric user id.
      */
     private static String user() {
         String name = System.getProperty("user.name");
@@ -145,7 +148,8 @@ public final class LocalOperatorToken {
 
     private Path write(Path folder, String name) throws IOException {
         if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
-            // This fails if the path is a symbolic link, which another user could have planted.
+            // If the path is a symbolic link, createDirectory fails. That is intended, because another user could have
+            // planted the link.
             Files.createDirectory(folder, OWN_FOLDER);
         }
         Path whole = folder.resolve(name);
@@ -165,7 +169,10 @@ public final class LocalOperatorToken {
         }
     }
 
-    /** Writes the file again if it was written before, because systems delete old temporary files. */
+    /**
+     * Writes the token file again, because some systems delete old temporary files. Does nothing if the file was never
+     * written.
+     */
     public synchronized void renew() throws IOException {
         if (file != null) {
             write(port);

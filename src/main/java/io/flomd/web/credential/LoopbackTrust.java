@@ -16,19 +16,22 @@ import reactor.netty.http.server.HttpServerRequest;
 
 /**
  * Decides the roles of requests without a token. Programs on the local host may read and acquire locks, unless that is
- * disabled. Requests that a local reverse proxy forwards look the same, so a warning is logged once if a request seems
- * to come from a proxy. Thread-safe.
+ * disabled. Remote requests that are forwarded by a reverse proxy on this host also look local, so a warning is logged
+ * once if a request seems to come from a proxy. Thread-safe.
  */
 public final class LoopbackTrust {
-    /** Keeps the name that earlier releases used, because logging settings may refer to it. */
+    /**
+     * This logger keeps the name that it had in earlier releases, because users' logging settings may refer to that
+     * name.
+     */
     private static final Logger LOG = LoggerFactory.getLogger("io.flomd.admin.credential.LoopbackTrust");
 
     private static final String FORWARDED_BY = "X-Forwarded-";
 
     /**
      * The source addresses that Linux uses by default for local connections. Other loopback addresses are not trusted,
-     * because a program must choose them deliberately. For example, an Istio sidecar forwards all remote clients from
-     * 127.0.0.6.
+     * because they appear only when a program binds to them deliberately. For example, an Istio sidecar forwards all
+     * remote clients from 127.0.0.6.
      */
     private static final Set<InetAddress> LOCAL_SOURCES = Set.of(NetUtil.LOCALHOST4, NetUtil.LOCALHOST6);
 
@@ -36,7 +39,10 @@ public final class LoopbackTrust {
     private final String hostName;
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-    /** @param hostName name that programs on this host may use for it; empty if it has none */
+    /**
+     * @param hostName this host's name, which local programs may use to reach the service; empty if the host has no
+     *     name
+     */
     public LoopbackTrust(boolean isOn, String hostName) {
         this.isOn = isOn;
         this.hostName = firstLabel(hostName);
@@ -44,8 +50,8 @@ public final class LoopbackTrust {
 
     Caller caller(ServerWebExchange exchange) {
         ServerHttpRequest request = exchange.getRequest();
-        // When Spring takes the address from a forwarding header, it removes that header and leaves the address
-        // unresolved.
+        // Detect whether Spring took the client's address from a forwarding header. Spring removes such a header, so
+        // the only remaining sign is that the address is unresolved.
         boolean isFromHeader =
                 request.getRemoteAddress() != null && request.getRemoteAddress().isUnresolved();
         InetAddress address = Caller.addressOf(exchange);

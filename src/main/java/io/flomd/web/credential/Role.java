@@ -41,7 +41,10 @@ public enum Role {
         return this == NONE || roles.contains(this) || roles.contains(OPERATOR);
     }
 
-    /** Returns the role that represents the set in messages: operator if present, then reader, then client. */
+    /**
+     * Returns the one role that messages show for a caller with these roles. The order of preference is operator,
+     * reader, client.
+     */
     static Role first(Set<Role> roles) {
         return Stream.of(OPERATOR, READER, CLIENT)
                 .filter(roles::contains)

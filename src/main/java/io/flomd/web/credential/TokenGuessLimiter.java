@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Slows down clients that guess tokens. It counts the distinct wrong tokens per minute from each source, which is an
  * IPv4 address or an IPv6 /64 network.
  *
- * <p>Above the limit, responses to that source's tokens are delayed. Valid tokens are still accepted, but they are
- * delayed too, because a faster response would reveal them. Thread-safe.
+ * <p>Once a source exceeds the limit, every request with a token from that source is delayed. Valid tokens are still
+ * accepted, but they are delayed too, because a faster response would reveal that the token is valid. Thread-safe.
  */
 public final class TokenGuessLimiter {
     static final Duration PERIOD = Duration.ofMinutes(1);
@@ -28,8 +28,8 @@ public final class TokenGuessLimiter {
      */
     static final int MAX_TOKENS = 100;
     /**
-     * Maximum number of responses per pause for one source. Additional concurrent requests get proportionally longer
-     * delays.
+     * Maximum number of responses that a throttled source gets during one pause. If the source sends more requests
+     * concurrently, their delays grow in proportion.
      */
     static final int MAX_PER_PAUSE = 10;
 
@@ -71,8 +71,8 @@ public final class TokenGuessLimiter {
     }
 
     /**
-     * Returns the delay before a token from this address is answered. If the delay is not zero, the caller must call
-     * {@link #endPause} afterwards.
+     * Returns how long to delay the response to a request with a token from this address. If the delay is not zero, the
+     * caller must call {@link #endPause} after the delay.
      */
     synchronized Duration beginPause(InetAddress address) {
         Source source = current(address);
@@ -99,7 +99,9 @@ public final class TokenGuessLimiter {
         }
     }
 
-    /** Counts a wrong token. Returns whether it exceeds the limit. */
+    /**
+     * Counts a wrong token from this address. Returns whether the address has now exceeded its limit of wrong tokens.
+     */
     synchronized boolean recordFailure(InetAddress address, String token) {
         Source source = current(address);
         if (source == null) {

@@ -31,14 +31,14 @@ public record Tokens(List<Source> sources) {
     }
 
     /** Reads the token files once, so that the log reports missing tokens at startup. Does not block. */
-    @SuppressWarnings("FutureReturnValueIgnored") // each request reads the files again
+    @SuppressWarnings("FutureReturnValueIgnored") // the result is not needed, because each request reads the token files again
     public void reload() {
         rolesOf("");
     }
 
     /**
-     * Returns the roles that this token grants, which is none for an unknown token. The comparison takes constant time,
-     * so timing does not reveal how much of a token is correct.
+     * Returns the roles that this token grants, or an empty set if the token is unknown. The comparison takes constant
+     * time, so timing does not reveal how much of a token is correct.
      */
     public CompletableFuture<Set<Role>> rolesOf(String token) {
         byte[] digest = digest(token);
@@ -85,7 +85,10 @@ public record Tokens(List<Source> sources) {
 
         private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
 
-        /** Keeps the name that earlier releases used, because logging settings may refer to it. */
+        /**
+         * This logger keeps the name that it had in earlier releases, because users' logging settings may refer to that
+         * name.
+         */
         private static final Logger LOG = LoggerFactory.getLogger("io.flomd.admin.credential.Tokens$Source");
 
         /** Returns the source of a configured token, which may be empty. */
@@ -105,13 +108,16 @@ public record Tokens(List<Source> sources) {
                     () -> !text.get().isEmpty());
         }
 
-        /** Returns the source of a token in a file, which may have whitespace around it. */
+        /** Returns a source that reads the token from a file. Whitespace around the token is ignored. */
         public static Source ofFile(Role role, Path file) {
             TokenFile read = new TokenFile(role, file, Schedulers.boundedElastic()::schedule, READ_TIMEOUT);
             return new Source(role, read::token, () -> true);
         }
 
-        /** Warns if the token has quotes, which were probably meant for a shell. Does not log the token. */
+        /**
+         * Logs a warning if the token is enclosed in quotes, because the user probably expected a shell to remove them.
+         * The token itself is not logged.
+         */
         static void warnOfQuotes(Role role, String token) {
             if (TextFileDecoder.isQuoted(token)) {
                 LOG.warn("the token of the {} has quotes around it, which are a part of it", role.word());
@@ -120,11 +126,15 @@ public record Tokens(List<Source> sources) {
     }
 
     /**
-     * A token file, which may be replaced at any time. If the disk hangs, the last token that was read stays valid, and
-     * only the requests during the first timeout have to wait. Thread-safe.
+     * A token file, which may be replaced at any time. If reading the file hangs, the last token that was read stays
+     * valid. Requests wait until that read times out, and later requests use the last token without waiting.
+     * Thread-safe.
      */
     static final class TokenFile {
-        /** Keeps the name that earlier releases used, because logging settings may refer to it. */
+        /**
+         * This logger keeps the name that it had in earlier releases, because users' logging settings may refer to that
+         * name.
+         */
         private static final Logger LOG = LoggerFactory.getLogger("io.flomd.admin.credential.Tokens$TokenFile");
 
         private static final int MAX_FILE = 4_096;
@@ -149,8 +159,9 @@ public record Tokens(List<Source> sources) {
         }
 
         /**
-         * Returns the current token, or an empty text. Always reads the file, because its modification time may not
-         * change with the content: a copy can preserve it, and two writes can happen within one tick of the clock.
+         * Returns the current token, or an empty string if there is none. This method reads the file on every call
+         * instead of checking its modification time. That time can stay the same when the content changes, for example
+         * if a copy preserves it or if two writes happen within one clock tick.
          */
         synchronized CompletableFuture<String> token() {
             if (reading == null) {
