@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Arrays;
 
 /** Compares the output of the code with a file in the repository. {@code -Dgolden=write} rewrites all such files. */
 public final class GoldenFiles {
@@ -20,9 +21,19 @@ public final class GoldenFiles {
             Files.writeString(file, text);
         }
         assertThat(file).as("-Dgolden=write creates the file").exists();
-        assertThat(Files.readString(file))
-                .as("%s (-Dgolden=write rewrites it)", file)
-                .isEqualTo(text);
+        // Reports only the first different line, because these files are long.
+        String[] stored = Files.readString(file).split("\n", -1);
+        String[] generated = text.split("\n", -1);
+        int line = Arrays.mismatch(stored, generated);
+        if (line >= 0) {
+            throw new AssertionError(String.format(
+                    "%s differs in line %d (-Dgolden=write rewrites it)%nin the file: %s%ngenerated:   %s",
+                    file, line + 1, lineOf(stored, line), lineOf(generated, line)));
+        }
+    }
+
+    private static String lineOf(String[] lines, int index) {
+        return index < lines.length ? lines[index] : "(end of file)";
     }
 
     /**
