@@ -203,7 +203,7 @@ class ConversationRulesTest extends ServerUnderTest {
         peer.lock("twice");
         peer.release("twice");
         peer.release("twice");
-        // It is also not a violation if the connection has locked another resource in the meantime.
+        // A repeated unlock is also ignored if the connection has locked another resource in the meantime.
         peer.lock("other");
         peer.release("twice");
         assertThat(peer().tryLock("other")).isEqualTo(BUSY);

@@ -128,7 +128,8 @@ class HierarchyRulesTest extends ServerUnderTest {
         assertThat(peer.lock("/l709".repeat(65))).isEqualTo(INVALID_NAME);
         assertThat(peer.lock("/l709".repeat(64) + "/")).isEqualTo(INVALID_NAME);
         assertThat(peer.tryLock("/l709")).isEqualTo(BUSY);
-        // Like any invalid name, it closes the connection if it is the first request.
+        // If a path that is too deep is the connection's first request, the server closes the connection, as it does
+        // for any invalid name.
         Peer first = peer();
         assertThat(first.lock("/l709".repeat(65))).isEqualTo(INVALID_NAME);
         assertThat(first.next()).isEqualTo(Peer.END);

@@ -32,7 +32,7 @@ class OptionRulesTest extends ServerUnderTest {
         return LockLimits.INITIAL.with(TableLimit.LEASES, 10);
     }
 
-    /** Returns a client that holds a lock, so that a refusal does not close its connection. */
+    /** Returns a client that already holds a lock, so that the server does not close its connection after a refusal. */
     private Peer user(TestServer server) {
         Peer peer = peer(server);
         assertThat(peer.lock("own" + peer.hashCode())).isEqualTo(GRANTED);

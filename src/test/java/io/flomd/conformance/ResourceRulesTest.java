@@ -105,7 +105,8 @@ class ResourceRulesTest extends ServerUnderTest {
         assertThat(witness.ask("held317", "mode=5 create=0")).isEqualTo(BUSY);
         assertThat(witness.ask("asked317", "mode=5 create=0")).isEqualTo(GRANTED);
         witness.leave();
-        // release() also sends a request for another resource, so asked317 is no longer the last one requested.
+        // Peer.release() also sends a request for another resource, so "asked317" is no longer the resource that this
+        // connection requested last.
         peer.release("held317");
         pass(2 * SECOND);
         assertThat(peer().ask("held317", "mode=5 create=0")).isEqualTo(CANNOT_WAIT);

@@ -28,7 +28,8 @@ class SetRulesTest extends ServerUnderTest {
         assertThat(kept.lock("a.b.c")).isEqualTo(GRANTED + " a");
         assertThat(lockAndRelease(peer)).isEqualTo(GRANTED + " b");
         assertThat(lockAndRelease(peer)).isEqualTo(GRANTED + " c");
-        // This search starts at "a", which is held, and grants "b". The next search still starts at "b".
+        // This search starts at "a", which is held, and so grants "b". The starting point advances by only one element,
+        // so the next search starts at "b" and grants it again.
         assertThat(lockAndRelease(peer)).isEqualTo(GRANTED + " b");
         assertThat(lockAndRelease(peer)).isEqualTo(GRANTED + " b");
     }

@@ -199,8 +199,8 @@ class TimestampRulesTest extends ServerUnderTest {
         assertThat(peer.tryLock("_t_%F%H:%M[9]")).isEqualTo(BUSY);
         pass(rome, 60 * SECOND);
         assertThat(peer.tryLock("_t_%F%H:%M[9]")).isEqualTo(GRANTED + " 2026-10-2502:31");
-        // If the format includes the UTC offset, both occurrences of the hour are used. The zone's name is not enough
-        // for that.
+        // If the format includes the UTC offset, values are issued during both occurrences of the repeated hour.
+        // Including only the zone's name does not have this effect.
         nowMicros.set(micros("2026-10-25T00:40:00Z"));
         TestServer again = ownServer("Europe/Rome");
         assertThat(peer(again).lock("_t_%F%H:%M%z[9]")).isEqualTo(GRANTED + " 2026-10-2502:40+0200");
@@ -231,7 +231,8 @@ class TimestampRulesTest extends ServerUnderTest {
         Set<String> elements = new HashSet<>();
         for (long jump : new long[] {0, HOUR / 2, -HOUR, HOUR, -HOUR / 2}) {
             nowMicros.addAndGet(jump);
-            // While it is slewing, the clock runs at 90% speed, so two seconds are enough to reach the next second.
+            // While the server's clock is slewing, it runs at 90% speed, so two real seconds are enough for it to reach
+            // its next second.
             for (int i = 0; i < 5; i++) {
                 monotonicMicros.addAndGet(2 * SECOND);
                 nowMicros.addAndGet(2 * SECOND);

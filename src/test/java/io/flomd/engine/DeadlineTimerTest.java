@@ -42,7 +42,8 @@ class DeadlineTimerTest {
         Thread other = new Thread(() -> timer.get().set(3_600_000_000L));
         timer.set(new DeadlineTimer(() -> {
             if (other.getState() == Thread.State.NEW) {
-                // The other thread sees no deadline yet, and enters the timer after this deadline has been set.
+                // Force a race: the other thread sees that no deadline is set yet, and then blocks until this thread
+                // has set its earlier deadline.
                 other.start();
                 await().until(() -> other.getState() == Thread.State.BLOCKED);
             }
@@ -60,7 +61,10 @@ class DeadlineTimerTest {
         }
     }
 
-    /** Assumes a clock that runs as fast as slewing allows, compared with the JDK's timers. */
+    /**
+     * Simulates the worst case, in which the engine's clock is slewing at its maximum rate and so runs faster than the
+     * JDK's timers.
+     */
     @Test
     void wakesUpOnTimeWhenClockRunsFast() {
         for (long left = 1; left < 10_000_000_000L; left = left * 3 + 1) {

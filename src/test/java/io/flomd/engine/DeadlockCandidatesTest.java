@@ -94,7 +94,10 @@ class DeadlockCandidatesTest implements DeadlockDetector.Listener {
         throw new IllegalStateException("there is not so much to look at");
     }
 
-    /** Below table level 3, the command may first refuse the newest request of the other deadlock. */
+    /**
+     * Refusing the shared request resolves both deadlocks. Below table level 3, the table may first refuse the newest
+     * request of one deadlock, so two requests are refused.
+     */
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4})
     void resolvesTwoDeadlocksThatShareOneRequest(int level) {
@@ -132,7 +135,10 @@ class DeadlockCandidatesTest implements DeadlockDetector.Listener {
                         + "early waits for 'x', which holder has");
     }
 
-    /** Three requests remain candidates until the grant forms the cycle. */
+    /**
+     * Three waiting requests must be tracked as candidates until a grant completes the cycle, so the deadlock is
+     * reported only if {@code maxPossible} is at least 3.
+     */
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void detectsDeadlockWhenWaitingConnectionIsGrantedAnotherLock(int maxPossible) {

@@ -57,7 +57,10 @@ class DeadlockDetectorTest {
         assertThat(ended.get()).isGreaterThan(RUNS);
     }
 
-    /** Without known tasks a cycle may resolve without help. */
+    /**
+     * If the clients send no task names, the detector cannot be sure that a cycle is a real deadlock, so it only
+     * reports the cycle.
+     */
     @Test
     void reportsCycleOnceWithoutResolvingItWhenTasksAreUnknown() {
         LockingThreads threads = new LockingThreads(new Random(1), 8, 1, false, (process, thread) -> null);
@@ -105,8 +108,8 @@ class DeadlockDetectorTest {
     }
 
     /**
-     * A node that starts serving clients has not observed the earlier waits, and no later wait may arrive to trigger a
-     * search.
+     * A node that starts serving clients has not seen the requests that were already waiting. It must search for
+     * deadlocks at once, because there may be no later request to trigger a search.
      */
     @Test
     void resolvesDeadlockThatFormedBeforeNodeStartedServing() throws InterruptedException {

@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Compares the deadlock detection with the whole wait-for graph after each command. */
+/** After each command, checks the results of the deadlock detection against a complete wait-for graph. */
 class DeadlockGraphTest {
     private static final int RUNS = 400;
     private static final int COMMANDS = 60;
@@ -36,7 +36,10 @@ class DeadlockGraphTest {
     private static final long SOON_MICROS = 100_000;
     private static final Duration REPORTED = Duration.ofSeconds(10);
     private static final List<String> NAMES = List.of("x", "y", "n[1]", "/t", "/t/a", "/t/a/b", "/t/a/c", "/t/b");
-    /** A task is blocked while one of its nested tasks waits. */
+    /**
+     * The task names that clients use. "a:1" is nested in "a", and a task is blocked while one of its nested tasks
+     * waits.
+     */
     private static final List<@Nullable String> TASKS =
             Arrays.asList("a", "a:1", "a:2", "b", "b:1", "c", "d", null, null);
 

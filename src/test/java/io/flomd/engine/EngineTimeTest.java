@@ -53,8 +53,8 @@ class EngineTimeTest {
         pass(2 * SECOND);
         assertThat(effects).hasAtLeastOneElementOfType(LockEffect.Granted.class);
         assertThat(effects).doesNotHaveAnyElementsOfTypes(LockEffect.ResourceRemoved.class);
-        // The resource is kept for five seconds plus one second of grace, while the clock runs at 90% of its normal
-        // speed.
+        // Resource "r" has a lifespan of five seconds plus one second of grace. Waiting for it to expire takes a little
+        // longer than that, because the clock is running at 90% of its normal speed.
         pass(5 * SECOND);
         assertThat(effects).hasAtLeastOneElementOfType(LockEffect.ResourceRemoved.class);
     }
@@ -98,7 +98,7 @@ class EngineTimeTest {
         assertThat(timer.deadlineMicros).isLessThanOrEqualTo(clock.nowMicros());
         timer.onDue.run();
         assertThat(removed()).isEqualTo(LockTable.MAX_DEADLINES_PER_COMMAND);
-        // The engine pauses briefly, so that other clients can be served.
+        // The engine schedules the next batch after a brief pause, so that other clients can be served in between.
         assertThat(timer.deadlineMicros - clock.nowMicros()).isBetween(1L, SECOND / 1_000);
         LockSession other = open();
         other.acquire(request("r" + (resources - 1), 0));

@@ -124,7 +124,8 @@ public final class LateEngine extends EngineDecorator {
             int count = 1 + random.nextInt(MAX_AT_ONCE);
             for (Runnable next = take(); next != null; next = --count > 0 ? take() : null) {
                 next.run();
-                // Any follow-up work of this task has already been counted.
+                // Decrement only after the task has run. Any work that the task scheduled is already counted by then,
+                // so the counter cannot reach zero too early.
                 waiting.decrementAndGet();
             }
             synchronized (this) {

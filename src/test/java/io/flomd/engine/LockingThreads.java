@@ -192,9 +192,9 @@ final class LockingThreads implements DeadlockDetector.Listener {
         }
 
         /**
-         * Whether a thread must avoid requesting both names because it could block itself. In a tree, no ordering
-         * prevents that: the second request may be queued after a waiter that needs the first lock and must not be
-         * overtaken.
+         * Whether a thread must avoid requesting both names because it could block itself. For two paths of the same
+         * tree, even a fixed locking order does not prevent this: the second request may be queued behind a waiter that
+         * needs the first lock and must not be overtaken.
          */
         private boolean excludes(ResourceName one, ResourceName other) {
             return isInOrder

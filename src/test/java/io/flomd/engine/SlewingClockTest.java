@@ -31,7 +31,7 @@ class SlewingClockTest {
         requirePace(300, 1_100_000);
         wallErrorMicros = 0;
         requirePace(290, 900_000);
-        // The clock loses the time that it gained while the wall clock was ahead.
+        // By running slowly, the engine's clock gives up the time that it gained while the wall clock was ahead.
         pass(60 * SECOND);
         assertThat(clock.nowMicros()).isEqualTo(wallMicros());
     }
@@ -68,7 +68,7 @@ class SlewingClockTest {
         long before = clock.nowMicros();
         wallErrorMicros = 2 * HOUR;
         pass(61 * SECOND);
-        // The confirmation period starts at the first reading that finds the wall clock far ahead.
+        // The clock starts timing the confirmation period when it first sees that the wall clock is far ahead.
         assertThat(clock.nowMicros() - before).isEqualTo(61 * SECOND * 11 / 10);
         requirePace(59, 1_100_000);
         pass(SECOND);
@@ -135,11 +135,11 @@ class SlewingClockTest {
             read.nowMicros();
         }
         assertThat(looks[0] - before).isEqualTo(10);
-        // It also slews between two readings.
+        // The clock keeps slewing between its readings of the wall clock.
         assertThat(read.differenceMicros()).isBetween(-SECOND / 2 + 900, -SECOND / 2 + 901);
     }
 
-    /** Asserts that the clock advances by the given microseconds in each of the next seconds. */
+    /** Asserts that the clock advances by {@code microsOfASecond} during each of the next {@code seconds} seconds. */
     private void requirePace(int seconds, long microsOfASecond) {
         for (int second = 0; second < seconds; second++) {
             long before = clock.nowMicros();

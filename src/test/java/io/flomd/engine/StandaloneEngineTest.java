@@ -76,8 +76,8 @@ class StandaloneEngineTest {
         last.acquire(request(R, LockMode.PR));
         delivered.clear();
         holder.release(R, false);
-        // Both waiters receive their grants before the command of the first one is applied. The lock "s" is granted
-        // after that.
+        // Both waiters receive their grants before the engine applies the commands that "eager" submits from its
+        // callback. Only then is "eager" granted the lock "s".
         assertThat(delivered).startsWith("eager begins", "eager ends", "last granted r", "eager begins", "eager ends");
         assertThat(commands)
                 .filteredOn(LockCommand.Release.class::isInstance)

@@ -27,17 +27,19 @@ import org.jspecify.annotations.Nullable;
 final class WaitForGraph implements EngineObserver {
     private final long maxOvertakes;
     private final Map<Key, Request> requests = new LinkedHashMap<>();
-    /** The edges between waiting requests, each with the time in microseconds at which it appeared. */
+    /**
+     * The edges that certainly exist between waiting requests, each with the time in microseconds at which it appeared.
+     */
     private Map<Edge, Long> certain = Map.of();
 
     private Map<Edge, Long> possible = Map.of();
     private long arrivals;
-    /** Latest request that was made by each task, or by a task within it. */
+    /** For each task, the latest request that the task or one of its nested tasks has made. */
     private final Map<String, Key> latest = new HashMap<>();
 
     record Key(SessionId session, long number) {}
 
-    /** The first request must wait until the second one has ended. */
+    /** An edge of the graph: request {@code from} cannot be granted until request {@code to} has stopped waiting. */
     private record Edge(Key from, Key to) {}
 
     private static final class Request {
@@ -88,8 +90,8 @@ final class WaitForGraph implements EngineObserver {
     }
 
     /**
-     * Whether a flom command with this task name may make a request. Its enclosing command must already hold its lock,
-     * and makes no further requests.
+     * Whether a real flom command with this task name could make a request now. A nested command starts only after its
+     * enclosing command holds its lock, and the enclosing command makes no further requests while the nested one runs.
      */
     boolean mayAsk(@Nullable String task) {
         return task == null
@@ -165,7 +167,7 @@ final class WaitForGraph implements EngineObserver {
     private Request get(SessionId session, long number) {
         Request request = requests.get(new Key(session, number));
         if (request == null) {
-            // Throw an error, because the engine would swallow a runtime exception from an observer.
+            // Throw an AssertionError, because the engine would swallow a runtime exception from an observer.
             throw new AssertionError("request " + number + " of " + session + " is unknown");
         }
         return request;
@@ -174,7 +176,8 @@ final class WaitForGraph implements EngineObserver {
     private void ask(Key key, AcquireRequest asked, boolean isLeased) {
         for (Request earlier : requests.values()) {
             if (earlier.waits && asked.task() != null && asked.task().equals(earlier.task)) {
-                // The task has abandoned its earlier request.
+                // A task makes one request at a time, so a new request means that the task has abandoned its earlier
+                // one.
                 earlier.task = null;
             }
         }
@@ -221,7 +224,10 @@ final class WaitForGraph implements EngineObserver {
                 && earlier.isRelatedTo(waiter);
     }
 
-    /** Whether the holder, which blocks the waiter, releases its lock only after the other request has ended. */
+    /**
+     * Whether {@code holder}, which blocks {@code waiter}, keeps its lock for as long as the request {@code other} is
+     * waiting.
+     */
     private boolean keeps(Request other, Request holder, Request waiter, boolean isCertain) {
         String task = holder.task;
         if (task != null && other.task != null) {

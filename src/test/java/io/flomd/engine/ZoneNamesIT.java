@@ -100,7 +100,7 @@ class ZoneNamesIT {
                 .toList();
     }
 
-    /** Returns hours and minutes as one number, such as -330. */
+    /** Returns a UTC offset in the form hhmm as one number, such as -330 for -03:30. */
     private static int offset(int seconds) {
         return seconds / 3_600 * 100 + seconds / 60 % 60;
     }

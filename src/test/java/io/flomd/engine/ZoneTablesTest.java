@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks that table zones combine the JDK's offsets with the C library's abbreviations. */
+/**
+ * Checks that the time zones built for the lock table combine the JDK's UTC offsets with the C library's abbreviations.
+ */
 class ZoneTablesTest {
     /** The expected values are the output of the C library. */
     @ParameterizedTest

@@ -24,7 +24,9 @@ public abstract class FuzzHarness {
     private static final Path KEPT = Path.of("src/test/resources/fuzz");
     private static final int DAMAGED_FORMS = 200;
 
-    /** Reads the bytes and throws if the result is not allowed. Calls are independent. */
+    /**
+     * Parses the input, and throws if the parser's behaviour is not allowed. A call must not depend on earlier calls.
+     */
     protected abstract void check(byte[] input) throws Exception;
 
     /** Returns valid inputs from which the fuzzer derives others, preferably real recordings. */

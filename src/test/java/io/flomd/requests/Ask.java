@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A lock request in a script, independent of the interface that sends it. Times are in hours, and 0 means none.
  *
- * @param client number of the client; requests of one client share its lease and its thread
+ * @param client number of the client; all requests of one client use the same lease and the same thread
  * @param waitHours {@link #FOREVER}, or 0 for a request that does not wait
  * @param ttlHours time to live of the lease
  */
@@ -29,7 +29,7 @@ record Ask(
         implements Step {
     static final int FOREVER = -1;
 
-    /** Time to live that outlasts every script. */
+    /** A time to live that is longer than any script runs. */
     static final int LONG_TTL_HOURS = 480;
 
     /** Value of {@code --kill-after}, in seconds. */
@@ -37,14 +37,14 @@ record Ask(
 
     enum Flag {
         TAKE_OVER,
-        /** The thread of the client owns the lock. */
+        /** The lock is owned by the client's thread. */
         OWNED,
-        /** The request is an upgrade: it names all locks that the client's thread owns. */
+        /** The request is an upgrade, and lists all locks that the client's thread already owns. */
         BESIDE,
-        /** The library acquires asynchronously, and HTTP awaits the result in a long poll. */
+        /** The library acquires the lock asynchronously, and an HTTP client waits for the result with a long poll. */
         ASYNC,
         KEEP_IF_SUCCESS,
-        /** The command terminates its child when the lock is lost. */
+        /** The flom command terminates its child process when the lock is lost. */
         TERMINATE
     }
 
@@ -98,7 +98,7 @@ record Ask(
         }
     }
 
-    /** Names the request under whose locks this one runs. */
+    /** Identifies the parent request, under whose locks this request runs. */
     record Under(int request, By by) {}
 
     enum By {

@@ -45,9 +45,10 @@ final class Board {
     }
 
     /**
-     * Waits until there is no problem. Only one thread may call this.
+     * Waits until {@code problems} returns null, which means that no problem remains. Only one thread may call this
+     * method.
      *
-     * @throws AssertionError with the problem, if it persists
+     * @throws AssertionError if a problem is still reported after the timeout
      */
     void await(Supplier<@Nullable String> problems) {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();

@@ -24,11 +24,15 @@ import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** One run of {@code flom} in this process, with a child command or with {@code --take}. */
+/**
+ * Represents one run of the {@code flom} command inside the test's JVM, either with a child process or with {@code
+ * --take}.
+ */
 final class CommandParty implements Party {
     /**
-     * Sends the variables of its locks to the port, and exits with the status that it receives. It ignores TERM, so
-     * that only the script decides when a lost lock is released.
+     * The shell script that runs as the child process. It connects to the test's port, sends the environment variables
+     * that describe its locks, and exits with the status that the test sends back. It ignores SIGTERM, so that only the
+     * test decides when a lost lock is released.
      */
     private static final String CHILD = """
             trap '' TERM
@@ -48,7 +52,7 @@ final class CommandParty implements Party {
     private int request;
     private @Nullable Future<?> run;
 
-    /** The connection of the child while it runs. */
+    /** The socket that is connected to the child process while that process runs. */
     private volatile @Nullable Socket child;
 
     private volatile boolean isEnding;
@@ -64,7 +68,7 @@ final class CommandParty implements Party {
         }
     }
 
-    /** Returns the options that express the request. */
+    /** Returns the command-line options that express the request. */
     static List<String> options(Ask ask, String key) {
         List<String> options = new ArrayList<>();
         boolean hasOneMode = ask.parts().stream()
@@ -131,8 +135,8 @@ final class CommandParty implements Party {
             words.addAll(List.of("--", "bash", "--norc", "-c", CHILD, Integer.toString(listener.getLocalPort())));
             Board.THREADS.execute(this::awaitChild);
         } else {
-            // The default lease of 30 seconds would expire while the request waits, because only the server's clock
-            // advances.
+            // Use a long lease. The test advances only the server's clock, so the command would not renew in time, and
+            // the default lease of 30 seconds would expire while the request waits.
             words.add("--config-file=" + server.longLeaseConfig());
         }
         Map<String, String> environment = new HashMap<>();
@@ -214,7 +218,8 @@ final class CommandParty implements Party {
                     locks.add(new Result.Lock(fields[0], token, fields[2].isEmpty() ? null : fields[2]));
                 }
             }
-            // The script may release the lock as soon as it is reported, and then needs the socket.
+            // Read isEnding before reporting the lock. Once the lock is reported, the test may start to release it,
+            // which sets isEnding and needs the socket to stay open.
             boolean isAbandoned = isEnding;
             board.report(request, Result.held(locks));
             if (isAbandoned) {

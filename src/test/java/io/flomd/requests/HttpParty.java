@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A client that uses one lease over HTTP. Unless a request uses a long poll, the client queries it only after its state
- * has changed.
+ * A client that uses one lease over HTTP. Unless a request uses a long poll, the client asks for the request's state
+ * only after that state has changed.
  */
 final class HttpParty implements Party {
     private final ScriptServer server;
@@ -94,7 +94,8 @@ final class HttpParty implements Party {
         requests.put(ask.id(), sent);
         board.keys.put(ask.id(), secret);
         List<String> form = form(ask, relatives);
-        // A draining server would change the lease before it refuses the request.
+        // Omit the ttl parameter during a drain, because the server would apply it to the lease before refusing the
+        // request.
         form.removeIf(parameter -> server.isDraining() && parameter.startsWith("ttl="));
         Answer first = send("PUT", sent.path + (ask.has(Flag.TAKE_OVER) ? "/take-over" : ""), form)
                 .join();
@@ -110,7 +111,7 @@ final class HttpParty implements Party {
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the signal cannot fail
+    @SuppressWarnings("FutureReturnValueIgnored") // board.signal() cannot fail
     private void signalAfter(CompletableFuture<Answer> answer) {
         answer.whenComplete((known, failure) -> board.signal());
     }
@@ -195,8 +196,8 @@ final class HttpParty implements Party {
         }
         boolean succeeds = isOk(send("DELETE", sent.path, List.of()));
         if (sent.longPoll != null) {
-            // A long poll sends a command when it finishes. Finish it now, so that it does not renew the lease during a
-            // later step.
+            // When a long poll finishes, the server applies a command that renews the lease. Finish the poll now, so
+            // that this renewal does not happen during a later step.
             poll(step.request());
         }
         return succeeds;
@@ -209,7 +210,7 @@ final class HttpParty implements Party {
     @Override
     public void close() {
         if (requests.values().stream().anyMatch(sent -> sent.longPoll != null)) {
-            // This ends the long polls.
+            // Ending the lease also completes any pending long polls.
             send("DELETE", "/lease", List.of()).join();
         }
     }

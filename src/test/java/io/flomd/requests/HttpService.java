@@ -30,7 +30,7 @@ import reactor.netty.http.server.HttpServer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Web server that serves the routes of one script after another, and its client. */
+/** A web server that is reused for successive scripts, together with an HTTP client that calls it. */
 final class HttpService implements AutoCloseable {
     static final String OPERATOR_TOKEN = "operator-token-of-scripts";
 

@@ -28,10 +28,16 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** One {@link FlomClient}. Without a lease, each of its requests has a connection of its own. */
+/**
+ * Performs steps through one {@link FlomClient}. If the client has no lease, each of its requests uses a separate
+ * connection.
+ */
 final class LibraryParty implements Party {
 
-    /** Method of {@link LockRequest}, and the values for which a script calls it. */
+    /**
+     * A method of {@link LockRequest} that sets an option, with a predicate that decides whether a script's request
+     * needs that option.
+     */
     record Option<T>(String name, Predicate<T> applies, BiFunction<LockRequest, T, LockRequest> call) {}
 
     record OneLock(Ask ask, Part part, Relatives relatives) {}
@@ -107,7 +113,7 @@ final class LibraryParty implements Party {
                     all -> all.ask.keepHours() > 0,
                     (request, all) -> request.keepFor(Duration.ofHours(all.ask.keepHours()))));
 
-    /** Longer than any pause of a busy machine. */
+    /** A timeout that is long enough not to expire when the machine is busy. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final ScriptServer server;
@@ -148,7 +154,7 @@ final class LibraryParty implements Party {
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // the dependent stage reports the result
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback reports the result to the board
     public void ask(Ask ask, Relatives relatives) {
         LockRequest request = request(ask, relatives);
         if (ask.has(Flag.ASYNC)) {
@@ -231,7 +237,10 @@ final class LibraryParty implements Party {
         }
     }
 
-    /** Returns whether the release has thrown exactly if the lock was lost. */
+    /**
+     * Releases the lock, and returns whether the release behaved as expected: it must throw if the lock was lost, and
+     * must not throw otherwise.
+     */
     private static boolean release(HeldLock held, Step.Release step) {
         boolean isLost = held.loss() != null;
         if (step.keepHours() > 0 && !isLost) {

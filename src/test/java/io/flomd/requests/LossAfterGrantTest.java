@@ -15,7 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Covers the case at which a script stops: a request is granted, and loses its lock before the client reacts. */
+/**
+ * Tests a race that the random scripts cannot check: a request is granted and then loses its lock before the client
+ * reacts.
+ */
 class LossAfterGrantTest {
     private static final LockRequest ALPHA = LockRequest.of("alpha");
 

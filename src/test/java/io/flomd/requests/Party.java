@@ -4,23 +4,29 @@ import io.flomd.client.HeldLock;
 import java.util.List;
 import java.util.Objects;
 
-/** Real client, which performs steps through one interface and reports its results to a {@link Board}. */
+/**
+ * A real client that performs the steps of a script through one interface (command, library or HTTP) and reports its
+ * results to a {@link Board}.
+ */
 interface Party extends AutoCloseable {
     int LEAVE_HOURS = Ask.LONG_TTL_HOURS + 1;
 
     /**
      * Other locks to which a request refers.
      *
-     * @param parent the locks under which it runs
-     * @param key the key of their lease
-     * @param heldParent the same locks if the library has acquired them
+     * @param parent the parent locks under which the request runs
+     * @param key the key of the lease that holds the parent locks
+     * @param heldParent the parent locks as library objects, if they were acquired through the library
      */
     record Relatives(List<Result.Lock> parent, String key, List<HeldLock> heldParent, List<HeldLock> beside) {
         boolean isAbove(Ask.Part part) {
             return parent.stream().anyMatch(lock -> part.isSameOrBelow(lock.name()));
         }
 
-        /** Returns the token of the lock on or above the name, or else a token that does not cover it. */
+        /**
+         * Returns the token of the parent lock that covers the part's name. If no parent lock covers the name, returns
+         * the token of the first parent lock.
+         */
         long tokenFor(Ask.Part part) {
             return parent.stream()
                     .filter(lock -> part.isSameOrBelow(lock.name()))
@@ -33,10 +39,10 @@ interface Party extends AutoCloseable {
     /** Sends the request, but does not wait for the lock. */
     void ask(Ask ask, Relatives relatives);
 
-    /** Returns whether the step has succeeded. */
+    /** Performs the step, and returns whether it succeeded. */
     boolean perform(Step.OfRequest step);
 
-    /** Asks for the changed state of the request, if the interface does not notify its clients. */
+    /** Fetches the request's new state from the server. Only interfaces that do not notify their clients need this. */
     default void poll(int request) {}
 
     /** Frees threads, connections and processes. */

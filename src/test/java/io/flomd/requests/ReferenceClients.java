@@ -33,14 +33,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates the steps of a script into commands of the reference table. It uses no code of the clients or the server,
- * so an option that these drop or change leads to a different table.
+ * Translates the steps of a script into commands of the reference table. It shares no code with the clients or the
+ * server, so if they drop or change an option, the real table differs from the reference table.
  */
 final class ReferenceClients {
     private static final SessionInfo INFO = new SessionInfo("tcp", "127.0.0.1:1", null, 0);
     private static final long SECOND_MICROS = 1_000_000;
 
-    /** Extra time that the flom command allows for killing its child, in addition to {@code --kill-after}. */
+    /** Extra time that the flom command allows for killing its child process, in addition to {@code --kill-after}. */
     private static final int KILL_SECONDS = 5;
 
     private final ReferenceRequests requests = new ReferenceRequests();
@@ -95,7 +95,10 @@ final class ReferenceClients {
         react();
     }
 
-    /** Whether the request needs a new client, because the client with its number does not exist or is closed. */
+    /**
+     * Whether a new client must be created for the request, because the client that it names does not exist yet or is
+     * already closed.
+     */
     boolean needsNewClient(Ask ask) {
         Client client = clients.get(ask.client());
         return client == null || client.isOver;
@@ -117,8 +120,8 @@ final class ReferenceClients {
             Request request = requests.byId.get(about.request());
             return request != null && isPossible(about, request);
         }
-        // If the drain granted the lock to a waiting flom --take, the command could not leave the lock held when it
-        // exits.
+        // Allow a drain only if no flom --take is waiting. If such a command were granted its lock during the drain, it
+        // could not leave the lock held when it exits.
         return step instanceof Step.Advance
                 || requests.byId.values().stream()
                         .noneMatch(request -> request.ask.via() == Via.TAKE && request.state == State.WAITING);
@@ -140,7 +143,8 @@ final class ReferenceClients {
                     && request.ask.parts().stream()
                             .allMatch(part -> LockMode.valueOf(part.mode()).covers(weaker));
         } else if (step instanceof Step.Disconnect) {
-            // The library releases the locks of a closed client in no defined order.
+            // A library client releases its locks in an unpredictable order when it is closed, so it may disconnect
+            // only if this is its only active request.
             return via == Via.HTTP || unended(request.client).equals(List.of(request));
         }
         return step instanceof Step.Extend ? request.state == State.HELD : !isDraining;
@@ -160,7 +164,7 @@ final class ReferenceClients {
                         .toList();
     }
 
-    /** Returns the requests whose locks this one names as its own. */
+    /** If the request is an upgrade, returns the ids of the requests whose locks its thread already holds. */
     List<Integer> beside(Ask ask) {
         return ask.has(Flag.BESIDE)
                 ? ofThread(ask, State.HELD).stream().map(own -> own.ask.id()).toList()
@@ -195,7 +199,10 @@ final class ReferenceClients {
         react();
     }
 
-    /** Whether the library itself refuses the request, because a lock of its thread would block it forever. */
+    /**
+     * Whether the library refuses the request without sending it, because a lock that the same thread holds would block
+     * the request forever.
+     */
     private boolean waitsForOwnThread(Ask ask) {
         if (!ask.has(Flag.OWNED) || ask.has(Flag.BESIDE) || ask.waitHours() == 0) {
             return false;
@@ -210,7 +217,7 @@ final class ReferenceClients {
     }
 
     private AcquireRequest wanted(Ask ask) {
-        // The library and the command take a lock over without queueing.
+        // A takeover from the library or the flom command never waits in the queue. Only a takeover over HTTP can wait.
         boolean queues = !ask.has(Flag.TAKE_OVER) || ask.via() == Via.HTTP;
         boolean mayWait = queues && ask.waitHours() != 0;
         AcquireOptions options = new AcquireOptions(
@@ -277,9 +284,9 @@ final class ReferenceClients {
     }
 
     private static LockTimes times(Ask ask) {
-        // The library lets the server wait a second longer than it waits itself.
+        // The wait limit that the library sends to the server is one second longer than the library's own limit.
         long wait = ask.waitHours() * HOUR_MICROS + (ask.via() == Via.HTTP ? 0 : SECOND_MICROS);
-        // The command keeps its lock while it terminates and kills the child.
+        // The flom command keeps its lock while it terminates its child process and, if necessary, kills it.
         long killing = ask.has(Flag.TERMINATE) ? (Ask.KILL_AFTER_SECONDS + KILL_SECONDS) * SECOND_MICROS : 0;
         return new LockTimes(
                 ask.waitHours() > 0 ? wait : 0,
@@ -425,7 +432,10 @@ final class ReferenceClients {
         requests.disconnect(request);
     }
 
-    /** Returns the index in {@link TableText#claims} of what the operator revokes, or -1 if there is nothing. */
+    /**
+     * Returns the index in {@link TableText#claims} of the holder or waiter that the step revokes, or -1 if there is
+     * none.
+     */
     int claimOf(Step.Revoke step) {
         Request request = Objects.requireNonNull(requests.byId.get(step.request()));
         List<TableText.Claim> claims = TableText.claims(requests.view());
@@ -451,7 +461,8 @@ final class ReferenceClients {
     }
 
     /**
-     * Drains the table. The order of the sessions is not defined, but decides whether a waiter is granted or refused.
+     * Drains the reference table in the same session order that the server used. The server may use any order, but the
+     * order decides whether a waiter is granted or refused.
      *
      * @param order for each session in the server's order, the index of one of its {@link TableText#claims}
      */

@@ -31,12 +31,12 @@ final class ReferenceRequests {
         OVER
     }
 
-    /** Lease and thread of a client. */
+    /** The reference model of one client, which has one lease and one thread. */
     static final class Client {
         final LeaseKey key;
         long lastNumber;
 
-        /** The number of locks that the thread has lost; each loss begins a new task. */
+        /** The number of locks that the client's thread has lost. After each loss, the thread uses a new task name. */
         int losses;
 
         /** Whether the client is closed or its lease has ended. */
@@ -56,13 +56,13 @@ final class ReferenceRequests {
         @Nullable
         AcquireRequest wanted;
 
-        /** The number of the last command of the connection. */
+        /** The sequence number of the last command that was sent on this request's connection. */
         long lastCommand;
 
         State state = State.WAITING;
         List<Result.Lock> locks = List.of();
 
-        /** The result that the client is expected to see, or null if it no longer watches the request. */
+        /** The result that the client is expected to see, or null if the client no longer watches the request. */
         @Nullable
         Result result = Result.WAITING;
 
@@ -94,7 +94,10 @@ final class ReferenceRequests {
     final Map<Integer, Request> byId = new TreeMap<>();
     long nowMicros = TableText.START_MICROS;
 
-    /** Whether a request was granted and lost in one step, so that its client may or may not have seen the grant. */
+    /**
+     * Whether a request was granted its lock and lost it again within one step. In that case, the client may or may not
+     * have seen the grant.
+     */
     boolean hasRace;
 
     List<LockEffect> apply(LockCommand command) {
@@ -196,7 +199,7 @@ final class ReferenceRequests {
         if (request != null && request.state == State.HELD) {
             hasRace |= request.isChanged;
             request.client.losses += request.ask.has(Flag.OWNED) ? 1 : 0;
-            // After flom --take, no process is left that could learn of the loss.
+            // flom --take has already exited, so no client sees the loss and the expected result stays the same.
             request.become(State.LOST, request.ask.via() == Via.TAKE ? request.result : loss);
         }
     }
@@ -210,7 +213,8 @@ final class ReferenceRequests {
                 onRefused(request, Result.CUT_OFF);
                 Result result = request.result;
                 if (request.ask.via() == Via.HTTP && request.isChanged && result != null) {
-                    // The client queries only now, when the server has already forgotten the requests of the lease.
+                    // An HTTP client asks for the state only after the step. By then the server has forgotten the
+                    // requests of the ended lease, so CUT_OFF is also a valid result.
                     Set<String> states = new HashSet<>(result.states());
                     states.add(Result.CUT_OFF);
                     request.result = new Result(states, "");

@@ -28,11 +28,11 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Runs random scripts of requests through the command, the library and HTTP. After each step, the server's table and
- * each client's result must agree with the reference table, which receives the script itself.
+ * Runs random scripts of requests through the command, the library and HTTP. The script is also applied directly to the
+ * reference table. After each step, the server's table and each client's result must agree with that reference.
  *
- * <p>A new option of an interface fails a test here until {@link ScriptGenerator} uses it, or a list below says that it
- * does not concern requests.
+ * <p>When an option is added to one of the interfaces, a test in this class fails until either {@link ScriptGenerator}
+ * uses the option or it is added to one of the lists of unrelated options below.
  */
 class RequestScriptTest {
     private static final int SEEDS = 50;
@@ -48,10 +48,13 @@ class RequestScriptTest {
             append-trace-file quiesce-exit immediate-exit unique-id debug-feature show json mine watch console release \
             show-url help-all kill-mode replace give-back""";
 
-    /** Options of the command that other steps than {@link Ask} use. */
+    /** Options of the flom command that are used by steps other than {@link Ask}. */
     private static final List<String> COMMAND_STEPS = List.of("extend", "release-key");
 
-    /** Parameters of HTTP that name the lease, the request and its resources, or only describe them to observers. */
+    /**
+     * HTTP parameters that are not request options: they identify the lease, the request or its resources, or are only
+     * informational.
+     */
     private static final List<String> OTHER_PARAMETERS = List.of("Flom-Lease", "number", "name", "traceparent", "kind");
 
     private static final Party.Relatives RELATIVES =

@@ -9,14 +9,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The actual or expected result of a request, as its client sees it.
  *
- * @param states description of the state; several if an interface reports them in the same way
+ * @param states the possible states of the request; there is more than one if the interface reports several states in
+ *     the same way
  * @param text the message that the client has received, or words that the message must contain
  */
 record Result(Set<String> states, String text) {
     static final Result WAITING = of("waiting");
     static final Result ENDED = of("ended");
 
-    /** State of a request whose connection or lease the server has ended. */
+    /** The state of a request after the server has closed its connection or ended its lease. */
     static final String CUT_OFF = "cut off";
 
     record Lock(String name, long token, @Nullable String element) {

@@ -16,9 +16,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a random script. Each request has only options that its interface offers and accepts together. */
+/** Generates a random script. Each request uses only a combination of options that its interface supports. */
 final class ScriptGenerator {
-    /** Small enough that the minutes between the steps never add up to an hour. */
+    /**
+     * The clock advances by one minute per step. This limit ensures that those minutes never add up to an hour, which
+     * is the unit of all times in a script.
+     */
     private static final int MAX_STEPS = 28;
 
     private static final int CLIENTS = 5;
@@ -44,8 +47,8 @@ final class ScriptGenerator {
     private final List<Ask> unreleased = new ArrayList<>();
 
     /**
-     * The longest time that each request has specified so far. The library sends an extension only if it is longer,
-     * because its clock does not advance.
+     * The longest hold time, in hours, that each request has asked for so far. The library's clock does not advance in
+     * these tests, so the library sends an extension only if it exceeds this time.
      */
     private final Map<Integer, Integer> longestHours = new HashMap<>();
 
@@ -77,7 +80,9 @@ final class ScriptGenerator {
         return new Script(steps, false);
     }
 
-    /** Returns null if no request suits the chosen kind of step. */
+    /**
+     * Generates a step of a random kind, or returns null if that kind of step applies to none of the existing requests.
+     */
     private @Nullable Step step() {
         int choice = random.nextInt(100);
         if (choice < 40) {
@@ -108,14 +113,14 @@ final class ScriptGenerator {
 
     private @Nullable Step about(List<Ask> candidates, Predicate<Ask> suits, Function<Ask, Step> step) {
         List<Ask> suitable = candidates.stream().filter(suits).toList();
-        // Older requests are more likely to hold their locks.
+        // Prefer older requests, because they are more likely to hold their locks.
         return suitable.isEmpty()
                 ? null
                 : step.apply(suitable.get(Math.min(random.nextInt(suitable.size()), random.nextInt(suitable.size()))));
     }
 
     private Step release(Ask ask) {
-        // The key of flom --take may be released twice.
+        // Sometimes leave a flom --take request in the list, so that its key is released a second time.
         if (ask.via() != Via.TAKE || !oneIn(4)) {
             unreleased.remove(ask);
         }
@@ -150,7 +155,7 @@ final class ScriptGenerator {
         Under under = parent == null ? null : new Under(parent.id(), pick(waysUnder(via, parent.via())));
         List<Part> parts = parts(via, parent, under);
         boolean isOneWithModes = parts.size() == 1 && parts.get(0).hasModes();
-        // Only HTTP takes several locks over, and a take-over always creates its resource.
+        // Only HTTP supports a takeover of several locks, and a takeover always creates its resource.
         boolean canTakeOver = via.hasLease() && under == null && (via == Via.HTTP || isOneWithModes);
         boolean takesOver = canTakeOver && parts.get(0).creates() && oneIn(8);
         boolean isOwned = via.isLibrary() && !takesOver && (previous != null || oneIn(2));
@@ -188,7 +193,7 @@ final class ScriptGenerator {
     }
 
     private int waitHours(Via via, List<Part> parts) {
-        // A lease does not wait until others create a resource.
+        // A request that uses a lease cannot wait for another client to create the resource.
         if (oneIn(7) || (via.hasLease() && !parts.stream().allMatch(Part::creates))) {
             return 0;
         } else if (oneIn(3)) {
@@ -198,8 +203,8 @@ final class ScriptGenerator {
     }
 
     /**
-     * Only HTTP clients get short times to live. The others would not renew in time, because their clocks do not
-     * advance.
+     * Chooses the time to live of a lease. Only HTTP clients get a short one. Other clients would not renew their
+     * leases in time, because their clocks do not advance.
      */
     private int ttlHours(Via via) {
         if (via == Via.TAKE) {
@@ -230,7 +235,8 @@ final class ScriptGenerator {
     private List<Part> parts(Via via, @Nullable Ask parent, @Nullable Under under) {
         List<Part> parts = new ArrayList<>();
         int tries = oneIn(2) ? 1 : 2 + random.nextInt(2);
-        // HTTP has one mode, quantity and element for all locks. The command has either one, or one for each lock.
+        // Over HTTP, all locks of a request have the same mode, quantity and element. The flom command accepts either
+        // one value for all locks or one value per lock.
         long shared = random.nextLong();
         boolean isPerLock = via.isLibrary() || (via.isCommand() && shared % 2 == 0);
         for (int i = 0; i < tries; i++) {
@@ -240,7 +246,8 @@ final class ScriptGenerator {
                     : sameOrBelow(pick(parent.parts()).name());
             Part part = part(name, via, tries == 1, new Random(isPerLock ? random.nextLong() : shared));
             if (via.isCommand() && isPerLock) {
-                // The command has one value of -e and -i for all locks, and an element for each set or for none.
+                // In the flom command, the options -e and -i apply to all locks, and either every set has an element or
+                // none has.
                 Part common = part(name, via, tries == 1, new Random(shared));
                 part = new Part(
                         name,
@@ -271,7 +278,8 @@ final class ScriptGenerator {
         boolean creates = values.nextInt(12) != 0 || via == Via.HTTP;
         int lifespanHours = values.nextInt(5) == 0 ? 1 + values.nextInt(3) : 0;
         Part plain = new Part(name, "EX", 1, null, creates, lifespanHours);
-        // Over HTTP, an element must belong to all names.
+        // Over HTTP, the element applies to every resource of the request, so choose one only if the request has a
+        // single resource.
         boolean hasElement = plain.isSet() && quantity == 1 && (isAlone || via != Via.HTTP);
         return new Part(
                 name,

@@ -16,7 +16,8 @@ final class ScriptRun implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("script.timeout", 30));
 
     /**
-     * A mismatch is detected only after the timeout, and shrinking causes many mismatches, so this timeout is short.
+     * The timeout that is used while a failing script is being shrunk. It is short, because shrinking produces many
+     * mismatches and each is detected only when the timeout expires.
      */
     private static final Duration SHRINKING_TIMEOUT = Duration.ofSeconds(1);
 
@@ -35,13 +36,14 @@ final class ScriptRun implements AutoCloseable {
     }
 
     /**
-     * @param seen receives the kinds of the performed steps and of the confirmed results
+     * @param seen receives the kind of each step that was performed and of each result that was verified
      * @throws AssertionError if the server or a client differs from the reference
      */
     static void check(Script script, HttpService http, Path longLeaseConfig, Consumer<String> seen) {
         try (ScriptRun run = new ScriptRun(script, http, longLeaseConfig, seen)) {
             boolean continues = script.steps().stream().allMatch(run::check);
-            // Otherwise, each of these commands would start its child when the other clients are closed.
+            // Cancel the flom commands that are still waiting. Otherwise, each would get its lock and start its child
+            // process when the other clients are closed.
             List<Integer> waiting = run.reference.waitingCommands();
             for (int i = waiting.size() - 1; i >= 0 && continues; i--) {
                 continues = run.check(new Step.Release(waiting.get(i), false, 0));
@@ -50,10 +52,11 @@ final class ScriptRun implements AutoCloseable {
         }
     }
 
-    /** Returns false if the script cannot continue. */
+    /** Performs and verifies one step. Returns false if the script cannot continue. */
     private boolean check(Step step) {
         try {
-            // Advancing by a minute gives each request a different age, which decides the newest request of a group.
+            // Advance the clock by a minute before each step, so that all requests have different ages and the newest
+            // request of a group is unambiguous.
             return advance(TableText.MINUTE_MICROS) && perform(step);
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError("at " + step + ": " + e.getMessage(), e);

@@ -42,8 +42,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Real server for one script, whose clock moves only when the script says so. It has no deadlock detector, because that
- * acts in real time.
+ * A real server that runs one script. Its clock advances only when the script advances it. It has no deadlock detector,
+ * because the detector works in real time.
  */
 final class ScriptServer implements AutoCloseable, EngineClock {
     static final String HOST = "127.0.0.1";
@@ -112,7 +112,8 @@ final class ScriptServer implements AutoCloseable, EngineClock {
         } else if (command instanceof LockCommand.RetireSession retire) {
             retired.add(retire.session());
         }
-        // Each query causes a tick.
+        // Do not signal the board for ticks. Each query of the table causes a tick, so the waiting test would wake
+        // itself up.
         if (!(command instanceof LockCommand.Tick)) {
             board.signal();
         }
@@ -145,7 +146,7 @@ final class ScriptServer implements AutoCloseable, EngineClock {
         return http.origin();
     }
 
-    /** Returns a configuration file of the command whose lease outlasts every script. */
+    /** Returns a configuration file for the flom command that sets a lease longer than any script runs. */
     Path longLeaseConfig() {
         return longLeaseConfig;
     }
@@ -185,7 +186,10 @@ final class ScriptServer implements AutoCloseable, EngineClock {
         }
     }
 
-    /** Drains until no request waits. Returns the order of the sessions, as {@link ReferenceClients#drain} takes it. */
+    /**
+     * Drains the server until no request is waiting. Returns the order in which the sessions were drained, in the form
+     * that {@link ReferenceClients#drain} expects.
+     */
     List<Integer> drain() {
         List<SessionId> sessions =
                 claims().stream().map(TableText.Claim::session).toList();

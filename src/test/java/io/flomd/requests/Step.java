@@ -1,12 +1,12 @@
 package io.flomd.requests;
 
 /**
- * Step of a script. Times are in hours of the server's clock, so that no timer of a client fires. A step that is not
- * possible in the state of its request is skipped.
+ * A step of a script. Times are in hours and pass only on the server's clock, so that the clients' real-time timers
+ * never fire. If the current state of a request does not allow a step, the step is skipped.
  */
 sealed interface Step permits Ask, Step.OfRequest, Step.Advance, Step.Drain {
 
-    /** Step that concerns the {@link Ask} with this id. */
+    /** A step that acts on an earlier {@link Ask}, whose id is {@code request()}. */
     sealed interface OfRequest extends Step {
         int request();
     }
@@ -36,7 +36,7 @@ sealed interface Step permits Ask, Step.OfRequest, Step.Advance, Step.Drain {
     /**
      * Revokes a lock as an operator, or ends the session of a holder or waiter.
      *
-     * @param part index among the locks that the request has in the table, modulo their number
+     * @param part selects one of the request's locks in the table; it is taken modulo the number of those locks
      */
     record Revoke(int request, int part, boolean endsSession) implements OfRequest {
         String reason() {

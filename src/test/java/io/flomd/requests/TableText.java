@@ -20,8 +20,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes a table in lines that are equal for the server and the reference. They leave out the ids of sessions and
- * requests, which clients choose. Not thread-safe.
+ * Describes a table as lines of text, so that the server's table can be compared with the reference table. The lines
+ * omit session and request ids, because the clients choose those. Not thread-safe.
  */
 final class TableText {
     static final long START_MICROS = 1_800_000_000_000_000L;
@@ -33,7 +33,7 @@ final class TableText {
 
     private final Map<SessionId, LeaseKey> leases = new HashMap<>();
 
-    /** @param token 0 for a waiter */
+    /** @param token the fencing token of a holder, or 0 for a waiter */
     record Claim(SessionId session, long request, long token) {}
 
     void onApplied(LockCommand command, List<LockEffect> effects) {
@@ -106,7 +106,7 @@ final class TableText {
                 + (options.priority() == 0 ? "" : " priority=" + options.priority())
                 + (options.group() == null ? "" : " group=" + options.group())
                 + (options.element() == null ? "" : " element=" + options.element())
-                // The server adds the name of an operator.
+                // Use only the first word of the reason, because the server appends the operator's name.
                 + (reason == null ? "" : " reason=" + reason.split(" ", 2)[0])
                 + (options.takesOver() ? " take-over" : "");
     }
@@ -124,7 +124,10 @@ final class TableText {
         return ", lease of " + minutes(lease.ttlMicros()) + (leftMicros == 0 ? "" : ", ends in " + minutes(leftMicros));
     }
 
-    /** Rounds, because clients subtract the real time that has passed from the times that they send. */
+    /**
+     * Formats a duration, rounded to whole minutes. Rounding is needed because clients subtract the elapsed real time
+     * from the durations that they send.
+     */
     private static String minutes(long micros) {
         return (micros + MINUTE_MICROS / 2) / MINUTE_MICROS + " min";
     }

@@ -28,7 +28,9 @@ enum Via {
         return this == LIBRARY || this == LEASED_LIBRARY;
     }
 
-    /** Whether the user gets a key, under which other requests can run. */
+    /**
+     * Whether this interface gives the user a lease key, which other requests can use to run under the lease's locks.
+     */
     boolean hasKey() {
         return hasLease() && !hasChild();
     }

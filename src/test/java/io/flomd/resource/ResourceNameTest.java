@@ -159,7 +159,10 @@ class ResourceNameTest {
         assertThat(ResourceName.of("xS").isTransactional()).isFalse();
     }
 
-    /** Otherwise, a caller that locks /t/a and /t/a-x could deadlock with one that locks /t/a-x and /t/a/b. */
+    /**
+     * If "/t/a-x" were sorted between "/t/a" and "/t/a/b", a caller that locks /t/a and /t/a-x could deadlock with one
+     * that locks /t/a-x and /t/a/b.
+     */
     @Test
     void sortsDescendantsDirectlyAfterTheirAncestorForAcquisition() {
         assertThat(Stream.of("b", "/t/a/b", "/t/a-x", "/t/a", "/t-x", "/t", "a[1]")

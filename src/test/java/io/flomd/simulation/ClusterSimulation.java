@@ -26,8 +26,8 @@ final class ClusterSimulation implements Servers, LogWitness {
     /** The time by which the last fault has been repaired. */
     private static final long HEALED_MICROS = 55_000_000;
     /**
-     * The time by which all clients must have finished. It allows every client to wait for the longest hold of every
-     * other.
+     * The time by which all clients must have finished. It is long enough for each client to wait while every other
+     * client holds a lock for the maximum time.
      */
     private static final long END_MICROS = 150_000_000;
 
@@ -47,13 +47,13 @@ final class ClusterSimulation implements Servers, LogWitness {
     private final List<LeasedClient> leased = new ArrayList<>();
     private final Map<SimulatedLink, String> peers = new HashMap<>();
     private final Map<String, ClusterNode> nodesOfPeers = new HashMap<>();
-    /** The only node that suffers faults, or -1 if all nodes do. */
+    /** The only node into which faults are injected, or -1 if they are injected into all nodes. */
     private final int victim;
 
     private static final String REMOVER = "ada: a test";
     private static final int ASK_AGAIN_MICROS = 100_000;
 
-    /** Whether a node is being replaced. The others keep their disks meanwhile. */
+    /** Whether a node is being replaced. While this is true, no other node may lose its disk. */
     private boolean isReplacing;
 
     private int replaced;
@@ -124,11 +124,11 @@ final class ClusterSimulation implements Servers, LogWitness {
         scheduler.after(1_000_000 + random.nextInt(12_000_000), this::replaceOne);
     }
 
-    /** Removes a node, retrying until the table has barred it from having clients. */
+    /** Starts the removal of a node, and retries until the table records that the node may no longer have clients. */
     private void removeNode(int node) {
         nodes[node].endClients();
         if (logs[node].leads()) {
-            // Another node has to lead before this one can be removed.
+            // A leader cannot be removed, so stop it and let another node be elected.
             stop(node);
         }
         if (!isAgreed(node, REMOVER) || !othersHaveDisks(node)) {
@@ -148,7 +148,7 @@ final class ClusterSimulation implements Servers, LogWitness {
 
     private void addEmptyNode(int node) {
         if (isAgreed(node, "")) {
-            // The old process may have been restarted meanwhile.
+            // Stop the node again, because its old process may have been restarted in the meantime.
             stop(node);
             start(node, new RaftDisk(), false);
             isReplacing = false;
@@ -158,7 +158,10 @@ final class ClusterSimulation implements Servers, LogWitness {
         }
     }
 
-    /** Asks the leader to record this removal reason for a node, and returns whether the table already has it. */
+    /**
+     * Asks the leader to record {@code removal} as the reason for removing a node, and returns whether the table has
+     * already recorded it.
+     */
     private boolean isAgreed(int node, String removal) {
         // Use only a leader of the latest term. A partitioned leader cannot change the members, and would report stale
         // state.
@@ -208,7 +211,10 @@ final class ClusterSimulation implements Servers, LogWitness {
         return this;
     }
 
-    /** Starts nodes with an earlier release, which does not know the newest level, and restarts them with this one. */
+    /**
+     * Simulates an upgrade: nodes start as an earlier release that does not support the newest table level, and later
+     * restart as the current release.
+     */
     ClusterSimulation upgrade() {
         for (int node = 0; node < nodes.length; node++) {
             nodes[node].kill();
@@ -224,7 +230,7 @@ final class ClusterSimulation implements Servers, LogWitness {
         return this;
     }
 
-    /** Starts the victim with a clock that is a day ahead of the others. */
+    /** Starts the node that is chosen for faults with a clock that is one day ahead of the other nodes' clocks. */
     ClusterSimulation withWrongClock() {
         hasWrongClock = true;
         for (int node = 0; node < nodes.length; node++) {
@@ -333,7 +339,8 @@ final class ClusterSimulation implements Servers, LogWitness {
                 }
             }
         }
-        // With a single victim, each fault is repaired before the next one. Otherwise faults overlap.
+        // If faults affect only one node, each fault is repaired before the next one is injected. Otherwise, faults may
+        // overlap.
         scheduler.after(all ? random.nextInt(6_000_000) : 16_000_000, this::injectFault);
     }
 
@@ -357,7 +364,7 @@ final class ClusterSimulation implements Servers, LogWitness {
             RaftNode ended = logs[node];
             ended.close();
             scheduler.after(random.nextInt(3_000_000), () -> {
-                // The node may have been replaced meanwhile.
+                // Do not restart the node if it has been replaced in the meantime.
                 if (logs[node] == ended) {
                     start(node, disk, votes);
                 }
@@ -365,7 +372,10 @@ final class ClusterSimulation implements Servers, LogWitness {
         }
     }
 
-    /** Wipes a node's disk, unless another node is already without its data. No log can survive more than that. */
+    /**
+     * Wipes a node's disk, unless another node may currently be missing its data. The replicated log cannot survive the
+     * loss of several disks at once.
+     */
     private void loseDisk(int node) {
         if (mayLoseDisk()) {
             restart(node, new RaftDisk(), false);
@@ -427,14 +437,15 @@ final class ClusterSimulation implements Servers, LogWitness {
     @Override
     public boolean holds(SimulatedLink link, String name) {
         String peer = peers.get(link);
-        // A stale belief is allowed if the client is about to see its connection close, or if its node is frozen.
+        // A client may wrongly believe that it holds the lock if its connection is about to close, or if its node is
+        // frozen.
         return truth.holds(peer, name) || !nodesOfPeers.get(peer).serves(peer);
     }
 
     private void onLost(String peer) {
         ClusterNode node = nodesOfPeers.get(peer);
         if (node == null) {
-            // This client appears only in the log with which the simulation started.
+            // This client is not part of the current run. It appears only in the log with which the simulation started.
             return;
         }
         if (node.serves(peer)) {

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * that. Clients are identified by their peer addresses.
  */
 final class ClusterTruth {
-    /** The nodes' tables are compared with this one at intervals of this many entries. */
+    /** The number of log entries between two comparisons of the nodes' tables with this table. */
     private static final int COMPARED = 64;
 
     private final Consumer<String> onLost;

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that the table never forgets work that it defers to later commands. The table is recompiled to process two or
- * three items per command instead of hundreds, so that nearly every command defers work.
+ * Tests that the table never forgets work that it defers to later commands. The test recompiles the table to process
+ * two or three items per command instead of hundreds, so that nearly every command defers work.
  */
 class DeferredWorkTest {
     private static final String LOCK = "src/main/java/io/flomd/table/";

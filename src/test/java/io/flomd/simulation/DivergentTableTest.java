@@ -30,8 +30,8 @@ class DivergentTableTest {
                     .as("seed %s", seed)
                     .satisfiesAnyOf(
                             none -> assertThat(none).isNull(),
-                            // Other failures are expected until the divergence is detected, but no node may take n2's
-                            // table for the correct one.
+                            // Other failures are expected until the divergence is detected, but no node may treat the
+                            // corrupted table of node n2 as the correct one.
                             wrong -> assertThat(wrong).doesNotContain("that of n2"));
         }
         assertThat(stopped).isPositive();

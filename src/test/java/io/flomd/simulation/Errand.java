@@ -71,8 +71,8 @@ record Errand(FlomMessage.LockRequest request, long patienceMicros, long holdMic
     }
 
     /**
-     * Adds an option to a third of the requests. The choice is derived from the hold time, so it consumes no random
-     * number.
+     * Adds an option to a third of the requests. The caller derives {@code choice} from the hold time, so that no
+     * additional random number is drawn.
      */
     private static FlomMessage.LockRequest withOptions(FlomMessage.LockRequest plain, int choice) {
         boolean isSet = plain.name().contains(".");

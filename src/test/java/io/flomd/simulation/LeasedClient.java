@@ -75,7 +75,8 @@ final class LeasedClient {
         long sentMicros = scheduler.nowMicros();
         Aim aimed = aim;
         long request = number;
-        // The request uses copies of the fields, because a node may repeat it after the client has moved on.
+        // Pass copies of aim and number, because a node may repeat the request after this client has changed those
+        // fields.
         nodes.ask(key, line -> put(line, aimed, request), stands -> {
             boolean isLost = random.nextInt(LOST_IN) == 0;
             if (!isLost) {
@@ -102,8 +103,8 @@ final class LeasedClient {
     }
 
     /**
-     * Returns the request with this number. Every other request is for two locks, so that nodes can fail while only one
-     * of them is granted.
+     * Returns the request with this number. Every second request asks for two locks, so that a node can fail while only
+     * one of the two locks is granted.
      */
     private AcquireRequest wanted(long request) {
         return (request + key.low()) % 2 == 0
@@ -113,7 +114,7 @@ final class LeasedClient {
 
     private void take(LeaseReply stands, long sentMicros) {
         if (stands.refusal() == Refusal.IMPOSSIBLE && wanted(number).compound() != null) {
-            // The cluster has not reached table level 4 yet.
+            // Requests for several locks need table level 4, which the cluster has not reached yet. Skip this request.
             next();
             return;
         }

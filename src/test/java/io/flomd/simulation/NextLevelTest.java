@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class NextLevelTest {
     private static final int SIMULATIONS = 15;
     private static final int NEXT = LockTable.NEWEST_LEVEL + 1;
-    /** The classes into which the compiler inlines the constant, and which must therefore be recompiled. */
+    /** The classes that must be recompiled because the compiler inlines {@code LockTable.NEWEST_LEVEL} into them. */
     private static final List<String> USERS = List.of(
             "src/main/java/io/flomd/table/SnapshotReader.java",
             "src/main/java/io/flomd/cluster/ClusterState.java",

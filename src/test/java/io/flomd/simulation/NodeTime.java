@@ -58,7 +58,7 @@ final class NodeTime {
         wallErrorMicros = errorMicros;
     }
 
-    /** Runs an action after a delay by this host's clock, unless the process is killed first. */
+    /** Runs an action after a delay that is measured by this host's clock, unless the process is killed first. */
     void after(long delayMicros, Runnable action) {
         long micros = delayMicros - delayMicros * fastMicros / 1_000_000;
         long dueMicros = scheduler.nowMicros() + micros - sleptMicros;
@@ -138,7 +138,7 @@ final class NodeTime {
         }
     }
 
-    /** Whether the host resumed from a suspend less than this time ago. */
+    /** Whether the host resumed from a suspend within the last {@code micros} microseconds. */
     boolean hasSleptWithin(long micros) {
         return scheduler.nowMicros() - wokenMicros < micros;
     }

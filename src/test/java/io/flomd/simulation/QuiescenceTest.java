@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An idle cluster writes almost nothing, and still reports failures as early as a busy one. Time is simulated. */
+/**
+ * Checks in simulated time that an idle cluster writes almost nothing to its log, and still reports failures as quickly
+ * as a busy cluster.
+ */
 class QuiescenceTest implements LogWitness {
     private static final int NODES = 3;
     private static final Duration UNTIL_QUIESCENT = Duration.ofSeconds(15);

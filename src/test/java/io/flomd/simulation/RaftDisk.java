@@ -75,7 +75,9 @@ final class RaftDisk {
         entries.subList((int) (index - base), entries.size()).clear();
     }
 
-    /** Stores a local snapshot, and purges all but a few of the entries that it covers. */
+    /**
+     * Stores a snapshot that this node has taken, and purges all but a few of the log entries that the snapshot covers.
+     */
     void keep(Snapshot taken, int entriesKept) {
         snapshot = taken;
         long newBase = Math.max(base, taken.index - entriesKept % MAX_KEPT);

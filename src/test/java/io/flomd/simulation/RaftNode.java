@@ -150,8 +150,8 @@ final class RaftNode implements ReplicatedLog {
     }
 
     /**
-     * Whether this node may safely vote again after the loss of its disk. It must have every committed entry, and no
-     * election may be pending in which a vote from its old disk could count.
+     * Whether this node may safely vote again after the loss of its disk. The node must have every committed entry, and
+     * there must be no pending election in which a vote that it cast before the loss could count.
      */
     private boolean mayVoteAgain() {
         RaftNode first = leader < 0 ? this : nodes[leader];
@@ -164,8 +164,8 @@ final class RaftNode implements ReplicatedLog {
     }
 
     /**
-     * @param isPreVote whether to ask only if the others would vote for this node, so that a partitioned node does not
-     *     disrupt a working leader
+     * @param isPreVote whether to only ask if the other nodes would vote for this node, without starting an election;
+     *     this keeps a partitioned node from disrupting a working leader
      */
     private void askForVotes(boolean isPreVote) {
         waitForLeader();
@@ -199,8 +199,8 @@ final class RaftNode implements ReplicatedLog {
             agrees = term > disk.term && isComplete && !leads() && now() - heardMicros >= ELECTION_MICROS;
             long own = disk.term;
             if (term <= own) {
-                // Tell the candidate the current term. It may be the only node with a complete log, and must ask for a
-                // later term.
+                // Send the current term to the candidate. The candidate may be the only node with a complete log, and
+                // it can win only if it asks for votes in a later term.
                 links.send(id, candidate, () -> nodes[candidate].onTerm(own));
             }
         } else {
@@ -278,8 +278,8 @@ final class RaftNode implements ReplicatedLog {
     }
 
     /**
-     * Handles a pending proposal after the loss of leadership, in one of the ways that Raft libraries do: it fails,
-     * never completes, or is retried on another node.
+     * Handles a proposal that is still pending when this node loses its leadership. Like real Raft libraries, it fails
+     * the proposal, never completes it, or retries it on another node.
      */
     private void endProposal(long index, CompletableFuture<Void> proposal) {
         if (random.nextBoolean()) {
@@ -300,7 +300,7 @@ final class RaftNode implements ReplicatedLog {
         }
         disk.append(new Entry(disk.term, entry));
         if (random.nextInt(300) > 0) {
-            // Occasionally the future is dropped, so that the caller never gets a result.
+            // In one of 300 cases the future is not stored, so that the caller never gets a result.
             proposals.put(disk.last(), done);
         }
         replicate();
@@ -506,7 +506,10 @@ final class RaftNode implements ReplicatedLog {
         return new LogStatus(role, disk.term, hasLeader ? "n" + (leader + 1) : null, committed, applied, members);
     }
 
-    /** Whether the node answers this leader; null if this is a follower, or the node itself. */
+    /**
+     * Whether the given node has recently answered this leader. Returns null if this node is not the leader, or if the
+     * given node is this node.
+     */
     private Boolean answers(int node) {
         return leads() && node != id ? (Boolean) (now() - answeredMicros[node] < 2 * ELECTION_MICROS) : null;
     }

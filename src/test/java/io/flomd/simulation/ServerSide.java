@@ -165,7 +165,8 @@ final class ServerSide implements Servers {
         for (LockView.Resource resource : view.resources()) {
             if (waiter && !resource.waiters().isEmpty()) {
                 LockView.Waiter revokee = resource.waiters().get(0);
-                // The waiter may be granted the lock just before the revocation takes effect.
+                // Record the session as revoked even though it is only waiting, because it may be granted the lock just
+                // before the revocation takes effect.
                 note(revokee.session());
                 engine.revoke(revokee.session(), revokee.name(), revokee.request(), "played");
                 return;

@@ -41,7 +41,7 @@ final class SimulatedClient {
         }
     }
 
-    /** Sets the longest pause before each later connection. */
+    /** Sets the maximum time for which the client pauses before it opens each further connection. */
     void pauseUpTo(int micros) {
         maxPauseMicros = micros;
     }
@@ -52,7 +52,7 @@ final class SimulatedClient {
         begun.begin(new SimulatedLink(scheduler, random, begun, servers::accept));
     }
 
-    /** @throws AssertionError if the client thinks that it holds a lock which it does not */
+    /** @throws AssertionError if the client believes that it holds a lock but does not actually hold it */
     void checkBelief() {
         if (conversation != null) {
             conversation.checkBelief(servers);

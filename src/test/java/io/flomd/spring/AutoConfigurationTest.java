@@ -335,7 +335,7 @@ class AutoConfigurationTest {
                         .isTrue());
     }
 
-    /** A bean of an application that has clients for two servers. */
+    /** A bean in an application that has two clients, each for a different server. */
     static class TwoServers {
         @Locked(value = "/job", client = "second")
         public boolean run(FlomClient client) throws InterruptedException {

@@ -23,11 +23,16 @@ import org.springframework.integration.support.leader.LockRegistryLeaderInitiato
 class ElectionTest {
     private static final Duration SHORT_LEASE = Duration.ofSeconds(2);
     private static final Duration LEASE = Duration.ofSeconds(30);
-    /** How often the leader is cut off in each of the concurrent elections. */
+    /**
+     * The number of times that the leader is cut off from the server in each of the elections, which run concurrently.
+     */
     private static final int LOSSES = Integer.getInteger("losses", 4) / 4;
 
     private static final int ELECTIONS = 4;
-    /** The number of requests by the follower during which the leader must stay the same; 6000 take ten minutes. */
+    /**
+     * The number of lock requests that the follower makes while the test checks that the leader stays the same. A value
+     * of 6000 takes ten minutes.
+     */
     private static final int QUIET_REQUESTS = Integer.getInteger("requests", 20);
 
     /** A server and two candidates, each of which can be cut off from it. */

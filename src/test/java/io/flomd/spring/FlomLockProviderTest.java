@@ -255,7 +255,7 @@ class FlomLockProviderTest {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         try {
             KeepAliveLockProvider keeping = new KeepAliveLockProvider(provider, timer);
-            // The server may still have to process the release by the other client.
+            // Retry, because the server may not have processed the other client's release yet.
             SimpleLock lock = await().atMost(Instance.LIMIT)
                     .until(() -> keeping.lock(job(LONG)), Optional::isPresent)
                     .orElseThrow();

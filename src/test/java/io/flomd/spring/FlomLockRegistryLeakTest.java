@@ -22,7 +22,10 @@ class FlomLockRegistryLeakTest {
     private static final int THREADS = 4;
     /** A long key prefix, so that retained keys show up in the heap size. */
     private static final String KEY = "k".repeat(150);
-    /** The allowed heap growth in bytes: above the normal noise, and below the size of all keys. */
+    /**
+     * The allowed heap growth in bytes. It is larger than normal fluctuations, but smaller than the memory that all
+     * keys would use if they were retained.
+     */
     private static final long GROWTH_MAX = 1_500_000;
 
     private final TestServer server = new TestServer(Instance.LEASES);

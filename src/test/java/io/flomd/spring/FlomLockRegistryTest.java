@@ -253,7 +253,10 @@ class FlomLockRegistryTest {
         assertThatExceptionOfType(IllegalStateException.class).isThrownBy(lock::unlock);
     }
 
-    /** This happens to a leader that steps down because no server answered just after its host woke from sleep. */
+    /**
+     * This situation arises when a leader's host wakes from sleep, no server answers at first, and the leader therefore
+     * steps down.
+     */
     @Test
     void releasesLockOnUnlockAfterHostSleptThroughOutage() throws Exception {
         SleepingHost host = new SleepingHost();

@@ -78,7 +78,10 @@ class GracefulShutdownTest {
         assertThat(job.events).containsExactly("begins", "the application closes", "ends and holds the lock");
     }
 
-    /** A bean whose method the test calls on a thread for which no executor waits. */
+    /**
+     * A bean with a locked method. The test calls the method on a plain thread, so no executor waits for it during the
+     * shutdown.
+     */
     static class Tasks {
         @Locked(value = "/task", waitFor = "1m")
         public boolean run(CountDownLatch started, CountDownLatch mayEnd) throws InterruptedException {
@@ -88,7 +91,10 @@ class GracefulShutdownTest {
         }
     }
 
-    /** The job either waits for its lock when the shutdown begins, or requests it while Spring destroys beans. */
+    /**
+     * Depending on {@code waitsBefore}, the job is already waiting for its lock when the shutdown begins, or requests
+     * the lock while Spring destroys beans.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void letsJobFinishWhenItStartsDuringShutdown(boolean waitsBefore) {

@@ -6,7 +6,8 @@ import io.flomd.table.Compound;
 import org.junit.jupiter.api.Test;
 
 /**
- * {@link ThreadLocksTest} tests the behaviour of {@link LockSelection}. This class checks its copy of a server limit.
+ * Checks that the copy of a server limit in {@link LockSelection} matches the server's value. The behaviour of that
+ * class is tested in {@link ThreadLocksTest}.
  */
 class LockSelectionTest {
     @Test

@@ -297,7 +297,8 @@ class LockedTest {
     }
 
     /**
-     * A key without {@code toString()}. Spring would convert it to a string anyway, because it can be created from one.
+     * A key class that does not override {@code toString()}. Spring's conversion service would still convert it to a
+     * string, because the class has a factory method that takes a string.
      */
     static class Key {
         Key(String text) {}

@@ -157,7 +157,7 @@ class LockedTransactionTest {
                 .run(context -> assertThatExceptionOfType(LockLostException.class)
                         .isThrownBy(() -> new TransactionTemplate(manager).executeWithoutResult(status -> {
                             context.getBean(Stock.class).take();
-                            // Closing the client loses the lock.
+                            // Closing the client causes the lock to be lost.
                             context.getBean(FlomClient.class).close();
                         })));
         assertThat(manager.ends).singleElement().asString().startsWith("rollback");
@@ -172,7 +172,7 @@ class LockedTransactionTest {
         assertThat(store.ends).singleElement().asString().startsWith("rollback");
     }
 
-    /** After a sleep, another client may have held the lock in the meantime. */
+    /** The client's host sleeps during the transaction, so another client may have held the lock in the meantime. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void rollsBackWhenNoServerConfirmsLock(boolean isOfCaller) {

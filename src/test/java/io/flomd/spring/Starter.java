@@ -14,8 +14,8 @@ final class Starter {
     static final Path FILES = Path.of("src", "libraries", "starter", "resources", "META-INF");
 
     /**
-     * The only class of the jar that is not on the test class path. It is compiled for Spring Boot 3.5, and
-     * OlderSpringBootIT tests it.
+     * The only class of the starter's jar that is not on the test class path. It is compiled for Spring Boot 3.5 and is
+     * tested by OlderSpringBootIT.
      */
     static final String FOR_BOOT_3 = "io.flomd.spring.FlomHealthBoot3AutoConfiguration";
 

@@ -150,7 +150,10 @@ class ThreadLocksTest {
                 .run(context -> example.run(context.getBean(Shop.class)));
     }
 
-    /** Runs the work in a new transaction, which commits after a checked exception, as with the annotation. */
+    /**
+     * Runs the work in a new transaction. Like {@code @Transactional}, it commits the transaction if the work throws a
+     * checked exception.
+     */
     private static void inTransaction(PlatformTransactionManager manager, Work work) {
         TransactionTemplate template = new TransactionTemplate(manager);
         template.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
@@ -202,7 +205,8 @@ class ThreadLocksTest {
     @Test
     void rollsBackWhenLossCausesInterruptedException() {
         run(shop -> assertRolledBack(() -> {
-            // The second call only reuses the lock of the first, but must be interrupted too.
+            // The second call only reuses the lock that the first call acquired, but it must still be interrupted when
+            // that lock is lost.
             shop.take(this::write);
             shop.takeInterruptibly(() -> {
                 Instance.revokeAll(server);
@@ -378,7 +382,10 @@ class ThreadLocksTest {
         assertThat(manager.getTransactionExecutionListeners()).contains(own);
     }
 
-    /** The server keeps the second account locked for the transaction, so the next call could wait for itself. */
+    /**
+     * After the lock on account 1 is revoked, the transaction still holds the lock on account 2. Unless that lock is
+     * released first, the next transfer could wait for its own thread.
+     */
     @Test
     void releasesRemainingPartsBeforeReacquiringPartlyLostLock() {
         run(shop -> assertRolledBack(() -> {

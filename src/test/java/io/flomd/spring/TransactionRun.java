@@ -67,8 +67,8 @@ final class TransactionRun {
     private final List<Need> ofTransactions = new ArrayList<>();
     private final List<Need> kept = new ArrayList<>();
     /**
-     * For each uncommitted row and each lock that it needs, the tokens of the locks that covered it when it was
-     * written.
+     * Maps each uncommitted row to the locks that the row needs, and each needed lock to the fencing tokens that
+     * covered it when the row was written.
      */
     private final Map<Integer, Map<Need, Set<Long>>> uncommitted = new HashMap<>();
 
@@ -131,7 +131,8 @@ final class TransactionRun {
         boolean mayBeKept = hasLost ? !kept.isEmpty() : needs.stream().anyMatch(this::isKept);
         boolean isReentrant = !hasLost && needs.stream().allMatch(this::isRunning);
         if (mayBeKept && !isReentrant && !call.form().skips() && !needs.isEmpty()) {
-            // Skip this call, because it would correctly wait for an hour until the minimum hold time has passed.
+            // Skip this call. A lock that it needs may still be kept for its minimum hold time, so the call would
+            // legitimately wait for an hour.
             return;
         }
         boolean mustSkip = !hasLost && needs.stream().anyMatch(need -> isKept(need) && !isRunning(need));
@@ -149,8 +150,8 @@ final class TransactionRun {
             }
         } catch (Exception e) {
             if (!hasRun[0] && !(e instanceof LockNotAcquiredException)) {
-                // The method did not run because Spring refused the propagation, but its lock had already been
-                // acquired.
+                // The method did not run because Spring rejected its transaction propagation, but the method's lock had
+                // already been acquired.
                 holdUntilTransactionEnds(needs);
                 keep(call, needs);
             }
@@ -202,7 +203,8 @@ final class TransactionRun {
 
     private void judge(Exception e) {
         if (e instanceof LockNotAcquiredException refusal) {
-            // After a loss the thread has a new task name, so the server may refuse to upgrade its older locks.
+            // After a lock is lost, the thread uses a new task name, so the server may legitimately refuse to upgrade
+            // the locks that the thread acquired earlier.
             if (!hasLost || refusal.reason() != LockNotAcquiredException.Reason.IMPOSSIBLE) {
                 faults.putIfAbsent(Fault.WAIT_FOR_ITSELF, e.toString());
             }
@@ -226,7 +228,8 @@ final class TransactionRun {
         if (TransactionSynchronizationManager.isActualTransactionActive()) {
             uncommitted.put(row, tokens);
         } else if (!hasLost && tokens.containsValue(Set.of())) {
-            // This is a fault only without a loss, because nothing can prevent an auto-committed write after one.
+            // An auto-committed write without a lock is a fault only if no lock has been lost, because nothing can
+            // prevent such a write after a loss.
             faults.putIfAbsent(Fault.WRITE_WITHOUT_LOCK, "row " + row + " was written with " + tokens);
         }
     }

@@ -33,7 +33,7 @@ class AcquireOptionsTest {
         assertThat(log).containsExactly("granted " + hotfix, "granted " + other, "granted " + job);
     }
 
-    /** Jobs share the lock, and a maintenance request with a priority waits for the running jobs. */
+    /** Several jobs hold a shared lock, and a maintenance request with a priority waits for them to finish. */
     @ParameterizedTest
     @ValueSource(strings = {"/jobs", "jobs"})
     void laterSharedRequestDoesNotOvertakePriorityWaiter(String name) {
@@ -83,7 +83,9 @@ class AcquireOptionsTest {
         assertThat(log).containsExactly("granted " + hotfix, "granted " + job);
     }
 
-    /** Otherwise, the maintenance request would wait for a job that is queued after it. */
+    /**
+     * If the holder's next request were queued after the maintenance request, each would wait for the other forever.
+     */
     @Test
     void grantsMoreLocksToHolderAheadOfPriorityWaiter() {
         long job = acquire("/jobs/a", priority(0));
@@ -98,7 +100,7 @@ class AcquireOptionsTest {
         assertThat(log).containsExactly("granted " + job, "granted " + job, "granted " + maintenance);
     }
 
-    /** Otherwise, the promoted waiter would wait for a job that is queued after it. */
+    /** If the holder's next request were queued after the promoted waiter, each would wait for the other forever. */
     @Test
     void grantsMoreLocksToHolderAheadOfPromotedWaiter() {
         long job = acquire("/jobs/a", priority(0));
@@ -116,7 +118,8 @@ class AcquireOptionsTest {
     }
 
     /**
-     * Any client can get a lock that blocks nobody, so this must not be a way around the access rules for priorities.
+     * Any client can get a lock that blocks nobody. If such a lock let its holder inherit a priority, the client could
+     * bypass the access rules for priorities.
      */
     @ParameterizedTest
     @CsvSource({"a, NL, 1", "/a, NL, 1", "n[1], EX, 0"})
@@ -158,7 +161,10 @@ class AcquireOptionsTest {
                 .containsExactly(second);
     }
 
-    /** After a server failure, the newer request may reach the next server before the older one. */
+    /**
+     * After a server failure, clients resend their requests to another server, where the newer request may arrive
+     * before the older one.
+     */
     @Test
     void keepsNewerWaiterWhenOlderRequestOfSameGroupArrivesLate() {
         long holder = acquire("a", priority(0));
@@ -202,7 +208,10 @@ class AcquireOptionsTest {
         assertThat(log).containsExactly("revoked " + job + " urgent", "granted " + operator);
     }
 
-    /** The job holds one lock and waits for another, so it has inherited a priority above all requested ones. */
+    /**
+     * The job holds one lock and waits for another, so it has inherited a priority that is higher than any priority
+     * that a client can request.
+     */
     @Test
     void takeoverGoesAheadOfWaiterWithInheritedPriority() {
         long job = acquire("/jobs/a", priority(0));
@@ -232,7 +241,10 @@ class AcquireOptionsTest {
         assertThat(log).contains("revoked " + young + " urgent").doesNotContain("revoked " + old + " urgent");
     }
 
-    /** The newest lock has too few units to make a difference, so it is not revoked. */
+    /**
+     * The takeover needs two units. Revoking the older lock frees both, so the newer lock, which has only one unit, is
+     * not revoked.
+     */
     @Test
     void takeoverDoesNotRevokeHoldersWhoseUnitsAreNotNeeded() {
         long old = acquire("n[3]", LockMode.EX, 2, priority(0));
@@ -299,7 +311,7 @@ class AcquireOptionsTest {
         return acquire(name, LockMode.EX, 1, options);
     }
 
-    /** Requests the lock in a new session, and returns its number. */
+    /** Requests the lock in a new session, and returns the number of that session. */
     private long acquire(String name, LockMode mode, int quantity, AcquireOptions options) {
         return acquire(name, mode, quantity, options, null);
     }

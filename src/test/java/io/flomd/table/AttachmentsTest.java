@@ -64,7 +64,7 @@ class AttachmentsTest {
         acquire(A, "other");
         table.apply(commands.acquire(
                 B, nowMicros, new AcquireRequest(ResourceName.of("n[1]"), LockMode.EX, 1, true, true, 0)));
-        // A is attached to the other resource, B to the numbers.
+        // Two attachments remain: session A to the resource "other", and session B to "n[1]".
         assertThat(WholeTable.attachments(table)).isEqualTo(2);
     }
 

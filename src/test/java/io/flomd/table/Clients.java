@@ -11,7 +11,10 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Clients of one lock table, each with one request, for tests that read like examples. */
+/**
+ * Simulates clients of one lock table, so that tests can be written as short examples. Each client starts with one
+ * request.
+ */
 final class Clients {
     static final long SECOND = 1_000_000;
 
@@ -30,7 +33,7 @@ final class Clients {
         table = new LockTable(level, limits, TableZone.UTC, 1);
     }
 
-    /** A connection, or a lease if there is a key. */
+    /** A simulated client. It uses a lease if {@code key} is set, and a connection otherwise. */
     final class Client {
         final SessionId id;
         private final @Nullable LeaseKey key;
@@ -46,7 +49,7 @@ final class Clients {
             return Objects.requireNonNull(key, "the client has no lease");
         }
 
-        /** Returns what the client was told last about its first request. */
+        /** Returns the latest state that the table has reported for the client's first request. */
         String state() {
             String state = "";
             for (LockEffect effect : effects()) {
@@ -85,7 +88,7 @@ final class Clients {
             return locks().get(0).token();
         }
 
-        /** Sends another request; a lease repeats the number of its first one. */
+        /** Sends another request. A client with a lease reuses the request number of its first request. */
         List<LockEffect> ask(Wish wish) {
             return ask(1, wish);
         }
@@ -113,7 +116,7 @@ final class Clients {
             apply(new LockCommand.RevokeLock(id, ResourceName.of(name), 1, 0, "an operator"));
         }
 
-        /** Searches for a deadlock in which the client waits for this name. */
+        /** Asks the table to resolve a deadlock that involves this client's request for the given name. */
         void endDeadlock(String name) {
             apply(new LockCommand.EndDeadlock(id, ResourceName.of(name), 1, 0));
         }
@@ -137,7 +140,10 @@ final class Clients {
         return new Client(key.session(), key, wish.request());
     }
 
-    /** Applies the command and the ticks that continue it. Returns the effects of the command alone. */
+    /**
+     * Applies the command, followed by the ticks that finish its deferred work. Returns only the effects of the
+     * command, not those of the ticks.
+     */
     List<LockEffect> apply(LockCommand command) {
         List<LockEffect> own = table.apply(command);
         effects.addAll(own);
@@ -152,7 +158,7 @@ final class Clients {
         apply(new LockCommand.Tick(0, monotonicMicros, true));
     }
 
-    /** Continues with a table that is restored from a snapshot. */
+    /** Simulates a failover by replacing the table with a copy that is restored from its snapshot. */
     void failOver() {
         table = WholeTable.restore(WholeTable.snapshot(table));
     }

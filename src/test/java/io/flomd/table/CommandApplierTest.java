@@ -65,7 +65,7 @@ class CommandApplierTest {
         assertIgnored(new CloseSession(B, 1, now));
         assertIgnored(acquire(B, 2, R));
         assertIgnored(acquire(A, 1, R));
-        // Each node has its own counter.
+        // Each node numbers its sessions independently, so another node can still open a session with a low number.
         apply(open(ELSEWHERE));
         assertThat(apply(acquire(ELSEWHERE, 1, R))).contains("granted 1.1 token 1 now");
     }
@@ -100,7 +100,7 @@ class CommandApplierTest {
         apply(acquire(B, 1, R));
         RevokeLock revoke = new RevokeLock(A, R, 1, now, "needed");
         assertThat(apply(revoke)).containsExactly("revoked 1.1 needed", "released 1.1", "granted 2.1 token 2 later");
-        // The session requests the lock again. A late duplicate must not revoke the new one.
+        // The session requests the lock again. A late duplicate of the revoke command must not revoke the new lock.
         apply(acquire(A, 2, R));
         apply(release(B, 2, R));
         assertIgnored(revoke);
@@ -134,7 +134,7 @@ class CommandApplierTest {
         Configure first = new Configure(3, now, LIMITS, zone);
         Configure second = new Configure(7, now, TestLimits.of(10, 10, 10, -1, 10), zone);
         assertThat(apply(first)).isEmpty();
-        // The waiter that the old limit blocked gets the lock.
+        // The waiter that was blocked by the old limit now gets the lock.
         assertThat(apply(second)).containsExactly("granted 3.1 token 3 later");
         assertIgnored(first);
         assertIgnored(second);
@@ -212,7 +212,7 @@ class CommandApplierTest {
         return table.apply(command).stream().map(EffectText::of).toList();
     }
 
-    /** Checks that nothing changes, not even the time. */
+    /** Applies the command and checks that it changes nothing, not even the table's time. */
     private void assertIgnored(LockCommand command) {
         byte[] before = WholeTable.snapshot(table);
         assertThat(table.apply(command)).as(command.toString()).isEmpty();

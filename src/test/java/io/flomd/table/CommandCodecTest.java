@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Binary form of commands: encoding, damaged bytes, and formats of earlier releases. */
+/** Tests the binary encoding of commands, including corrupted input and the formats of earlier releases. */
 class CommandCodecTest {
     private static final String UTC = "0655544302" + "ffffffffffffffffff01" + "0006555443";
     private static final int TRACES = 300;
@@ -32,7 +32,7 @@ class CommandCodecTest {
     private static final AcquireOptions OPTIONS =
             new AcquireOptions(AcquireOptions.MAX_PRIORITY, "deploy", "phone1", "for a demo", true, 7);
 
-    /** One command of each kind, with fields at their limits. */
+    /** Returns one command of each kind, with extreme values in its fields. */
     static List<LockCommand> oneOfEachKind() {
         SessionInfo info = new SessionInfo("tcp", "[2001:db8::7]:4711", null, Long.MAX_VALUE);
         TableZone zone = new TableZone(
@@ -121,7 +121,7 @@ class CommandCodecTest {
                 .hasMessageContaining("damaged at byte " + bytes.length);
     }
 
-    /** Logs contain commands, so their bytes must not change. */
+    /** Commands are stored in logs that later releases must read, so their encoding must not change. */
     @Test
     void encodingOfVersion1IsUnchanged() {
         Stream<String> hex = Stream.of(
@@ -179,7 +179,10 @@ class CommandCodecTest {
                 .isEqualTo(new LockCommand.Identify(new SessionId(1, 2), 5, 3, "m", null));
     }
 
-    /** Earlier releases had a separate kind of command for each number of limits. */
+    /**
+     * Whenever an earlier release added a limit, it introduced a new kind of settings command. All these kinds must
+     * still be decoded.
+     */
     @ParameterizedTest
     @CsvSource({"08, 06080a0c0e10", "0a, 06080a0c0e1012", "0e, 06080a0c0e101214"})
     void decodesSettingsOfEarlierReleases(String kind, String limits) {
@@ -194,7 +197,7 @@ class CommandCodecTest {
         assertThatThrownBy(() -> CommandCodec.read(new byte[] {1, 99, 0})).hasMessageContaining("kind 99");
     }
 
-    /** A table of such a level could not be restored from its own snapshot. */
+    /** A table that was raised to an unknown level could not be restored from its own snapshot. */
     @Test
     void rejectsUnknownTableLevel() {
         byte[] newest = CommandCodec.write(new LockCommand.RaiseLevel(LockTable.NEWEST_LEVEL, 5));
@@ -226,7 +229,10 @@ class CommandCodecTest {
                                 .isEqualTo(command)));
     }
 
-    /** A corrupt length, even one of two billion, must cause only an {@link IllegalArgumentException}. */
+    /**
+     * A corrupt length field, even with a value of two billion, must cause nothing worse than an {@link
+     * IllegalArgumentException}.
+     */
     @Test
     void decodesOrCleanlyRejectsCorruptedBytes() {
         Seeds.checkEach(20_000, random -> {

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * The input is a list of commands, each after a byte with its length. A table accepts any command, and so does its copy
- * that is restored from a snapshot.
+ * Reads the fuzzer's input as a list of commands, each preceded by a length byte. Checks that a table, and a copy that
+ * is restored from its snapshot, can apply any such commands.
  */
 class CommandLogFuzzTest extends FuzzHarness {
     private static final LockLimits LIMITS = TestLimits.of(20, 10, 10, 3, 10).with(TableLimit.LEASES, 5);

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Sends commands of eight nodes over links that lose, duplicate, delay and damage them. The table must equal, byte by
- * byte, one that received each command once, in the order in which the first table applied them. {@code -Dseeds=100000}
- * runs longer.
+ * Sends the commands of eight nodes to a table over links that lose, duplicate, delay and corrupt them. A second table
+ * receives each command exactly once, in the order in which the first table applied them. The two tables must be
+ * byte-for-byte equal. Use {@code -Dseeds=100000} for a longer run.
  */
 class CommandStreamsTest {
     private static final int SEEDS = 400;
@@ -29,7 +29,7 @@ class CommandStreamsTest {
     /** Commands of one session, and how many of them were applied. */
     private static final class Stream {
         private final SessionId session;
-        /** Session that its node opens before this one, or null. */
+        /** The stream of the session that the same node opens before this session, or null if there is none. */
         private final @Nullable Stream before;
 
         private final List<LockCommand> commands = new ArrayList<>();
@@ -92,7 +92,10 @@ class CommandStreamsTest {
                 : dice < 8 ? random.nextInt(stream.commands.size()) : stream.taken + 1 + random.nextInt(3);
     }
 
-    /** Returns what arrives when this command is sent, or null. */
+    /**
+     * Simulates sending the command at this position over an unreliable link. Returns the command that arrives, or null
+     * if none does.
+     */
     private static @Nullable LockCommand arrived(Stream stream, int place, Random random) {
         if (place >= stream.commands.size() || (place == 0 && !stream.maySend()) || random.nextInt(10) == 0) {
             return null;

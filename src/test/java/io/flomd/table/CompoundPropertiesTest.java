@@ -18,7 +18,10 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Properties of random traces with all options, which are checked without the reference table. */
+/**
+ * Checks general properties of the table on random traces that use all request options. These tests do not use the
+ * reference table.
+ */
 class CompoundPropertiesTest {
     private static final int TRACES = 300;
 
@@ -77,7 +80,10 @@ class CompoundPropertiesTest {
         return effect.getClass().getSimpleName();
     }
 
-    /** Restores a second table before every third command, and compares it with the first one after each. */
+    /**
+     * Applies the trace to a table and to a replica, and compares them after each command. Before every third command,
+     * the replica is restored from a snapshot.
+     */
     static void checkWithReplica(Trace trace) {
         checkWithReplica(trace, trace.newTable());
     }
@@ -97,7 +103,8 @@ class CompoundPropertiesTest {
             assertArrayEquals(
                     WholeTable.snapshot(table), WholeTable.snapshot(replica), () -> "snapshot after " + command);
         }
-        // Each kept parent or child can take another day to expire.
+        // Advance one day at a time, because each parent or child lock that is kept after its release can take another
+        // day to expire.
         for (int day = 1; day < 1_000 && (table.bytes() > 0 || table.hasOverdueWork()); day++) {
             long micros = 86_400_000_000L;
             table.apply(new LockCommand.Tick(table.nowMicros() + micros, table.state.monotonicMicros + micros, true));
@@ -135,7 +142,8 @@ class CompoundPropertiesTest {
         for (LockView.Holder holder : holders(table)) {
             String task = invariants.taskOf(holder.session(), holder.request());
             boolean isStuck = task != null && waitingTasks.stream().anyMatch(waiting -> waiting.startsWith(task + ":"));
-            // Revoking a parent would also end its children, whose tasks may wait.
+            // Skip locks that have children: revoking a parent also revokes its child locks, which may belong to tasks
+            // that are waiting.
             if (invariants.isGranted(holder) && !isStuck && table.families.childrenOf(holder.token()) == 0) {
                 assertThat(table.apply(revoke(holder)))
                         .noneMatch(effect -> isGrantOf(effect, victim.session(), victim.request()));
@@ -149,7 +157,10 @@ class CompoundPropertiesTest {
                         || (effect instanceof LockEffect.AllGranted all && all.request() == request));
     }
 
-    /** Clients cannot release provisional locks, so these must never block each other permanently. */
+    /**
+     * Clients cannot release provisional locks, so requests that hold provisional locks must never block each other
+     * permanently.
+     */
     @Test
     void everyRequestFinishesIfLocksAreReleasedAndDeadlocksResolved() {
         Seeds.check(TRACES, CompoundTraces::withDeadlocks, trace -> {

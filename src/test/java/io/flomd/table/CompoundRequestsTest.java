@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Requests for several locks, with times, groups and priorities. */
+/** Tests requests for several locks at once, in combination with time limits, groups and priorities. */
 class CompoundRequestsTest {
     private static final long SECOND = Clients.SECOND;
 
@@ -136,7 +136,10 @@ class CompoundRequestsTest {
         assertThat(clients.locked()).containsExactly("b");
     }
 
-    /** LK-365: the shared name need not be the one that either request waits for. */
+    /**
+     * Rule LK-365: it is enough that the two requests have one resource name in common, even if neither is currently
+     * waiting for that resource.
+     */
     @Test
     void replacesWaiterOfSameGroupWhenAnyResourceNameMatches() {
         clients.connect(Wish.of("a", "b"));
@@ -201,7 +204,10 @@ class CompoundRequestsTest {
         assertThat(job.state()).isEqualTo("holds");
     }
 
-    /** The outer task has moved on, so it does not wait for the later parts of its background job's request either. */
+    /**
+     * The outer task has made a newer request, so it is not waiting for its background job. This remains true when the
+     * job's request goes on to wait for its second lock.
+     */
     @Test
     void backgroundJobDoesNotDeadlockWithTaskThatStartedIt() {
         Client blocker = clients.connect(Wish.of("a"));
@@ -226,7 +232,10 @@ class CompoundRequestsTest {
         assertThat(clients.connect(Wish.of("/t/a/3").task("blocking")).state()).isEqualTo("holds");
     }
 
-    /** LK-363: a chain of such locks could block the waiter forever. */
+    /**
+     * Rule LK-363: if each lock that was granted through an inherited priority let the task inherit again, the task
+     * could block the waiter forever.
+     */
     @Test
     void lockGrantedByInheritanceDoesNotCauseFurtherInheritance() {
         Client first = clients.connect(Wish.of("/t/1").task("job"));
@@ -246,7 +255,7 @@ class CompoundRequestsTest {
         Client other = clients.connect(Wish.of("b"));
         Client waiter = clients.connect(Wish.of("b").priority(9));
 
-        // The timestamp has no second value in this minute.
+        // The timestamp resource issues only one value per minute, and this minute's value is already taken.
         assertThat(clients.connect(Wish.of("a", "_t_%H%M[1]").takingOver()).state())
                 .isEqualTo("refused BUSY");
         assertThat(job.state()).isEqualTo("holds");

@@ -11,7 +11,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A command handles a limited number of deadlines, and always that of its own resource. */
+/**
+ * Checks that one command processes only a limited number of expired deadlines, but always processes the deadline of
+ * the resource that the command names.
+ */
 class DeadlineBatchingTest {
     private static final int SLICE = LockTable.MAX_DEADLINES_PER_COMMAND;
     private static final SessionId A = new SessionId(0, 1);
@@ -121,8 +124,8 @@ class DeadlineBatchingTest {
     }
 
     /**
-     * Makes session A hold a timestamp and wait for the next one, whose deadline comes after those of many unused
-     * resources.
+     * Makes session A hold one timestamp and wait for the next. The deadline of that wait comes after the deadlines of
+     * many unused resources.
      */
     private void waitForTime() {
         unused(SLICE);
@@ -130,7 +133,7 @@ class DeadlineBatchingTest {
         assertThat(acquire(A, "_t_%M[9]", 0)).containsExactly("enqueued 1.2 now");
     }
 
-    /** Creates this many resources that are unused from the start. */
+    /** Creates the given number of resources that nobody holds or waits for. */
     private void unused(int count) {
         for (int i = 0; i < count; i++) {
             acquire(C, "r" + i, 0);

@@ -81,7 +81,10 @@ class DeadlockSearchTest {
                 .isEqualTo("one has it and waits for 'y', which two has and waits for 'z', which three has");
     }
 
-    /** Below level 3, the command may name any request of the deadlock. */
+    /**
+     * Below table level 3, the {@code EndDeadlock} command may name any request in the cycle. From level 3, it must
+     * name the newest one.
+     */
     @ParameterizedTest
     @CsvSource({"2, one", "2, two", "3, two"})
     void refusesOnlyNewestRequestOfCycle(int level, String named) {
@@ -125,7 +128,10 @@ class DeadlockSearchTest {
         assertThat(check("two").deadlock()).isNull();
     }
 
-    /** A broken connection keeps its lock until the server notices. */
+    /**
+     * The deadlock is not certain, because the task's first lock may belong to a broken connection that the server has
+     * not noticed yet.
+     */
     @ParameterizedTest
     @CsvSource({"x, x", "/tree, /tree/leaf", "/tree/leaf, /tree"})
     void treatsTaskWaitingForOwnLockAsPossibleDeadlock(String first, String second) {
@@ -135,7 +141,7 @@ class DeadlockSearchTest {
         assertThat(endDeadlock("new")).isEmpty();
     }
 
-    /** The task may have abandoned its first request because that connection broke. */
+    /** The task may have abandoned its waiting request because the connection that carried the request broke. */
     @Test
     void findsNoDeadlockWhenTaskHasMadeNewerRequest() {
         ask("cut", "a", "x", LockMode.EX);
@@ -149,7 +155,10 @@ class DeadlockSearchTest {
                 .isEqualTo(WholeTable.snapshot(WholeTable.restore(WholeTable.snapshot(table))));
     }
 
-    /** A command that makes another request does not wait for tasks that it started before. */
+    /**
+     * Once a flom command has made a newer request, it is not considered to be waiting for the nested tasks that it
+     * started earlier.
+     */
     @ParameterizedTest
     @CsvSource({"2, true", "3, false"})
     void ignoresEarlierRequestsOfNestedTasksFromTableLevel3(int level, boolean isDeadlock) {
@@ -186,7 +195,9 @@ class DeadlockSearchTest {
                         + "writer waits for 'x', which reader has");
     }
 
-    /** A waiter in a tree may have to wait for several others. */
+    /**
+     * A waiter in a tree may have to wait for several earlier waiters, and the deadlock may involve any one of them.
+     */
     @Test
     void findsDeadlockWhenSeveralEarlierWaitersBlockRequest() {
         table = newTable(0);
@@ -210,7 +221,7 @@ class DeadlockSearchTest {
         assertThat(check("two").deadlock()).isNull();
     }
 
-    /** Locks on other paths of the tree do not count. */
+    /** Locks on unrelated paths of the same tree do not count towards the step limit. */
     @Test
     void stopsSearchAtStepLimit() {
         // Each lock costs two steps: one for its path and one for its holder.

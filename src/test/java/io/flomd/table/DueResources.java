@@ -3,7 +3,7 @@ package io.flomd.table;
 import io.flomd.resource.ResourceName;
 import java.util.Objects;
 
-/** Finds resources of a table that have work left. */
+/** Lets tests check whether a resource of a table has deferred work that is due. */
 final class DueResources {
     private DueResources() {}
 

@@ -17,14 +17,13 @@ final class EffectText {
         return "removed " + ((LockEffect.ResourceRemoved) effect).resource();
     }
 
-    /** Returns the counter of the session and the number of its request. */
+    /** Returns the session's counter and the request number, separated by a dot. */
     private static String request(SessionId session, long number) {
         return session.counter() + "." + number;
     }
 
     /**
-     * Formats the effect as it was when the traces and scripts were recorded, with the class name and fields of that
-     * time.
+     * Formats the effect with the class and field names that it had when the golden traces and scripts were recorded.
      */
     static String recorded(LockEffect effect) {
         return effect.toString()

@@ -165,7 +165,9 @@ class FamiliesTest {
         assertThat(clients.connect(Wish.of("/t").takingOver()).state()).isEqualTo("holds");
     }
 
-    /** The takeover finds the children twice: through their parent, and as holders in the same tree. */
+    /**
+     * The takeover finds each child lock twice: once through its parent lock, and once as a holder in the same tree.
+     */
     @Test
     void allowsTakeoverOfAncestorPathWhenParentHasThousandChildren() {
         long token = clients.connect(Wish.of("/t/a")).token();

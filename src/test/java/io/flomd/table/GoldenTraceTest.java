@@ -25,13 +25,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Recorded commands have the same effects, and lead to the same snapshot, on every JDK and every release of flomd, as
- * long as the table has the level of the recording. Their hashes are stored with them. {@code -Dgolden=write} writes
- * new traces and hashes, which means a new version of the table's behaviour.
+ * Checks that recorded commands produce the same effects and the same snapshot on every JDK and in every release of
+ * flomd, provided that the table has the level at which they were recorded. Hashes of the expected results are stored
+ * with the commands. {@code -Dgolden=write} writes new traces and hashes; if that is necessary, the table's behaviour
+ * has changed.
  */
 class GoldenTraceTest {
     private static final Path FOLDER = Path.of("src/test/resources/golden");
-    /** Matches details of effects that did not exist when the hashes were made. */
+    /** Matches the fields that were added to effects after the hashes were recorded. */
     private static final Pattern HOLDER = Pattern.compile(", holder=(null|SessionInfo\\[.*])(, reason=null)?]$");
 
     @ParameterizedTest
@@ -59,7 +60,10 @@ class GoldenTraceTest {
         assertThat(hashes).isEqualTo(traces);
     }
 
-    /** Returns the hashes of all effects with the final view, and of the snapshot. */
+    /**
+     * Applies the commands and returns two hashes: one of all effects and the final view, and one of the final
+     * snapshot.
+     */
     private static String hashes(List<LockCommand> commands, int level) {
         LockTable table = new LockTable(level, LockLimits.INITIAL, TableZone.UTC, 1);
         MessageDigest digest = sha256();
@@ -96,7 +100,7 @@ class GoldenTraceTest {
         return seed % 3 == 0 ? Traces.crowded(new Random(seed)) : Traces.mixed(new Random(seed));
     }
 
-    /** These traces contain more kinds of events than the first ones. */
+    /** Generates a trace with leases, which contains more kinds of events than a trace that has only connections. */
     private static Trace withLeases(int seed) {
         return LeaseTraces.mixed(new Random(3L * seed + 6));
     }

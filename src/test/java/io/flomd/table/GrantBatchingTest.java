@@ -15,7 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * One command grants a limited number of waiters for a lock, and the next commands grant the others in the same order.
+ * Checks that one command grants only a limited number of waiting requests, and that later commands grant the remaining
+ * ones in queue order.
  */
 class GrantBatchingTest {
     private static final int SLICE = LockTable.MAX_SERVED_PER_COMMAND;
@@ -97,7 +98,8 @@ class GrantBatchingTest {
         acquire(A, "/x/own", LockMode.EX, true);
         String last = "/x/" + (MANY - 1);
         List<LockEffect> effects = table.apply(commands.release(B, 0, ResourceName.of(last), false));
-        // One extra waiter is granted, because the command names the resource.
+        // One waiter is granted in addition to the usual batch, because the release command names the waiter's
+        // resource.
         assertThat(granted(effects).size()).isEqualTo(SLICE + 1);
         assertThat(effects.get(effects.size() - 1)).isInstanceOf(LockEffect.WaitEnded.class);
         assertThat(granted(tick())).hasSize(MANY - 2 * SLICE - 2);

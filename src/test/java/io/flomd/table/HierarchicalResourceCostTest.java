@@ -11,15 +11,18 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /**
- * For each released or granted lock in a tree, a command checks only a few paths, however many locks and waiters there
- * are. The test counts steps, not time.
+ * Checks that a command examines only a few paths for each lock that it releases or grants in a tree, regardless of the
+ * number of locks and waiters. The test counts steps instead of measuring time.
  */
 class HierarchicalResourceCostTest {
     private static final SessionId HOLDER = new SessionId(0, 1);
     private static final SessionId WAITER = new SessionId(0, 2);
     private static final SessionId OTHER = new SessionId(0, 3);
     private static final int MANY = 5_000;
-    /** Allowed steps for each holder and waiter, which cover its path, its ancestors and its grant. */
+    /**
+     * The number of steps allowed per holder or waiter. It covers visiting the path, visiting its ancestors, and
+     * granting the lock.
+     */
     private static final long STEPS = 6;
 
     private final SessionCommands commands = new SessionCommands();
@@ -49,7 +52,8 @@ class HierarchicalResourceCostTest {
             acquire(table, WAITER, path + "/" + i, LockMode.EX);
         }
         assertThat(stepsOf(table, () -> close(table, HOLDER)))
-                // Each grant counts as an overtaking on the paths above, which have no waiters.
+                // Allow one more step per path level, because each grant is recorded as an overtake on every ancestor
+                // path, even though those paths have no waiters.
                 .isLessThan((STEPS + (int) TableLimit.PATH_LEVELS.initial()) * MANY);
         assertThat(holders(table)).isEqualTo(MANY);
     }

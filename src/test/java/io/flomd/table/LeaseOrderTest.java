@@ -19,8 +19,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * Commands of a lease may be repeated, late or in another order. No request gets a lock twice, and no released lock
- * comes back.
+ * Checks that when the commands of a lease are duplicated, delayed or reordered, no request is granted twice and no
+ * released lock is held again.
  */
 class LeaseOrderTest {
     private static final int TRACES = 1_000;
@@ -73,7 +73,10 @@ class LeaseOrderTest {
         }
     }
 
-    /** In any order, all locks are free after the last command, and no request got a lock twice. */
+    /**
+     * Whatever the order of the commands, all locks must be free after the last one, and no request may be granted
+     * twice.
+     */
     @Test
     void allLocksEndUpFreeInAnyCommandOrder() {
         Seeds.checkEach(2_000, random -> {
@@ -124,7 +127,8 @@ class LeaseOrderTest {
                             .as("first %s", grant)
                             .isTrue();
                 } else if (effect instanceof LockEffect.LeaseReply stands && stands.status() == LeaseStatus.OPENED) {
-                    // The table forgets an ended lease only after an hour, or if there are too many.
+                    // A lease that is opened anew may reuse request numbers. This happens only after the table has
+                    // forgotten the ended lease, which it does after an hour or when it remembers too many.
                     granted.remove(stands.session());
                 }
             }

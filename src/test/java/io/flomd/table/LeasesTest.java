@@ -147,7 +147,7 @@ class LeasesTest {
     @Test
     void forgetsLowestSkippedRequestNumbersWhenLimitIsReached() {
         open(ANNA, 30);
-        // Numbers 1, 3, 5 … are never used.
+        // Use only even request numbers, so that each odd number is recorded as skipped.
         for (int even = 2; even <= 2 * (SkippedNumbers.MAX_RANGES + 1); even += 2) {
             release(ANNA, even);
         }
@@ -165,8 +165,8 @@ class LeasesTest {
     }
 
     /**
-     * The table starts at the level of the previous release. Once the level is raised, it remembers newly skipped
-     * numbers.
+     * The table starts at the level of the previous release. After the level is raised, the table remembers the request
+     * numbers that are skipped from then on.
      */
     @Test
     void remembersSkippedNumbersAfterTableLevelIsRaised() {
@@ -234,7 +234,10 @@ class LeasesTest {
                         "revoked 1.1 needed", "released 1.1", "granted 2.2 token 2 later", "ended 1 REVOKED needed");
     }
 
-    /** Otherwise, a new leader would send ticks in a busy loop until it is allowed to expire leases. */
+    /**
+     * If leases that may not expire yet counted as overdue work, a new leader would send ticks in a busy loop until it
+     * is allowed to expire them.
+     */
     @Test
     void reportsNoOverdueWorkWhileLeaseExpiryIsSuspended() {
         open(ANNA, 30);

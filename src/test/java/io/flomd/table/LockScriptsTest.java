@@ -15,19 +15,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Scripts with commands and their effects, one for each type of resource. {@code -Dgolden=write} writes the effects
- * again, for a reader to compare.
+ * Runs script files that list commands and their expected effects. There is one script for each type of resource.
+ * {@code -Dgolden=write} rewrites the expected effects, so that you can review the differences.
  *
- * <p>Lines of a script: {@code 1 opens}, {@code 1 locks a PR}, with {@code x3} for a quantity and the options
- * {@code nowait}, {@code nocreate} and {@code for 5000} (milliseconds unused); {@code 1 unlocks a}, with
- * {@code rollback}; {@code 1 closes}; {@code revoke 1 why}, {@code take 1 a 2 why} (request 2 of session 1);
- * {@code pass 1500} (milliseconds). Lines with {@code #} are comments.
+ * <p>Lines of a script: {@code 1 opens}, {@code 1 locks a PR}, with {@code x3} for a quantity and the options {@code
+ * nowait}, {@code nocreate} and {@code for 5000} (milliseconds unused); {@code 1 unlocks a}, with {@code rollback};
+ * {@code 1 closes}; {@code revoke 1 why}, {@code take 1 a 2 why} (request 2 of session 1); {@code pass 1500}
+ * (milliseconds). Lines with {@code #} are comments.
  *
- * <p>Leases have letters: {@code A opens 30} (time to live in seconds), {@code A renews}, {@code A locks 1 a PR}, with
- * the number of the request, the options above, and {@code wait 5}, {@code hold 5} and {@code keep 5} (seconds),
- * {@code A unlocks 1}, {@code A ends}; {@code A'} has another secret and the same session. {@code steady 20} advances
- * the monotonic time by 20 seconds, {@code steady 20 early} does so before leases may end. {@code kept-5} is the
- * session of the lock with token 5. {@code lose} ends the node of all connections.
+ * <p>Leases are identified by letters: {@code A opens 30} (time to live in seconds), {@code A renews}, {@code A locks 1
+ * a PR}, with the number of the request, the options above, and {@code wait 5}, {@code hold 5} and {@code keep 5}
+ * (seconds), {@code A unlocks 1}, {@code A ends}; {@code A'} is a lease that has the same session id as {@code A} but a
+ * different secret. {@code steady 20} advances the monotonic time by 20 seconds, {@code steady 20 early} does the same
+ * while leases are not yet allowed to expire. {@code kept-5} is the session of the lock with token 5. {@code lose}
+ * simulates the loss of the node to which all connections belong.
  */
 class LockScriptsTest {
     private static final long SECOND = 1_000_000;
@@ -134,7 +135,7 @@ class LockScriptsTest {
         return new LeaseKey((long) (word.charAt(0) - 'A') << 5, word.length());
     }
 
-    /** @param name index of the name in the words */
+    /** @param name the index of the resource name in {@code words} */
     private static AcquireRequest request(int name, String[] words, List<String> options) {
         int quantity = options.stream()
                 .filter(word -> word.matches("x\\d+"))

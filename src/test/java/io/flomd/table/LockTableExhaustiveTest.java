@@ -14,7 +14,10 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Every short sequence of commands for one resource has the effects of the reference table. */
+/**
+ * Checks that every short sequence of commands for one resource has the same effects on the table as on the reference
+ * table.
+ */
 class LockTableExhaustiveTest {
     private static final ResourceName RESOURCE = ResourceName.of("a");
     private static final LockMode[] MODES = {LockMode.PR, LockMode.EX, LockMode.CW};
@@ -55,7 +58,10 @@ class LockTableExhaustiveTest {
         extend(new ArrayList<>(), moves(), sessions, length, limits);
     }
 
-    /** Checks all sequences up to this length that begin with these steps, up to the first step without effect. */
+    /**
+     * Checks every sequence that begins with {@code steps} and has at most {@code length} steps. If a step does not
+     * change the table, the sequence is not extended further.
+     */
     private static void extend(List<Step> steps, List<Move> moves, int sessions, int length, LockLimits limits) {
         if (!steps.isEmpty() && !changesTheTable(steps, sessions, limits) || steps.size() == length) {
             return;
@@ -85,7 +91,10 @@ class LockTableExhaustiveTest {
         return moves;
     }
 
-    /** Checks the last step. Shorter sequences have checked the others. */
+    /**
+     * Checks the last step against the reference table, and returns whether that step changed the table. The earlier
+     * steps were already checked as shorter sequences.
+     */
     private static boolean changesTheTable(List<Step> steps, int sessions, LockLimits limits) {
         LockTable table = new LockTable(limits, TableZone.UTC, 1);
         ReferenceLockTable reference = new ReferenceLockTable(limits, ZoneOffset.UTC, 1);

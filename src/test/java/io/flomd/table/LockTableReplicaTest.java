@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tables with the same commands are equal to the last byte, even if one of them was restored from a snapshot. */
+/**
+ * Checks that tables that apply the same commands are byte-for-byte equal, even if one of them was restored from a
+ * snapshot.
+ */
 class LockTableReplicaTest {
     private static final int MIXED_TRACES = 400;
     private static final int TRACES_WITH_LEASES = 100;
@@ -64,8 +67,8 @@ class LockTableReplicaTest {
     }
 
     /**
-     * Restores the second table from a snapshot before some of the commands. The choice depends on the command itself,
-     * so that a shrunk trace still fails.
+     * Restores the replica from a snapshot before some of the commands. Whether it does so depends on the command
+     * itself, not on its position, so that a failing trace still fails after it has been shrunk.
      */
     private static void survivesRestoring(Trace trace) {
         LockTable original = trace.newTable();

@@ -77,7 +77,7 @@ class MemoryAccountTest {
         return limits.with(TableLimit.TABLE_BYTES, limit);
     }
 
-    /** Tests a limit that is exactly as large as the resource and the request need, and one that is a byte smaller. */
+    /** Tests two memory limits: exactly the memory that the resource and the request need, and one byte less. */
     @ParameterizedTest
     @ValueSource(strings = {"r", "n[3]", "a.b", "/a/b/c", "_s_x[2]", "_S_x[2]", "_t_%S[1]"})
     void refusesRequestOnlyWhenItExceedsMemoryLimit(String text) {

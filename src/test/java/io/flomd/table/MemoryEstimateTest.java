@@ -32,7 +32,10 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("slow")
 class MemoryEstimateTest {
-    /** Sessions that share the locks. Their own memory is not measured, because it belongs to their connections. */
+    /**
+     * The number of sessions among which the locks are distributed. The memory of the sessions themselves is not
+     * measured, because it is attributed to their connections.
+     */
     private static final int SESSIONS = 50;
 
     private static final Map<Kind, Size> SIZES = new EnumMap<>(Kind.class);
@@ -55,7 +58,7 @@ class MemoryEstimateTest {
     private long monotonicMicros;
     private long nowMicros = 1_000_000_000_000L;
 
-    /** Contents of a table. */
+    /** The kinds of content with which a table is filled. */
     enum Kind {
         SHORT_NAMES(30_000) {
             @Override
@@ -75,7 +78,9 @@ class MemoryEstimateTest {
                 test.lock(i, "r" + i + "[5]");
             }
         },
-        /** Each session stays attached to the last resource. */
+        /**
+         * Resources that were locked and then released. Each session stays attached to the last resource that it used.
+         */
         USED_RESOURCES(30_000) {
             @Override
             void add(MemoryEstimateTest test, int i) {
@@ -100,7 +105,7 @@ class MemoryEstimateTest {
                 test.lock(i, "r");
             }
         },
-        /** A long queue that all but a few sessions leave. */
+        /** One queue that was once long. All but a few of its sessions have since been revoked. */
         ONE_QUEUE_THAT_WAS_LONG(40_000) {
             @Override
             void add(MemoryEstimateTest test, int i) {
@@ -160,7 +165,7 @@ class MemoryEstimateTest {
                 test.lock(i, "/a" + i + "/b".repeat(999));
             }
         },
-        /** Each path level has a waiter at the overtaking limit. */
+        /** Deep trees in which every level has a waiter that has been overtaken as often as the limit allows. */
         EXHAUSTED_TREES(2_000) {
             @Override
             void add(MemoryEstimateTest test, int i) {
@@ -174,7 +179,7 @@ class MemoryEstimateTest {
                 }
             }
         },
-        /** Trees that had many paths, of which only one remains. */
+        /** Trees that each once had many locked paths, and now have only one. */
         TREES_THAT_WERE_WIDE(100_000) {
             @Override
             void add(MemoryEstimateTest test, int i) {
@@ -187,7 +192,7 @@ class MemoryEstimateTest {
                 }
             }
         },
-        /** Paths that had many locks, of which only one remains. */
+        /** Paths that each once had many locks, and now have only one. */
         PATHS_THAT_WERE_CROWDED(100_000) {
             @Override
             void add(MemoryEstimateTest test, int i) {
@@ -199,7 +204,7 @@ class MemoryEstimateTest {
                 }
             }
         },
-        /** Sessions that had many waits for creation, of which only one remains. */
+        /** Sessions that each once waited for many resources to be created, and now wait for only one. */
         WAITS_THAT_WERE_MANY(100_000) {
             @Override
             void add(MemoryEstimateTest test, int i) {
@@ -283,7 +288,7 @@ class MemoryEstimateTest {
                 }
             }
         },
-        /** Every second number is never used. */
+        /** Leases that use only even request numbers, so that the table must remember the odd numbers as skipped. */
         LEASES_WITH_SKIPPED_NUMBERS(3_000) {
             @Override
             void add(MemoryEstimateTest test, int i) {
@@ -293,7 +298,10 @@ class MemoryEstimateTest {
                 }
             }
         },
-        /** Leases that remember kept locks, each with a different expiry time. */
+        /**
+         * Leases that remember requests whose locks are kept after their release. Each kept lock has a different expiry
+         * time.
+         */
         LEASES_WITH_KEPT_REQUESTS(3_000) {
             @Override
             void add(MemoryEstimateTest test, int i) {
@@ -306,7 +314,7 @@ class MemoryEstimateTest {
                 }
             }
         },
-        /** Released locks that are kept, each with a different expiry time. */
+        /** Locks that are kept for a while after their release, each with a different expiry time. */
         KEPT_LOCKS(20_000) {
             @Override
             void add(MemoryEstimateTest test, int i) {
@@ -323,7 +331,10 @@ class MemoryEstimateTest {
                 test.ask(i, Wish.of("r" + i / 10).group("g" + i));
             }
         },
-        /** Each request of a group holds one lock provisionally, and waits for the second of three. */
+        /**
+         * Requests for three locks that belong to a group. Each request holds its first lock provisionally and waits
+         * for the second.
+         */
         COMPOUND_REQUESTS(10_000) {
             @Override
             void add(MemoryEstimateTest test, int i) {
@@ -336,7 +347,10 @@ class MemoryEstimateTest {
                                         .task("task" + i));
             }
         },
-        /** Each lock has one child. Its token is the next odd number. */
+        /**
+         * Parent locks that each have one child lock. Parents and children are granted alternately, so the parents have
+         * the odd tokens.
+         */
         FAMILIES(5_000) {
             @Override
             void add(MemoryEstimateTest test, int i) {
@@ -361,7 +375,7 @@ class MemoryEstimateTest {
         abstract void add(MemoryEstimateTest test, int i);
     }
 
-    /** Bytes of a table: the estimate, and the measured heap size. */
+    /** The estimated and the measured heap size of a table, in bytes. */
     private record Size(long estimated, long taken) {}
 
     /** Measures all kinds in a separate process, where no other test allocates memory. */
@@ -371,7 +385,7 @@ class MemoryEstimateTest {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx1g",
                         "-XX:+UseSerialGC",
-                        // Without this, a collection leaves some garbage.
+                        // Without this option, a full garbage collection may leave some dead objects in the heap.
                         "-XX:MarkSweepAlwaysCompactCount=1",
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
@@ -418,7 +432,7 @@ class MemoryEstimateTest {
         return new Size(table.bytes(), taken);
     }
 
-    /** Another session waits on many paths of the tree and leaves again. */
+    /** Makes another session wait for many paths of the tree and then stop waiting. */
     private void crowd(int tree, int count) {
         acquire(0, "/a" + tree, LockMode.PR, true);
         for (int i = 0; i < count; i++) {

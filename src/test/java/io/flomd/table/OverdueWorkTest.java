@@ -102,8 +102,8 @@ class OverdueWorkTest {
     }
 
     /**
-     * The node of all clients that waited for a new resource is lost. No request is left, and the resource stays
-     * unused.
+     * Loses the node of all clients that were waiting for a resource to be created. No request remains, so both tables
+     * must later remove the resource as unused.
      */
     @Test
     void restoredTableRemovesResourceAtSameTimeAsOriginal() {

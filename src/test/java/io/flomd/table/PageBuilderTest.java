@@ -71,7 +71,7 @@ class PageBuilderTest {
         for (int i = 0; i < 50; i++) {
             acquire(i, name, true);
         }
-        // One resource and nine holders or waiters per page.
+        // Each page has room for one resource and nine of its holders or waiters.
         ViewedPages pages = ViewedPages.of(table, ViewQuery.all(LIMIT));
         assertThat(pages.most()).isEqualTo(LIMIT / 10);
         assertThat(pages.resources()).isEqualTo(WholeTable.view(table).resources());
@@ -85,8 +85,8 @@ class PageBuilderTest {
         }
         ViewQuery query = ViewQuery.all(6);
         LockPage first = table.view(query);
-        // The last holder on the page releases its lock, and the first waiter is granted. No claim may be skipped or
-        // repeated.
+        // Between two pages, the last holder on the first page releases its lock, and the first waiter is granted. The
+        // later pages must not skip or repeat any holder or waiter.
         table.apply(commands.close(new SessionId(0, 5), 0));
         List<Long> tokens = new ArrayList<>();
         List<SessionId> waiting = new ArrayList<>();

@@ -10,7 +10,7 @@ import io.flomd.testing.TestLimits;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Paths with the maximum number of levels, one more, and far too many. */
+/** Tests paths that have the maximum number of levels, one level too many, and far too many levels. */
 class PathDepthTest {
     private static final SessionId A = new SessionId(0, 1);
     private static final SessionId B = new SessionId(0, 2);
@@ -50,7 +50,7 @@ class PathDepthTest {
                     .startsWith("enqueued");
         }
         assertThat(acquire(table, C, path(most))).singleElement().asString().startsWith("enqueued");
-        // The deepest waiter gets its lock, and blocks all those above it.
+        // The waiter for the deepest path gets its lock, which blocks all waiters for its ancestor paths.
         assertThat(texts(table.apply(commands.close(A, 0))))
                 .containsExactly("released 1.1", "released 1.2", "granted 2.1 token 3 later", "ended 1 CLOSED");
         assertThat(texts(table.apply(commands.close(B, 0)))).contains("granted 3.1 token 4 later");

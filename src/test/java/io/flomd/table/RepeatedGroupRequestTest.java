@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A request of a group arrives again while the table still has it from a failed server. */
+/**
+ * Tests what happens when a client resends a request that belongs to a group while the original request, sent through a
+ * server that has failed, is still queued.
+ */
 class RepeatedGroupRequestTest {
     private static final SessionId HOLDER = new SessionId(0, 1);
     private static final SessionId WAITER = new SessionId(1, 1);
@@ -22,7 +25,8 @@ class RepeatedGroupRequestTest {
     private final LockTable table = new LockTable(LockLimits.INITIAL, TableZone.UTC, 1);
 
     /**
-     * The parameter is how much earlier than the waiter the resent request appears to have started, in milliseconds.
+     * The parameter {@code millis} says how much older the resent request appears to be than the request that is
+     * already queued.
      */
     @ParameterizedTest
     @CsvSource({

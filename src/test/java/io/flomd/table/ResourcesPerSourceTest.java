@@ -105,7 +105,7 @@ class ResourcesPerSourceTest {
         return id;
     }
 
-    /** Returns the refusal, or another result of the request. */
+    /** Requests a lock, and returns the name of the refusal, "granted", "enqueued" or "nothing". */
     private String ask(SessionId session, String name) {
         AcquireRequest request = new AcquireRequest(ResourceName.of(name), LockMode.EX, 0, true, true, 0);
         for (LockEffect effect : table.apply(commands.acquire(session, nowMicros, request))) {

@@ -17,7 +17,10 @@ class SelfBlockedWaitsCostTest {
     private static final int SESSIONS = 2_000;
     private static final int WAITERS = 20_000;
     private static final long MAX_STEPS = 3L * (SESSIONS + WAITERS);
-    /** The locks of a session are compared with paths that have waiters, not with each waiter. */
+    /**
+     * Few steps are enough, because the table compares a session's locks with each path that has waiters, not with each
+     * individual waiter.
+     */
     private static final long FEW_STEPS = 20;
 
     private final SessionCommands commands = new SessionCommands();

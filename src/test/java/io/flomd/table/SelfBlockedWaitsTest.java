@@ -19,8 +19,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Checks that no request stays queued after a waiter that needs a lock of the same session. The test runs every short
- * sequence of requests and releases of three sessions, and compares the result with the reference table.
+ * Checks that a session's request never stays queued behind a waiter that needs a lock which that session holds. The
+ * test runs every short sequence of requests and releases of three sessions, and compares the result with the reference
+ * table.
  */
 class SelfBlockedWaitsTest {
     private static final SessionId A = new SessionId(0, 1);
@@ -97,7 +98,10 @@ class SelfBlockedWaitsTest {
                 .toList();
     }
 
-    /** Checks all sequences up to this length that begin with these steps, up to the first step without effect. */
+    /**
+     * Checks every sequence that begins with {@code steps} and has at most {@code length} steps. If a step does not
+     * change the table, the sequence is not extended further.
+     */
     private static void extend(int[] steps, List<Move> moves, int length, int maxOvertakes) {
         if (steps.length > 0 && !changesTheTable(steps, moves, maxOvertakes) || steps.length == length) {
             return;
@@ -113,7 +117,10 @@ class SelfBlockedWaitsTest {
         }
     }
 
-    /** Checks the last step. Shorter sequences have checked the others. */
+    /**
+     * Checks the last step against the reference table, and returns whether that step changed the table. The earlier
+     * steps were already checked as shorter sequences.
+     */
     private static boolean changesTheTable(int[] steps, List<Move> moves, int maxOvertakes) {
         LockLimits limits = TestLimits.of(10, 10, 10, maxOvertakes, 10);
         LockTable table = new LockTable(limits, TableZone.UTC, 1);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Rare states of sequences and timestamps: overflow, exhaustion, and changes of the clock. */
+/** Tests edge cases of sequence and timestamp resources: overflow, running out of values, and clock changes. */
 class SequenceAndTimestampTest {
     private static final SessionId A = new SessionId(0, 1);
     private static final SessionId B = new SessionId(0, 2);
@@ -63,7 +63,7 @@ class SequenceAndTimestampTest {
                 .asString()
                 .startsWith("refused")
                 .contains("IMPOSSIBLE");
-        // After its lifespan, an unused sequence starts again.
+        // Once the resource has been unused for its lifespan, it is removed and can be created again.
         table.apply(commands.close(A, now));
         assertThat(acquire(table, B, "_t_%S[100]", now + 3 * SECOND)).contains("created _t_%S[100]");
     }
@@ -74,7 +74,8 @@ class SequenceAndTimestampTest {
         acquire(table, A, "_t_%S[1]", 0);
         acquire(table, B, "_t_%S[1]", SECOND);
         acquire(table, B, "_t_%S[1]", SECOND);
-        // The second value reaches the limit of remembered values, so the next waiter is refused.
+        // The resource can remember only two issued values. Granting the first waiter uses up the second value, so the
+        // next waiter is refused.
         assertThat(texts(table.apply(commands.close(A, 2 * SECOND))))
                 .containsExactly(
                         "released 1.1",
@@ -98,7 +99,7 @@ class SequenceAndTimestampTest {
     @Test
     void issuesNoDuplicateWhenDaylightSavingEnds() {
         LockTable table = table(LockLimits.INITIAL, "Europe/Rome");
-        // 02:30 summer time; half an hour later clocks go back to 02:00.
+        // Start at 02:30 daylight saving time. Half an hour later, clocks go back to 02:00.
         long now = LocalDateTime.of(2026, 10, 25, 0, 30).toEpochSecond(ZoneOffset.UTC) * SECOND;
         Set<String> elements = new TreeSet<>();
         int grants = 0;
@@ -120,7 +121,7 @@ class SequenceAndTimestampTest {
         LockTable table = table(LockLimits.INITIAL, "Asia/Kolkata");
         assertThat(element(acquire(table, A, "_t_%Y%m%d.%H[9]", 40 * 60 * SECOND)))
                 .isEqualTo("19700101.06");
-        // The next hour of UTC has begun, the next hour in Kolkata has not.
+        // A new hour has begun in UTC, but not yet in Kolkata.
         assertThat(acquire(table, A, "_t_%Y%m%d.%H[9]", 65 * 60 * SECOND))
                 .singleElement()
                 .asString()
@@ -134,7 +135,7 @@ class SequenceAndTimestampTest {
     void delaysGrantUntilRepeatedDaylightSavingHourEnds() {
         LockTable table = table(LockLimits.INITIAL, "Europe/Rome");
         ResourceName name = ResourceName.of("_t_%Y%m%d%H%M%S#ffffff[9]");
-        // A microsecond before clocks go back from 03:00 to 02:00.
+        // The first request arrives one microsecond before clocks go back from 03:00 to 02:00.
         long end = LocalDateTime.of(2026, 10, 25, 1, 0).toEpochSecond(ZoneOffset.UTC) * SECOND;
         acquire(table, A, name.text(), end - 1);
         assertThat(acquire(table, A, name.text(), end)).containsExactly("enqueued 1.2 now");
@@ -199,7 +200,7 @@ class SequenceAndTimestampTest {
         acquire(table, A, name, (change - 1) * SECOND);
         assertThat(acquire(table, A, name, change * SECOND)).containsExactly("enqueued 1.2 now");
         assertThat(table.nextDeadlineMicros()).isEqualTo((change + 3600) * SECOND);
-        // If the text contains the offset, no request has to wait.
+        // If the format includes the UTC offset (%z), the repeated hour produces new values, so no request has to wait.
         String universal = "_t_%Y%m%d%H%M%S%z[9]";
         assertThat(element(acquire(table, B, universal, change * SECOND))).isEqualTo("20141026010000+0300");
         assertThat(element(acquire(table, B, universal, (change + 1) * SECOND))).isEqualTo("20141026010001+0300");
@@ -212,7 +213,8 @@ class SequenceAndTimestampTest {
         table.apply(new LockCommand.Configure(1, 2 * SECOND, LockLimits.INITIAL, TableZone.UTC));
         assertThat(acquire(table, A, "_t_%F.%T[9]", 3 * SECOND)).containsExactly("enqueued 1.2 now");
         assertThat(table.nextDeadlineMicros()).isEqualTo((5 * 3600 + 1800 + 2) * SECOND);
-        // Back in the first zone, the local time is later than any issued value.
+        // After switching back to the first time zone, the local time is later than any issued value, so the waiter is
+        // granted.
         assertThat(texts(table.apply(new LockCommand.Configure(
                         2, 4 * SECOND, LockLimits.INITIAL, ZoneTables.of(ZoneId.of("Asia/Kolkata"))))))
                 .containsExactly("granted 1.2 token 2 later 1970-01-01.05:30:04");

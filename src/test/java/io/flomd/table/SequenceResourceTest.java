@@ -9,7 +9,7 @@ import io.flomd.table.collection.DeadlineQueue;
 import io.flomd.table.timestamp.TableZone;
 import org.junit.jupiter.api.Test;
 
-/** A sequence near its maximum value. */
+/** Tests a sequence that is near its maximum value. */
 class SequenceResourceTest {
     private static final ResourceName NAME = ResourceName.of("_s_x[9]");
 

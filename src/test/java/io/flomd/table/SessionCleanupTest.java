@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** If one lock of an ending session cannot be released, the table releases the others and throws the failure. */
+/**
+ * Checks that if one lock of a closing session cannot be released, the table still releases the session's other locks
+ * and then rethrows the exception.
+ */
 class SessionCleanupTest {
     private static final SessionId A = new SessionId(0, 1);
     private static final SessionId B = new SessionId(0, 2);
@@ -29,7 +32,7 @@ class SessionCleanupTest {
         NAMES.forEach(name -> acquire(B, name, true));
         Session session = Objects.requireNonNull(table.sessions.get(A));
         Attachment broken = Objects.requireNonNull(session.attachments().get(ResourceName.of("broken")));
-        // Simulates a lock that is missing among the holders.
+        // Corrupt the table by removing one of the session's locks from the resource's list of holders.
         broken.resource.holders.remove(Objects.requireNonNull(broken.holders.first()));
 
         assertThatThrownBy(() -> table.apply(commands.close(A, 0)))

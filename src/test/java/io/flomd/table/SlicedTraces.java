@@ -11,8 +11,9 @@ import io.flomd.testing.Trace;
 import io.flomd.testing.Traces;
 
 /**
- * Runs random traces against a table with very low work limits per command. Whenever a waiter could be granted, a
- * deadline must be due. A second table is occasionally restored from a snapshot and must behave identically.
+ * Runs random traces against a table with very low work limits per command. Whenever a command leaves a waiter that
+ * could be granted, the table must report that it has work due. A second table is occasionally restored from a snapshot
+ * and must behave identically.
  */
 public final class SlicedTraces implements Runnable {
     private static final int TRACES = 600;
@@ -60,7 +61,10 @@ public final class SlicedTraces implements Runnable {
         assertEquals(effects, replica.apply(command), () -> "effects of the restored table at " + command);
     }
 
-    /** Continues until nothing is due. Then no waiter may be left that can be granted. */
+    /**
+     * Applies ticks until the table has no overdue work, and then checks that none of the remaining waiters could be
+     * granted.
+     */
     private static void catchUp(long nowMicros, LockTable table, LockTable replica, LockInvariants invariants) {
         for (int ticks = 0; table.hasOverdueWork(); ticks++) {
             if (ticks == MAX_TICKS) {

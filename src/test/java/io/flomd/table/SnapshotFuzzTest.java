@@ -14,8 +14,8 @@ import java.util.Random;
 import java.util.zip.CRC32;
 
 /**
- * Any bytes are either restored or refused with {@link IllegalArgumentException}, with and without a valid header. The
- * snapshot of a restored table restores an equal table.
+ * Checks that any input, with or without a valid header, is either restored as a table or rejected with {@link
+ * IllegalArgumentException}. A restored table must survive another snapshot and restore unchanged.
  */
 class SnapshotFuzzTest extends FuzzHarness {
     @Override
@@ -63,7 +63,8 @@ class SnapshotFuzzTest extends FuzzHarness {
             commands.subList(0, Math.min(commands.size(), 40)).forEach(table::apply);
             byte[] snapshot = WholeTable.snapshot(table);
             seeds.add(snapshot);
-            // Use only the body as a seed, because the harness adds a valid header.
+            // Also add the snapshot without its header as a seed, because the harness tries each input with a valid
+            // header prepended.
             seeds.add(Arrays.copyOfRange(snapshot, Segment.HEADER_BYTES, snapshot.length));
         }
         return seeds;

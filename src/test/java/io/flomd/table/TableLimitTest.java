@@ -15,15 +15,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Checks that each limit admits exactly its number of requests, and refuses the next one with its own {@link Refusal}.
+ * Checks that each limit admits exactly the configured number of requests, and that the next request gets the {@link
+ * Refusal} that is specific to that limit.
  */
 class TableLimitTest {
-    /** Limit that the last one of {@link #requests} exceeds. */
+    /** The value to which each limit is set. The last request that {@link #requests} returns exceeds it. */
     private static final long NUMBER = 2;
 
     private static final SessionInfo CLIENT = new SessionInfo("tcp", "192.0.2.1:4711", null, 0);
 
-    /** Requests as session number and name; empty if the limit refuses no request. */
+    /**
+     * Returns requests that exceed the limit, each as a session number and a resource name. The list is empty if the
+     * limit never causes a refusal.
+     */
     private static List<String> requests(TableLimit limit) {
         return switch (limit) {
             case RESOURCES, LOCKS_PER_SESSION, RESOURCES_PER_SOURCE -> List.of("1 a", "1 b", "1 c");

@@ -96,7 +96,7 @@ class TableSnapshotTest {
         fill(5_000);
         Iterator<byte[]> segments = table.segments();
         segments.next();
-        // An ignored command changes nothing.
+        // A command that the table ignores does not count as a change, so the snapshot can continue.
         table.apply(SessionCommands.open(A, 0));
         segments.next();
         table.apply(new LockCommand.Tick(1));
@@ -117,7 +117,7 @@ class TableSnapshotTest {
                 .contains("TOO_MANY");
     }
 
-    /** A queue that is out of order would lose waiters long after the restore. */
+    /** If the restore accepted a queue that is out of order, the table would lose waiters much later. */
     @Test
     void rejectsWaitersWithInvalidArrivalOrder() {
         for (String name : new String[] {"r", "/r/x"}) {

@@ -34,7 +34,7 @@ class TableViewTest {
     @Test
     void returnsPagesInNameOrderWithCursor() {
         fill();
-        // Three resources with four holders, one of them below /x/y, and one waiter.
+        // The first page has three resources, with a total of four holders (one of them below /x/y) and one waiter.
         assertThat(names(ViewQuery.all(9))).containsExactly("/x", "a", "job.x");
         assertThat(table.view(ViewQuery.all(9)).next()).isEqualTo(behind("job.x"));
         LockPage second = table.view(ViewQuery.all(9).after(behind("job.x")));

@@ -12,11 +12,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Counts the work for a timestamp request: parts of its format, and formatted texts. */
+/**
+ * Checks the cost of a timestamp request by counting the format parts that are processed and the timestamps that are
+ * formatted as text.
+ */
 class TimestampResourceCostTest {
     /**
-     * The issued value, a possible next value, and a few that have a new fingerprint but the same text as an issued
-     * value.
+     * The maximum number of timestamps that one request may format: the value that it issues, a possible next value,
+     * and a few candidates whose fingerprint is new but whose text was already issued.
      */
     private static final int MAX_TEXTS = 5;
 
@@ -27,7 +30,10 @@ class TimestampResourceCostTest {
     private final LockTable table = new LockTable(LockLimits.INITIAL, zone("A", "A"), 1);
     private final SessionCommands commands = new SessionCommands();
 
-    /** These formats print the same text for nearly all examined times, or repeat soon. */
+    /**
+     * Each of these formats either prints the same text for nearly all times that the table examines, or soon repeats
+     * an earlier text.
+     */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -49,7 +55,7 @@ class TimestampResourceCostTest {
         ResourceName name = ResourceName.of("_t_" + format + "[1000]");
         table.apply(SessionCommands.open(A, 0));
         int before = 0;
-        // More than a day, beyond the change of the offset.
+        // Run for 40 hours, so that the test covers more than a day and includes the change of the zone's UTC offset.
         for (long now = 0; now < 40 * HOUR; now += 1800 * SECOND) {
             AcquireRequest request = new AcquireRequest(name, LockMode.EX, 0, false, true, 0);
             table.apply(commands.acquire(A, now, request));
@@ -81,7 +87,7 @@ class TimestampResourceCostTest {
                 .hasFieldOrPropertyWithValue("refusal", Refusal.IMPOSSIBLE);
     }
 
-    /** Clocks go back after 30 hours. */
+    /** Returns a time zone in which clocks go back 30 hours after the epoch. */
     private static TableZone zone(String before, String after) {
         return new TableZone(
                 before + after,

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Tests which waiters count a grant on an ancestor path as an overtake when there are more of them than the limit. */
+/**
+ * A grant on an ancestor path overtakes the waiters below it, but is counted for only a limited number of them. Tests
+ * which waiters are chosen when there are more than that.
+ */
 class TreeOvertakingTest {
     private static final int LIMIT = LockTable.MAX_OVERTAKEN_PER_GRANT;
     private static final LockLimits ONE_OVERTAKING = TestLimits.of(1_000, 10_000, 10_000, 1, 1);
@@ -72,7 +75,10 @@ class TreeOvertakingTest {
         assertThat(table.apply(command)).isEqualTo(reference.apply(command));
     }
 
-    /** Returns a table with one waiter more than the limit, each on its own path, after a grant above all of them. */
+    /**
+     * Returns a table that has one waiter more than {@code LIMIT}, each on its own path, and in which a lock on their
+     * common ancestor has just been granted.
+     */
     private LockTable crowd(int level) {
         LockTable table = new LockTable(level, ONE_OVERTAKING, TableZone.UTC, 1);
         for (SessionId session : List.of(HOLDER, WAITER, OTHER)) {

@@ -70,7 +70,8 @@ class UpgradesAndDowngradesTest {
 
     @Test
     void atMost200UpgradesMayWaitForOneResource() {
-        // Without an overtaking limit, each task gets its first lock.
+        // Disable the overtaking limit, so that each task gets its shared lock even though the upgrades of earlier
+        // tasks are waiting.
         clients.apply(new LockCommand.Configure(1, 0, TestLimits.of(1_000, 1_000, 10, -1), TableZone.UTC));
         clients.connect(Wish.of("a PR"));
         List<String> states = new ArrayList<>();

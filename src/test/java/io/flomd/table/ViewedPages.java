@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * All pages of a query.
+ * The combined contents of all pages of a query.
  *
- * @param resources resources of all pages, with their parts joined
- * @param awaiting requests that wait for creation
+ * @param resources the resources of all pages; a resource that spans several pages is merged into one
+ * @param awaiting the requests that wait for a resource to be created
  * @param most size of the largest page, as {@link ViewQuery#limit()} counts it
  * @param count number of pages
  */

@@ -28,7 +28,7 @@ class WaitQueueTest {
             new TableState(LockTable.NEWEST_LEVEL, TestLimits.of(1, 1, 1, MAX_OVERTAKES, 1), TableZone.UTC, 1),
             new DeadlineQueue<>());
 
-    /** Element of the list, with its number of overtakings. */
+    /** A waiter in the reference list, with the number of times that it has been overtaken. */
     private record Waiting(Claim claim, int demand, int[] overtakes) {}
 
     @ParameterizedTest

@@ -12,14 +12,14 @@ import java.util.Map;
 public final class WholeTable {
     private WholeTable() {}
 
-    /** The whole state; equal states have equal bytes. */
+    /** Returns a snapshot of the whole table. Equal tables produce identical bytes. */
     public static byte[] snapshot(LockTable table) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         table.segments().forEachRemaining(all::writeBytes);
         return all.toByteArray();
     }
 
-    /** The number of pairs of a resource and an attached session. */
+    /** Returns the total number of attachments between sessions and resources. */
     static int attachments(LockTable table) {
         return table.sessions.all().stream()
                 .mapToInt(session -> session.attachments().size())
@@ -38,7 +38,9 @@ public final class WholeTable {
         return LockTable.restore(segments.iterator());
     }
 
-    /** The whole contents, in order of creation and arrival. */
+    /**
+     * Returns the whole contents of the table, with resources in order of creation and requests in order of arrival.
+     */
     public static LockView view(LockTable table) {
         LockView byName = table.view(ViewQuery.all(Integer.MAX_VALUE)).view();
         Map<ResourceName, LockView.Resource> resources = new HashMap<>();

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.TestFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Replays recorded exchanges of the original client: this codec must parse the same answers and write the same
- * requests.
+ * Replays recorded exchanges of FLoM's original client, and checks that flomd's codec parses the same answers and
+ * writes the same requests as that client.
  */
 class ClientReactionsTest {
     /** The longest answer that the original client reads. */

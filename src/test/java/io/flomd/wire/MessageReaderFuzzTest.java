@@ -66,7 +66,7 @@ class MessageReaderFuzzTest extends FuzzHarness {
         List<FlomMessage> messages = new ArrayList<>();
         int at = 0;
         while (at < input.length) {
-            // A copy, which is overwritten afterwards because the reader must not keep it.
+            // Feed a copy and overwrite it afterwards, to check that the reader keeps no reference to the array.
             byte[] piece = Arrays.copyOfRange(input, at, Math.min(input.length, at + pieceBytes.getAsInt()));
             at += piece.length;
             reader.feed(piece, 0, piece.length);
@@ -85,8 +85,8 @@ class MessageReaderFuzzTest extends FuzzHarness {
     private static void requireWritable(FlomMessage message) throws MalformedMessageException {
         byte[] written = MessageWriter.encode(message);
         FlomMessage again = MessageReader.readDatagram(written, 0, written.length, Integer.MAX_VALUE);
-        // The writer omits attributes that the resource type does not use, so a request is stable only after one round
-        // trip.
+        // The writer omits attributes that the resource type does not use, so the first round trip may change a lock
+        // request. Later round trips must not.
         FlomMessage expected = message instanceof FlomMessage.LockRequest ? again : message;
         requireEqual(MessageWriter.encode(again), written);
         requireEqual(again, expected);

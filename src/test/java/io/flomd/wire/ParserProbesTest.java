@@ -34,11 +34,17 @@ class ParserProbesTest {
             Map.entry("verb 0", Reason.UNKNOWN_MESSAGE),
             Map.entry("verb 1 step 40", Reason.UNKNOWN_MESSAGE));
 
-    /** The original matches a name only against one line or up to a NUL byte, whereas flomd matches the entire name. */
+    /**
+     * The original server accepts these names because it validates only one line of a name, or only the part before a
+     * NUL byte. flomd validates the entire name.
+     */
     private static final Set<String> NAMES_THAT_ONLY_THE_ORIGINAL_TAKES =
             Set.of("NAME 'a\\nb'", "NAME 'a\\n!!'", "NAME '/a\\n'", "NAME with NUL inside");
 
-    /** These names match the timestamp pattern. Their format is rejected later, when the resource is created. */
+    /**
+     * These names are syntactically valid timestamp names, so the parser accepts them. Their formats are rejected
+     * later, when the resource is created.
+     */
     private static final Set<String> FORMATS_WITHOUT_A_SECOND = Set.of("NAME '_t_%d[1]'", "NAME '_t_S[1]'");
 
     @TestFactory

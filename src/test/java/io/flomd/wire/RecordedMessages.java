@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The different messages that the original programs sent in the recorded conversations. */
+/** Provides the distinct messages that FLoM's original client and server sent in the recorded conversations. */
 final class RecordedMessages {
     private static final String HEADER = "<?xml version=\"1.0\" encoding=\"UTF-8\" ?><msg level=\"3\" ";
     private static final Pattern MESSAGE = Pattern.compile("(?s).*?</msg>");
@@ -16,8 +16,8 @@ final class RecordedMessages {
     private RecordedMessages() {}
 
     /**
-     * Returns each distinct well-formed message of protocol level 3. Messages that were sent in fragments also occur
-     * unfragmented.
+     * Returns each distinct well-formed message of protocol level 3. Fragments can be ignored, because each message
+     * that was sent in fragments was also recorded in one piece.
      */
     static List<String> distinct() {
         Set<String> messages = new LinkedHashSet<>();
@@ -37,7 +37,7 @@ final class RecordedMessages {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** All messages that a new reader finds in the bytes when they come in one piece. */
+    /** Feeds the whole text to a new reader at once, and returns all messages that the reader parses. */
     static List<FlomMessage> readAll(String text) throws MalformedMessageException {
         MessageReader reader = new MessageReader(4096);
         byte[] bytes = bytes(text);

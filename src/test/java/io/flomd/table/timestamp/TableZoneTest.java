@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Periods, local times and invalid data of a time zone. */
+/** Tests the periods of a time zone, the lookup of local times, and the rejection of invalid zone data. */
 class TableZoneTest {
     private static final long SECOND = 1_000_000;
     private static final Period ALWAYS = new Period(Long.MIN_VALUE, 0, "UTC");
@@ -38,7 +38,7 @@ class TableZoneTest {
     void findsFirstInstantAtOrAfterLocalTime() {
         assertThat(ZONE.firstAtLocal(0, 5_000 * SECOND)).isEqualTo(1_400 * SECOND);
         assertThat(ZONE.firstAtLocal(7, 0)).isEqualTo(7);
-        // This local time is skipped.
+        // This local time does not exist, because clocks are advanced past it.
         assertThat(ZONE.firstAtLocal(0, 15_000 * SECOND)).isEqualTo(10_000 * SECOND);
         // This local time occurs twice.
         assertThat(ZONE.firstAtLocal(0, 26_000 * SECOND)).isEqualTo(18_800 * SECOND);

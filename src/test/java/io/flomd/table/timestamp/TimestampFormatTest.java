@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Formats of timestamp resources: strftime as the C library prints it, fractions of a second, and the resolution. */
+/**
+ * Tests the formats of timestamp resources: strftime codes, which must match the C library's output, fractions of a
+ * second, and the resolution of a format.
+ */
 class TimestampFormatTest {
     private static final int MAX_LENGTH = 400;
     private static final TableZone ROME = ZoneTables.of(ZoneId.of("Europe/Rome"));
