@@ -38,15 +38,9 @@ import org.jspecify.annotations.Nullable;
 final class ClusterState {
     private static final String TITLE = "flomd cluster";
     private static final int VERSION = 2;
-    /**
-     * The previous snapshot version, which is read but never written. It lacks {@link #levelRelease} and the removals
-     * of nodes.
-     */
+    /** The previous version of the snapshot format, which this release reads but never writes. It does not contain {@link #levelRelease} or the record of which nodes were removed. */
     private static final int VERSION_1 = 1;
-    /**
-     * The table level of a new cluster. Every release that can be a member supports it. The level is raised once all
-     * members have announced that they support a higher one.
-     */
+    /** The table level at which a new cluster starts. Every release that can join a cluster supports this level. The leader raises the level once all members have announced that they support a higher one. */
     private static final int BOOTSTRAP_LEVEL = 2;
 
     private static final int LEASES_LEVEL = 2;
@@ -58,7 +52,7 @@ final class ClusterState {
     private LockTable locks = new LockTable(BOOTSTRAP_LEVEL, LockLimits.INITIAL, TableZone.UTC, 1);
     /** The release of the leader that last raised the table level, or an empty string if it was never raised. */
     private String levelRelease = "";
-    /** The settings to apply once the leader has shared its table, or null if no sharing is pending. */
+    /** The settings to apply after the leader has sent its copy of the lock table to all nodes. Null if the nodes are not waiting for such a copy. */
     private LockCommand.@Nullable Configure settingsWhenShared;
 
     private final List<byte[]> shared = new ArrayList<>();
@@ -133,8 +127,7 @@ final class ClusterState {
         out.writeLong(0);
         out.writeText(TITLE);
         out.writeInt(VERSION);
-        // The level and the release must stay at this position, so that any release can explain why it cannot read a
-        // later snapshot.
+        // Every snapshot version must store the table level and the release at this position. An older release that cannot read the rest of the snapshot uses these two fields in its error message.
         out.writeInt(locks.level());
         out.writeText(levelRelease);
         out.writeLong(term);
@@ -148,8 +141,7 @@ final class ClusterState {
     }
 
     /**
-     * Applies the next entry. An entry that an earlier leader created is ignored, because its times come from another
-     * node's clocks.
+     * Applies the next entry. If the entry was created in an earlier term than the one in which the log accepted it, it is ignored, because its times do not come from the current leader's clocks.
      *
      * @param logTerm the term in which the log accepted the entry
      * @return whether the entry contained any operation other than client commands
@@ -173,20 +165,17 @@ final class ClusterState {
         return EntryOperations.read(in, new OperationHandler(head.wallMicros(), previousTerm)) || start != null;
     }
 
-    /**
-     * Begins a leader's term. Every node gets a full lease, because it is unknown how long the cluster had no leader.
-     */
+    /** Begins a leader's term. The membership lease of every node is renewed for a full lease time, because the nodes could not renew their leases during the unknown time without a leader. */
     private void begin(Head head, TermStart start) {
         if (term == 0) {
             LockCommand.Configure settings = start.settings();
             int level = head.version() == EntryCodec.VERSION_1 ? LockTable.FIRST_LEVEL : BOOTSTRAP_LEVEL;
-            // Use the current time as the first fencing token, so that tokens exceed those of any earlier, lost table.
+            // Start the fencing tokens at the current time. If this cluster replaces one whose data was lost, the new tokens are then still greater than the old ones.
             locks = new LockTable(level, settings.limits(), settings.zone(), head.wallMicros());
         }
         term = head.term();
         termZeroMicros = monotonicMicros - head.elapsedMicros();
-        // Nodes that have not seen this entry yet still rely on the previous lease time, so grant the longer of the
-        // two.
+        // The new leader may use a different lease time. Nodes that have not seen this entry yet still rely on the previous one, so renew the leases for the longer of the two times.
         long graceMicros = Math.max(leaseMicros, start.leaseMicros());
         leaseMicros = start.leaseMicros();
         nodes.forEach(node -> node.extendLease(monotonicMicros + graceMicros));
@@ -206,8 +195,7 @@ final class ClusterState {
     }
 
     /**
-     * Advances the table's time. Client leases do not expire until the leader has been in office for one membership
-     * lease time, so that every client has a chance to reconnect after an election.
+     * Advances the table's time. After an election, client leases cannot expire for a grace period, so that every client has a chance to reconnect. The grace period is as long as a node's membership lease.
      *
      * @param elapsedMicros how long the leader has been in office
      */
@@ -219,7 +207,7 @@ final class ClusterState {
     }
 
     /**
-     * Returns the wall clock time at which the leader must write an entry, because a deadline in the table is due.
+     * Returns the wall clock time of the table's next deadline. The leader must write an entry at that time, because the table processes deadlines only when it applies an entry.
      *
      * @param elapsedMicros how long this node has been the leader; negative if it is not the leader
      */
@@ -237,7 +225,7 @@ final class ClusterState {
         return originNode;
     }
 
-    /** Whether the lock table is frozen until the leader has shared its own table. */
+    /** Whether the nodes are still waiting for the leader to send its copy of the lock table. The table is frozen during that wait. */
     boolean isUnshared() {
         return settingsWhenShared != null;
     }
@@ -254,7 +242,7 @@ final class ClusterState {
         return locks;
     }
 
-    /** Term of the last leader; 0 before the first. */
+    /** Returns the term of the most recent leader, or 0 if there has been no leader yet. */
     long term() {
         return term;
     }
@@ -318,8 +306,7 @@ final class ClusterState {
         @Override
         public void onOpenNode(String id, long epoch, long process, long sentMicros, int level) {
             KnownNode node = node(id);
-            // Accept only the next epoch, so that a late or duplicate operation cannot close sessions that were opened
-            // since.
+            // Accept the request only if it asks for the epoch after the node's current one. Starting an epoch closes the node's sessions, so a late or duplicate request would close sessions that are in use.
             if (epoch != (node == null ? 0 : node.epoch) + 1
                     || isUnshared()
                     || !removal(id).isEmpty()) {
@@ -401,8 +388,7 @@ final class ClusterState {
 
         @Override
         public void onRecover(long lastTerm) {
-            // Every leader of a recovered cluster writes this operation. Only the first one after the recovery takes
-            // effect.
+            // Every leader of a recovered cluster writes this operation at the start of its term. Apply it only for the first leader after the recovery.
             if (previousTerm <= lastTerm && !isUnshared()) {
                 apply(new LockCommand.Recover(wallMicros));
             }
@@ -429,7 +415,7 @@ final class ClusterState {
                 node = add(id);
             }
             if (node.open && !why.isEmpty()) {
-                // Do not bar the node before its lease has expired, because its clients may still rely on their locks.
+                // If the node's membership lease is still valid, ignore the request to bar the node, because its clients may still rely on their locks.
                 if (node.leaseEndMicros > monotonicMicros || isUnshared()) {
                     return;
                 }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of this node's engine.
  *
- * @param unready why the node is not serving clients, as a message for users, or null if it is
+ * @param unready a message for users that explains why the node is not serving clients, or null if it is serving them
  * @param leaseLeftMicros the remaining time of this node's membership lease
  * @param unappliedCommands the number of commands from this node's clients that have not been applied yet
  * @param openNodes the number of nodes that may have clients

@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gets this node's commands into the replicated log. A follower sends them to the leader in messages. The leader writes
+ * Submits this node's commands to the replicated log. A follower sends them to the leader in messages. The leader writes
  * the commands of all nodes to the log in entries. Only one message or entry is in flight at a time, and new commands
  * are batched in the meantime, because a round trip costs much more than an additional command.
  *
@@ -109,10 +109,7 @@ final class CommandReplicator {
         run();
     }
 
-    /**
-     * Called when a new leader's first entry is applied. By now, messages to the previous leader are either applied or
-     * lost.
-     */
+    /** Called when a new leader's first entry is applied. Any message that was sent to the previous leader has been applied or lost by then, so all pending commands are sent again. */
     synchronized void onTermStarted(long term) {
         batcher.onTermStarted(term);
         pending.markAllUnsent();
@@ -124,7 +121,7 @@ final class CommandReplicator {
     }
 
     /**
-     * Resends commands that have failed or timed out, and sends those that were delayed. Must be called periodically.
+     * Resends the commands whose delivery has failed or timed out, and sends the commands that were held back for batching. Must be called periodically.
      *
      * @param expirations the operations that expire nodes whose lease has run out
      */
@@ -171,10 +168,7 @@ final class CommandReplicator {
         return true;
     }
 
-    /**
-     * Called when the leader has received a message, when an entry has been applied, or when either has failed with an
-     * unknown outcome.
-     */
+    /** Called when sending a message or an entry has finished. On success, the leader has received the message, or the entry has been applied. On failure, the outcome is unknown. */
     private void onSent(long number, boolean isSuccess) {
         synchronized (this) {
             if (number != inFlight) {
@@ -189,7 +183,7 @@ final class CommandReplicator {
         run();
     }
 
-    /** Discards this node's commands up to this number, which have been applied. */
+    /** Discards this node's pending commands up to the number {@code lastCommand}, because they have been applied. */
     synchronized void onApplied(long lastCommand) {
         pending.onApplied(lastCommand, clock.monotonicMicros());
     }
@@ -198,10 +192,7 @@ final class CommandReplicator {
         return batcher.isLeader();
     }
 
-    /**
-     * Returns how long this node has been the leader, or a negative value if it is not the leader or its first entry
-     * has not been applied.
-     */
+    /** Returns how long this node has been the leader. If it is not the leader, or the first entry of its term has not been applied yet, the result is negative. */
     synchronized long elapsedMicros() {
         return batcher.isStarted() ? batcher.elapsedMicros(clock.monotonicMicros()) : Long.MIN_VALUE / 2;
     }
@@ -218,10 +209,7 @@ final class CommandReplicator {
         enqueue(message, isUrgent);
     }
 
-    /**
-     * Adds operations of the leader itself to the next entry. They may be lost, so the caller must check for their
-     * effect.
-     */
+    /** Adds operations that the leader itself creates to the next entry. The operations may be lost, so the caller must check later whether they took effect. */
     void propose(Consumer<SnapshotWriter> operations) {
         SnapshotWriter message = new SnapshotWriter();
         operations.accept(message);

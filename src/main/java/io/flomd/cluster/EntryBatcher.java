@@ -55,9 +55,7 @@ final class EntryBatcher {
         return monotonicMicros - zeroMicros;
     }
 
-    /**
-     * Called when the first entry of a term is applied. If the term is this node's, it may now write further entries.
-     */
+    /** Called when the first entry of a term is applied. If this node is the leader of that term, it may now write further entries. */
     void onTermStarted(long startedTerm) {
         started = isLeader && term == startedTerm;
     }
@@ -79,7 +77,7 @@ final class EntryBatcher {
         expirations = operations;
     }
 
-    /** Whether the leader has to write an entry, even without commands of its own. */
+    /** Whether this node is the leader and has something to write apart from its own commands: the first entry of its term, queued messages, or expirations. */
     boolean isWaiting() {
         return isLeader && (!started || !messages.isEmpty() || expirations.length > 0);
     }
@@ -98,7 +96,7 @@ final class EntryBatcher {
                 waitingBytes -= message.length;
                 out.append(message);
             }
-            // Expirations follow the messages, so that a heartbeat that arrived just in time still saves its node.
+            // Write the expirations after the messages. If one of the messages contains a node's heartbeat, that heartbeat is applied first, and the node is not expired.
             out.append(expirations);
             expirations = NOTHING;
             if (own.hasUnsent()) {

@@ -7,8 +7,7 @@ import io.flomd.table.SnapshotWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The binary format of a log entry: a {@link Head} followed by {@link EntryOperations}. The fields of a version never
- * change. New content is added as new kinds of operations.
+ * The binary format of a log entry: a {@link Head} followed by {@link EntryOperations}. Once a version of the format is released, its fields never change. New content is added by defining new kinds of operations.
  */
 final class EntryCodec {
     /** Version that this release writes. */
@@ -53,7 +52,7 @@ final class EntryCodec {
         }
     }
 
-    /** @throws IllegalArgumentException if the entry is damaged, or of a later release */
+    /** @throws IllegalArgumentException if the entry is damaged or was written by a later release */
     static Head readHead(SnapshotReader in) {
         int version = in.readInt();
         if (version != VERSION && version != VERSION_1) {

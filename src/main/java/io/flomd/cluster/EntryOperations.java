@@ -20,10 +20,7 @@ final class EntryOperations {
     private static final int DIGEST = 8;
     private static final int BAR_NODE = 9;
 
-    /**
-     * This operation needs no table level, because it occurs only in a recovered cluster, which no earlier release can
-     * join.
-     */
+    /** Unlike other new operations, this one does not require a minimum table level. It occurs only in a recovered cluster, and releases that do not know it cannot join such a cluster. */
     private static final int RECOVER = 10;
 
     private EntryOperations() {}
@@ -54,7 +51,7 @@ final class EntryOperations {
         }
 
         /**
-         * Adds a segment of the leader's lock table. With the last one, all nodes replace their own table.
+         * Adds a segment of the leader's lock table. After the last segment, every node replaces its own table with the leader's.
          *
          * @param number number of the segment, from 0
          */
@@ -65,7 +62,7 @@ final class EntryOperations {
         /**
          * Raises the table level.
          *
-         * @param release release of the leader, for nodes that do not know the level
+         * @param release the leader's release, which nodes that do not support the level show in their error message
          */
         default void onRaiseLevel(int level, String release) {
             throw new IllegalArgumentException("only the leader raises the level");
@@ -79,7 +76,7 @@ final class EntryOperations {
         void onDigest(int node, long check, long digest);
 
         /**
-         * Bars a member that is being removed from having clients.
+         * Forbids a member to serve clients, because the member is being removed.
          *
          * @param why who is removing the member, and why; a leader of an earlier release sends an empty string to lift
          *     the bar

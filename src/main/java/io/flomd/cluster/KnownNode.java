@@ -3,10 +3,7 @@ package io.flomd.cluster;
 import io.flomd.table.SnapshotReader;
 import io.flomd.table.SnapshotWriter;
 
-/**
- * The replicated record of a member that has or had clients. A replaced node has a separate record for each of its
- * member ids.
- */
+/** The replicated record of a member that serves or has served clients. A node that was replaced has had several member ids, and each id has its own record. */
 final class KnownNode {
     /** See {@link MemberIds}. */
     final String id;
@@ -18,7 +15,7 @@ final class KnownNode {
      */
     long epoch;
 
-    /** The random number of the process that started the current epoch. */
+    /** Identifies the process that started the current epoch. Each process picks this number at random. */
     long process;
     /** Whether the node may have clients. */
     boolean open;
@@ -41,7 +38,7 @@ final class KnownNode {
         this.number = number;
     }
 
-    /** Extends the lease. It is never shortened, because the node may still be relying on the longer lease. */
+    /** Extends the lease to the given time. If the lease already ends later, it stays unchanged, because the node may be relying on that later end. */
     void extendLease(long endMicros) {
         leaseEndMicros = Math.max(leaseEndMicros, endMicros);
     }

@@ -10,10 +10,7 @@ import java.util.List;
  */
 final class LeaderMaintenance {
     private static final byte[] NOTHING = {};
-    /**
-     * The number of bits of a check number that hold the leader's time in office. They are enough for about 13 days in
-     * microseconds.
-     */
+    /** The number of low bits in the id of a consistency check that hold the time since the leader was elected. 40 bits are enough for about 13 days in microseconds. */
     private static final int ELAPSED_BITS = 40;
 
     private final ClusterSettings settings;
@@ -21,11 +18,11 @@ final class LeaderMaintenance {
     private final CommandReplicator replicator;
     private long sharingTerm;
     private Iterator<byte[]> segments = Collections.emptyIterator();
-    /** The table segment that was proposed last. {@link #number} is its position. */
+    /** The table segment that the leader proposed most recently. {@link #number} is the index of that segment. */
     private byte[] segment = NOTHING;
 
     private int number;
-    /** Whether {@link #segment} was already outstanding at the previous sweep, in which case it may have been lost. */
+    /** Whether {@link #segment} had already been proposed at the previous periodic check and has still not been applied. If so, the proposal may have been lost. */
     private boolean isLate;
 
     private long checkedMicros;
@@ -51,15 +48,14 @@ final class LeaderMaintenance {
         }
         if (!table.isUnshared()) {
             if (hasNodeOperations && mayRaiseLevel(table)) {
-                // Raise the level now rather than at the next sweep, so that it happens before a new node's clients get
-                // their first locks.
+                // Raise the table level now instead of at the next periodic check, so that the level is raised before the clients of a new node get their first locks.
                 raiseLevel(table);
             }
             return;
         }
         if (sharingTerm != table.term()) {
             sharingTerm = table.term();
-            // The table does not change before it is shared, so this iterator stays valid.
+            // The table is frozen until all its segments have been sent to the other nodes, so this iterator stays valid.
             segments = table.locks().segments();
             number = -1;
         }
@@ -111,7 +107,7 @@ final class LeaderMaintenance {
         replicator.propose(out -> EntryOperations.writeRaiseLevel(out, next, settings.release()));
     }
 
-    /** Whether every member supports the level. For a member that is down, its last announcement counts. */
+    /** Whether every member supports the table level. For a member that is down, the level that it announced last is used. */
     private boolean allSupport(ClusterState table, int level) {
         List<LogStatus.Member> members = log.status().members();
         return !members.isEmpty()

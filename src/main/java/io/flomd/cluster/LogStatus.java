@@ -28,7 +28,7 @@ public record LogStatus(
         LEADER,
         FOLLOWER,
         CANDIDATE,
-        /** Receives the log but has no vote, because it is being added. */
+        /** A node that is being added to the cluster. It receives the log but cannot vote yet. */
         LISTENER
     }
 
@@ -39,8 +39,7 @@ public record LogStatus(
      * @param address the host and port on which the member listens for other nodes
      * @param votes whether the member counts towards a majority
      * @param answers whether the member is responding to the leader, or null if that is unknown
-     * @param entriesBehind the number of committed entries that the member has not received (for this node: not
-     *     applied), or null if that is unknown
+     * @param entriesBehind the number of committed entries that the member has not received, or null if that is unknown. For the local node, it is the number of committed entries that have not been applied
      */
     public record Member(
             String id,

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Decides when an idle cluster does without node heartbeats, each of which is a write to every node's disk.
+ * Decides when an idle cluster stops sending node heartbeats. Stopping them is worthwhile because each heartbeat causes a write to every node's disk.
  *
  * <p>Heartbeats protect locks. When the table has had no holders, waiters, leases or commands for the length of a node
  * lease, there is nothing to protect. A node then becomes <em>quiescent</em>: it stops its heartbeats, and stays ready
@@ -21,20 +21,17 @@ import java.util.Map;
  * <p>The caller must hold the engine's lock, except for {@link #isQuiescent()}.
  */
 final class Quiescence {
-    /** Earlier leaders would expire quiescent nodes. From this table level on, no member is of an earlier release. */
+    /** The minimum table level at which nodes may stop their heartbeats. At a lower level, the leader might run an earlier release, which would expire such nodes. */
     private static final int LEVEL = 4;
 
-    /**
-     * A quiescent node sends one heartbeat per this number of leases. It reveals faults that Raft's own heartbeats do
-     * not, such as a log that accepts no entries.
-     */
+    /** An idle node still sends one heartbeat in this many lease periods. That heartbeat reveals faults that Raft's own heartbeats do not, such as a log that accepts no entries. */
     static final int LEASES_PER_PROBE = 12;
 
     private final String ownId;
     private final ReplicatedLog log;
     private final MembershipLease lease;
 
-    /** Monotonic time until which the leader does not expire a node, by member id. */
+    /** Maps each member id to the monotonic time before which the leader must not expire that node. */
     private final Map<String, Long> exemptUntilMicros = new HashMap<>();
 
     private volatile boolean isQuiescent;
@@ -52,12 +49,12 @@ final class Quiescence {
         return isQuiescent;
     }
 
-    /** Records a command or a new term, which restarts the wait for quiescence. */
+    /** Records that there was a command or a new term. The idle time that must pass before heartbeats stop starts again from zero. */
     void onActivity() {
         hadActivity = true;
     }
 
-    /** Ends quiescence if there was activity. Returns whether it did, in which case a heartbeat is due. */
+    /** Ends the quiescent (idle) state if there has been activity. Returns true if the state has ended, in which case the caller must send a heartbeat. */
     boolean wakeIfActive() {
         if (!isQuiescent || !hadActivity) {
             return false;
@@ -75,7 +72,7 @@ final class Quiescence {
     void update(LockTable table, boolean isNodeIdle, long nowMicros, long leaseMicros, long renewMicros) {
         LogStatus status = table.level() >= LEVEL && isUnused(table.counts()) ? log.status() : null;
         if (status != null && status.role() == LogStatus.Role.LEADER) {
-            // Shorter than a lease, so that a node that takes a lock and dies is expired as early as with heartbeats.
+            // Exempt the nodes from expiry for slightly less than a lease time. If a node takes a lock and then dies, it is then expired no later than if it had been sending heartbeats.
             exemptResponsiveNodes(status, nowMicros + leaseMicros - 2 * renewMicros);
         }
         if (hadActivity || !isNodeIdle || status == null || status.leader() == null) {

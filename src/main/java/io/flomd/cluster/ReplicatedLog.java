@@ -32,19 +32,15 @@ public interface ReplicatedLog extends AutoCloseable {
     CompletionStage<Void> sendToLeader(byte[] message);
 
     /**
-     * Makes the leader send the commit index to the other nodes at once. Otherwise they learn it with the next entry or
-     * heartbeat.
+     * Makes the leader send the commit index to the other nodes at once. Without this call, they learn the commit index with the next entry or heartbeat.
      */
     default void reportCommit() {
-        // An implementation that distributes the commit index promptly anyway need not do anything.
+        // Does nothing by default, which is correct for implementations that always send the commit index promptly.
     }
 
     LogStatus status();
 
-    /**
-     * Returns the last term before the cluster was recovered from one disk, or 0 if it never was. Committed entries may
-     * be missing between that term and the next one.
-     */
+    /** Returns the last term before the cluster was recovered from a single node's disk, or 0 if it was never recovered. Entries that were committed before the recovery may be missing from the log. */
     default long recoveredTerm() {
         return 0;
     }

@@ -40,8 +40,7 @@ public interface ReplicatedStateMachine {
     String removal(String id);
 
     /**
-     * Permanently bars a member from having clients, provided that it has none that still rely on their locks. Works
-     * only on the leader, does not block, and may fail silently: {@link #removal} shows the result.
+     * Permanently forbids a member to serve clients. If clients of that member may still rely on their locks, the request is ignored. This method works only on the leader and does not block. It may fail silently, so call {@link #removal} to check the result.
      *
      * @param why who is removing the node and why; truncated to 255 characters
      */
@@ -53,10 +52,7 @@ public interface ReplicatedStateMachine {
      */
     long nowMicros();
 
-    /**
-     * Reports that the clocks of a majority of the members agree with this value, which {@link #nowMicros} has just
-     * returned.
-     */
+    /** Reports that the clocks of a majority of the members agree with {@code micros}. The caller must have just obtained that value from {@link #nowMicros}. */
     void confirmTime(long micros);
 
     /**
@@ -64,8 +60,6 @@ public interface ReplicatedStateMachine {
      */
     void onLeader(boolean leads, long term);
 
-    /**
-     * Receives a message for the leader. This node was the leader a moment ago, but may no longer be. Must not block.
-     */
+    /** Receives a message that was sent to the leader. This node may have lost leadership since the message was accepted. Must not block. */
     void onMessage(byte[] message);
 }

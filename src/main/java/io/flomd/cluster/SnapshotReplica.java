@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * segments.
  */
 final class SnapshotReplica {
-    /** The size of the queued entries at which a background task starts to apply them. */
+    /** When the queued entries reach this total size, a background task starts to apply them. */
     static final long LAZY_BYTES = 256 * 1024;
-    /** The size of the queued entries at which a running snapshot is aborted. It is retried later. */
+    /** When the queued entries exceed this total size, a snapshot that is in progress is aborted. The snapshot is retried later. */
     static final long MAX_WAITING_BYTES = 64 * 1024 * 1024;
 
     private final Executor background;
@@ -67,7 +67,7 @@ final class SnapshotReplica {
     private final class TableListener implements ClusterState.Listener {
         @Override
         public void onApplied(LockCommand command, List<LockEffect> effects) {
-            // Only the live state notifies observers.
+            // Do nothing: this is the background copy of the state, and only the live state notifies observers.
         }
 
         @Override
@@ -128,7 +128,7 @@ final class SnapshotReplica {
         scheduled.set(false);
         try {
             while (applyNext()) {
-                // The monitor is released after each entry, so that a snapshot can start in between.
+                // applyNext() releases the monitor after each entry, so that a snapshot can start between two entries.
             }
         } catch (Throwable failure) {
             fatalErrors.onFatalError("the copy of the table for snapshots", failure);
@@ -174,10 +174,7 @@ final class SnapshotReplica {
         return begun;
     }
 
-    /**
-     * Makes all later snapshots fail. The log shuts down slightly after the engine, and would otherwise label a
-     * snapshot with entries that were never added here.
-     */
+    /** Makes all later snapshots fail. The log shuts down slightly after the engine. A snapshot taken in between would claim to include log entries that this copy never received. */
     void stop() {
         isStopped = true;
     }
@@ -221,7 +218,7 @@ final class SnapshotReplica {
                 if (!segments.hasNext()) {
                     ended = true;
                     snapshot = null;
-                    // Resume applying entries, because one of them may start a consistency check.
+                    // Resume applying the queued entries now, because one of those entries may start a consistency check.
                     catchUp();
                 }
                 return segment;
@@ -244,7 +241,7 @@ final class SnapshotReplica {
             }
         }
 
-        /** Adds the next segment. Returns the digest after the last one, and null before. */
+        /** Adds the next segment to the digest. Returns the digest if that was the last segment, and null otherwise. */
         @Nullable
         Long update(ClusterState table) {
             Iterator<byte[]> remaining = segments == null ? table.segments() : segments;

@@ -15,16 +15,14 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.PropertyResolver;
 
 /**
- * Handles two mistakes that are easy to overlook, while Spring binds the settings.
+ * Handles two easily overlooked mistakes in the settings while Spring binds them.
  *
  * <p>It strips whitespace around the string values under {@code flom}, because many file formats preserve trailing
  * spaces. It also rejects any duration without a unit, even in Spring's own settings: Spring would read {@code 30} as
  * 30 milliseconds, which is rarely what the user meant.
  */
 final class BoundValues implements ApplicationContextInitializer<ConfigurableApplicationContext> {
-    /**
-     * The cluster secret is not stripped, because it must match on nodes of earlier releases, which keep whitespace.
-     */
+    /** Whitespace is not stripped from the cluster secret. Earlier releases keep that whitespace, and the secret must be identical on nodes of all releases. */
     private static final ConfigurationPropertyName SECRET = ConfigurationPropertyName.of("flom.cluster.secret");
 
     private static final Pattern NUMBER = Pattern.compile("\\s*[+-]?[0-9]+\\s*");

@@ -35,8 +35,7 @@ import org.springframework.core.env.PropertySource;
  * application.yml. It maps FLoM's keys to flomd's settings, and parses the values as FLoM does.
  *
  * <p>The built-in defaults are themselves an application.yml that lists every setting, and users often copy that file.
- * Such a copy would hide all of flom.conf. In a file that lists every setting, only the values that differ from their
- * defaults therefore override flom.conf.
+ * Such a copy would override every value in flom.conf. Therefore, if a file lists every setting, only those of its values that differ from the defaults override flom.conf.
  */
 final class FlomConfSource implements EnvironmentPostProcessor, Ordered {
     /** Maps each server key of flom.conf to its flomd setting, in the order in which FLoM prints the keys. */
@@ -80,7 +79,7 @@ final class FlomConfSource implements EnvironmentPostProcessor, Ordered {
     public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
         String file = text(environment, FlomKey.CONFIG_FILE.name().toString());
         if (!file.isEmpty()) {
-            // If TLS is configured elsewhere, incomplete TLS keys in this file are harmless.
+            // If TLS is configured in Spring's settings, it does not matter whether the TLS keys in flom.conf are incomplete.
             boolean hasTls = !text(environment, "flom.tls.bundle").isEmpty()
                     || !text(environment, "flom.tls.certificate").isEmpty();
             insert(environment.getPropertySources(), read(file, hasTls));
@@ -191,7 +190,7 @@ final class FlomConfSource implements EnvironmentPostProcessor, Ordered {
         }
     }
 
-    /** Whether the file enables TLS. As in FLoM, this is the case if it names all three TLS files. */
+    /** Whether the file enables TLS. As in FLoM, TLS is enabled if the file names the certificate, the private key and the CA certificate. */
     private static boolean demandsTls(FlomConf conf) {
         return TLS_FILES.stream().allMatch(key -> conf.text(key) != null);
     }

@@ -32,7 +32,7 @@ import org.springframework.core.env.Environment;
 record FlomKey(ConfigurationPropertyName name, String defaultText, String allowed, boolean isList, boolean isText) {
     static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("flom");
 
-    /** The setting that names a flom.conf file. It is the only one outside a section. */
+    /** The setting that names a flom.conf file. It is the only setting that does not belong to a section. */
     static final FlomKey CONFIG_FILE =
             new FlomKey(ROOT.append("config-file"), "", "empty (none), or the path of a file", false, true);
 

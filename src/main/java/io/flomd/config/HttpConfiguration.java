@@ -100,7 +100,7 @@ class HttpConfiguration {
         return new LockRoutes(engine, clock, listingScheduler).functions();
     }
 
-    /** Answers HEAD requests for the console's start page, for which Spring itself handles only GET. */
+    /** Answers HEAD requests for the console's start page. Spring itself answers only GET requests for that page. */
     @Bean
     RouterFunction<ServerResponse> headOfConsole() {
         return RouterFunctions.route()
@@ -112,7 +112,7 @@ class HttpConfiguration {
                 .build();
     }
 
-    /** Lock listings run on a single thread, so that they leave a processor free for lock clients. */
+    /** Creates the scheduler for lock listings. It has a single thread, so that listings leave a processor free for lock clients. */
     @Bean(destroyMethod = "dispose")
     Scheduler listingScheduler() {
         return Schedulers.fromExecutorService(new ThrottledExecutor("flomd-listing"), "flomd-listing");
@@ -204,7 +204,7 @@ class HttpConfiguration {
                 System::nanoTime);
     }
 
-    /** The API has its own thread, because it would be delayed by long lock listings if it shared theirs. */
+    /** Creates the scheduler for the API. It is separate from the scheduler for lock listings, so that a long listing cannot delay API requests. */
     @Bean(destroyMethod = "dispose")
     Scheduler apiScheduler() {
         return Schedulers.fromExecutorService(new ThrottledExecutor("flomd-api"), "flomd-api");

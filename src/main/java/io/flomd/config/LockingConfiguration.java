@@ -55,7 +55,7 @@ class LockingConfiguration {
         return MemoryRelease.start(engine);
     }
 
-    /** Returns null for a standalone server. */
+    /** Creates the cluster node, or returns null if the server runs standalone. */
     @Bean
     @Nullable
     ClusterNode clusterNode(ClusterProperties cluster, AutowireCapableBeanFactory beans) {
@@ -66,7 +66,7 @@ class LockingConfiguration {
                 : null;
     }
 
-    /** In a cluster, {@link ClusterNode} closes the engine. */
+    /** Provides the lock engine. In a cluster, the engine belongs to {@link ClusterNode}, which also closes it. */
     @Bean
     LockEngine lockEngine(
             @Nullable ClusterNode cluster,
@@ -91,8 +91,7 @@ class LockingConfiguration {
     }
 
     /**
-     * Starts the deadlock detector. The detector cannot take the engine in its constructor, because the engine depends
-     * on it as an observer.
+     * Starts the deadlock detector. The engine is passed here instead of to the detector's constructor, because the engine itself needs the detector as one of its observers.
      */
     @Bean
     DeadlockReports deadlockReports(DeadlockDetector detector, LockEngine engine, Meters meters, Journal journal) {
@@ -114,7 +113,7 @@ class LockingConfiguration {
         private final CountDownLatch failed = new CountDownLatch(1);
         private final CountDownLatch logged = new CountDownLatch(1);
 
-        /** Starts the watchdog thread in advance, because a process that has run out of memory cannot create one. */
+        /** Starts the watchdog thread in advance, because a process that has run out of memory can no longer create threads. */
         HaltOnFatalError(BoundedLogging log) {
             this.log = log;
             Thread watchdog = new Thread(this::haltIfLoggingBlocks, "flom-fatal-error");

@@ -14,9 +14,7 @@ import java.util.function.LongSupplier;
 /**
  * Returns memory to the operating system when the service becomes idle after its start or after a burst of load.
  *
- * <p>The JVM shrinks its heap only in a full garbage collection, and an idle service never has one. This class requests
- * one after each busy period. The collection pauses the process, so it waits until the lock table is small.
- * {@code -XX:+DisableExplicitGC} turns it off.
+ * <p>The JVM shrinks its heap only in a full garbage collection, and an idle service never triggers such a collection. This class requests one after each busy period. A full collection pauses the process, so this class postpones it until the lock table is small. {@code -XX:+DisableExplicitGC} disables these collections.
  */
 final class MemoryRelease implements AutoCloseable {
     static final Duration INTERVAL = Duration.ofSeconds(10);
@@ -27,7 +25,7 @@ final class MemoryRelease implements AutoCloseable {
     /** Number of consecutive idle intervals before a collection. */
     static final int IDLE_INTERVALS = 2;
 
-    /** A table of this size, about 5,000 locks, lengthens the pause by only a few milliseconds. */
+    /** A garbage collection is requested only if the lock table is at most this large. Such a table has about 5,000 locks and lengthens the collection's pause by only a few milliseconds. */
     static final long MAX_TABLE_BYTES = 4 << 20;
 
     private static final String MIN_FREE = "MinHeapFreeRatio";
@@ -49,7 +47,7 @@ final class MemoryRelease implements AutoCloseable {
         this.lastProcessorNanos = processorNanos.getAsLong();
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // without the checks, the process only keeps its memory
+    @SuppressWarnings("FutureReturnValueIgnored") // a failed check only leaves memory unreleased
     static MemoryRelease start(LockEngine engine) {
         OperatingSystemMXBean system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
         MemoryRelease release = new MemoryRelease(
@@ -59,12 +57,12 @@ final class MemoryRelease implements AutoCloseable {
         return release;
     }
 
-    /** The usual reserve of free heap makes collections rare under load. This collection keeps almost none. */
+    /** Runs a full garbage collection that shrinks the heap. The JVM normally keeps a reserve of free heap, which makes collections rare under load. This method lowers that reserve to almost nothing for the one collection. */
     private static void collectAndShrink() {
         HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         String min = jvm.getVMOption(MIN_FREE).getValue();
         String max = jvm.getVMOption(MAX_FREE).getValue();
-        // The JVM requires that the minimum never exceeds the maximum.
+        // Lower the minimum first, because the JVM rejects a maximum that is below the minimum.
         jvm.setVMOption(MIN_FREE, "0");
         jvm.setVMOption(MAX_FREE, "10");
         try {
@@ -85,7 +83,7 @@ final class MemoryRelease implements AutoCloseable {
             isDue = false;
             collection.run();
         }
-        // Read again, so that the collection does not make the next interval busy.
+        // Read the processor time again, so that the time spent in the garbage collection does not make the next interval count as busy.
         lastProcessorNanos = processorNanos.getAsLong();
     }
 

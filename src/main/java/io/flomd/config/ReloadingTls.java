@@ -59,7 +59,7 @@ final class ReloadingTls<T> implements AutoCloseable {
     private final SafeCounter replaced;
     private final SafeCounter failed;
     private final ScheduledExecutorService watch;
-    /** Identifies the contents of the files or bundle at the last check, even if they were unusable. */
+    /** A fingerprint of the certificate files or SSL bundle at the last check. It is updated even if the certificate was unusable. */
     private Object lastContent;
 
     private volatile Identity identity;
@@ -193,7 +193,7 @@ final class ReloadingTls<T> implements AutoCloseable {
     }
 
     /**
-     * Reloads the certificate if it has changed. It must not throw, because an exception would cancel all later checks.
+     * Reloads the certificate if it has changed. This method must not throw, because an exception would cancel all later checks.
      */
     private synchronized void check() {
         try {

@@ -32,8 +32,7 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.env.Environment;
 
 /**
- * Reports the status of the service to systemd, if systemd requests it. The beans are null when unused rather than
- * conditional, because {@link AotSelection} requires a fixed set of beans.
+ * Reports the status of the service to systemd, if systemd requests it. If systemd does not, the bean methods return null. They cannot be conditional beans, because {@link AotSelection} requires a fixed set of beans.
  */
 @Configuration(proxyBeanMethods = false)
 class SystemdConfiguration {
@@ -86,7 +85,7 @@ class SystemdConfiguration {
     /** Reports start, state and shutdown to systemd, for a unit with {@code Type=notify}. Thread-safe. */
     static final class SystemdReports {
         /**
-         * Maximum time that a node waits for other nodes before it reports itself as started. The wait is limited
+         * The maximum time that a node waits for the other nodes before it tells systemd that it has started. The wait is limited
          * because an administrator may first have to add the node to the cluster.
          */
         static final Duration MAX_START = Duration.ofMinutes(1);
@@ -119,7 +118,7 @@ class SystemdConfiguration {
          * Reports the status if it has changed. Repeating READY is harmless, because systemd ignores it once the
          * service has started.
          *
-         * @param sinceUp time since all components that do not depend on other nodes have started
+         * @param sinceUp the time since the local startup finished, which does not include joining the cluster
          */
         synchronized void report(Duration sinceUp) {
             ServiceStatus now = status.get();
@@ -170,7 +169,7 @@ class SystemdConfiguration {
         private final String path;
         private final Channel channel;
 
-        /** @param path value of {@code NOTIFY_SOCKET}; a leading {@code @} stands for the NUL of an abstract socket */
+        /** @param path the value of {@code NOTIFY_SOCKET}; a leading {@code @} denotes an abstract socket, whose real name starts with a NUL byte */
         NotifySocket(String path) {
             this.path = path;
             ChannelFuture connected = new Bootstrap()
@@ -178,8 +177,7 @@ class SystemdConfiguration {
                     .channel(EpollDomainDatagramChannel.class)
                     .handler(new ChannelInboundHandlerAdapter())
                     .connect(new DomainSocketAddress(path.replaceFirst("^@", "\0")))
-                    // A message sent before the socket is connected would be lost. A datagram socket connects
-                    // immediately.
+                    // Wait for the connection, because a message sent before then would be lost. The wait is short, because a datagram socket connects immediately.
                     .awaitUninterruptibly();
             channel = connected.channel();
             connected.addListener(this::check);
@@ -201,10 +199,7 @@ class SystemdConfiguration {
             }
         }
 
-        /**
-         * Repeats the task until this socket is closed. It continues after failures, because systemd kills a service
-         * that never reports its start.
-         */
+        /** Repeats the task until this socket is closed. The task is repeated even after it has failed, because systemd kills a service that never reports its start. */
         void repeat(Runnable task, Duration pause) {
             Runnable guarded = () -> {
                 try {

@@ -62,7 +62,7 @@ final class YamlFileLoader extends YamlPropertySourceLoader {
         } catch (MarkedYAMLException e) {
             throw new StartException(mistake(file, e), e);
         } catch (ReaderException e) {
-            // Usually the file is UTF-16 without a byte order mark.
+            // The usual cause of such a character is a file in UTF-16 without a byte order mark.
             throw new StartException(
                     EscapedText.of(file.getDescription() + " has the character " + Character.toString(e.getCodePoint())
                             + " as number " + (e.getPosition() + 1)
@@ -96,8 +96,7 @@ final class YamlFileLoader extends YamlPropertySourceLoader {
     }
 
     /**
-     * Restores the original text of a document's values. It rejects a document that has no keys, such as
-     * {@code key=value} or {@code key:value}, which Spring would silently ignore.
+     * Restores the original text of a document's values. This method also rejects a document in which YAML finds no keys, such as the text {@code key=value} or {@code key:value}. Spring would silently ignore such a document.
      */
     private static OriginTrackedMapPropertySource asWritten(
             SettingsFile file, OriginTrackedMapPropertySource document, Map<Location, String> texts) {
@@ -114,7 +113,7 @@ final class YamlFileLoader extends YamlPropertySourceLoader {
         return new OriginTrackedMapPropertySource(document.getName(), values, document.isImmutable());
     }
 
-    /** Returns the original text, unless the setting is a number or a boolean that YAML has parsed correctly. */
+    /** Returns the value as it was written in the file. If the setting is a number or a boolean and YAML has parsed it correctly, returns the parsed value instead. */
     private static OriginTrackedValue asWritten(String key, OriginTrackedValue read, @Nullable String text) {
         ConfigurationPropertyName name = ConfigurationPropertyName.adapt(key, '.');
         boolean isOurs = FlomKey.ROOT.isAncestorOf(name) || Secrets.isSecret(key);

@@ -18,13 +18,13 @@ import java.util.stream.Stream;
 /**
  * The data directory of a node. It contains the {@link NodeRecord} (file {@code node}) and the Raft log with its
  * snapshots (folder {@code raft}). It is locked while it is open, so that two processes cannot act as the same member.
- * Opening it completes any operation that a crash interrupted. Not thread-safe.
+ * If a crash interrupted an operation on the directory, opening the directory completes that operation. Not thread-safe.
  */
 final class DataDirectory implements AutoCloseable {
     private static final String LOCK = "lock";
     private static final String RECORD = "node";
     private static final String RAFT = "raft";
-    /** The folder in which releases before 0.3, which have no table levels, keep their log. */
+    /** The name of the folder in which releases before 0.3 keep their log. Those releases have no table levels. */
     private static final String EARLIER_LOG = "log";
     /** A file whose presence prevents the node from starting. It contains the reason. */
     private static final String UNUSABLE_MARKER = "condemned";
@@ -67,8 +67,7 @@ final class DataDirectory implements AutoCloseable {
                         + "; empty the directory, start this node, and add it to the cluster again");
             }
             NodeRecord record = read(root, settings);
-            // During a recovery the name may differ, so that any node's backup can be restored on any node. The
-            // recovery assigns a new member id.
+            // During a recovery, the node name in the directory may differ from the configured one, so that any node's backup can be restored on any node. The recovery assigns a new member id.
             if (!record.node().equals(settings.node()) && !isRecoveryRequested) {
                 throw new StartRefusedException("flom.cluster.data-directory = " + root + ": it is of the node "
                         + record.node() + ", and this is " + settings.node() + " (flom.cluster.node). To restore a"
@@ -92,7 +91,7 @@ final class DataDirectory implements AutoCloseable {
                 return file;
             }
         } catch (OverlappingFileLockException e) {
-            // This process has already locked the directory. That is refused like a lock of another process.
+            // This process has already locked the directory. Refuse to open it again, just as if another process held the lock.
         }
         file.close();
         throw new StartRefusedException("flom.cluster.data-directory = " + root
@@ -145,8 +144,7 @@ final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Writes the member id to the node record if the directory is new or was created by an earlier release. Afterwards,
-     * editing the node name in a copy of the directory no longer turns the copy into another member.
+     * Writes the member id to the node record if the directory is new or was created by an earlier release. With the id stored, nobody can turn a copy of the directory into another member by editing the node name.
      */
     private void storeId() throws IOException {
         Path file = root.resolve(RECORD);
@@ -172,8 +170,7 @@ final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Stores the record durably. If the node is becoming a member, its empty log is created first, so that a member
-     * without a log always indicates lost files.
+     * Stores the record durably. If the node is becoming a member, its empty log is created first. Therefore, if a record says that the node is a member but there is no log, files must have been lost.
      */
     void store(NodeRecord next) throws IOException {
         UUID cluster = next.cluster();

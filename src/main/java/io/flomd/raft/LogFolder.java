@@ -40,11 +40,11 @@ record LogFolder(Path path) {
     }
 
     /**
-     * Checks that a member's log exists and is intact. If it were missing, Ratis would silently create an empty one,
+     * Checks that a member's log exists and is intact. If the log were missing, Ratis would silently create an empty one,
      * and the node would forget its votes and the locks.
      *
      * @throws StartRefusedException if the log is missing
-     * @throws DamagedFileException if it is damaged
+     * @throws DamagedFileException if the log is damaged
      */
     void check() throws IOException {
         if (!Files.exists(current().resolve(METADATA))) {
@@ -73,9 +73,9 @@ record LogFolder(Path path) {
     }
 
     /**
-     * Deletes the empty logs in this folder. Such a log remains if the node crashed just before it became a member.
+     * Deletes the unused logs in {@code parent}. Such a log remains if the node crashed just before it became a member.
      *
-     * @throws StartRefusedException if one of them has entries
+     * @throws StartRefusedException if one of the logs has entries
      */
     static void deleteUnused(Path parent) throws IOException {
         for (Path log : children(parent)) {

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares this node's clock with the clocks of the other members, periodically and after each election that it wins.
+ * Compares this node's clock with the clocks of the other members. The comparison runs periodically, and whenever this node wins an election.
  *
  * <p>The lock table uses the leader's time, so a node with a wrong clock must not act as the leader. An elected node
  * therefore starts to lead only after {@link ClockComparison} has approved its clock; otherwise it transfers
@@ -146,8 +146,7 @@ final class MemberClocks implements AutoCloseable {
             return;
         }
         if (!hasMajority) {
-            // A majority has just elected this node and so is reachable. Wait for its responses instead of deciding
-            // alone.
+            // Too few members have reported their time. A majority has just elected this node and must be reachable, so wait for more responses, or ask again, instead of deciding without them.
             if (isComplete) {
                 scheduleRetry();
             }
@@ -215,7 +214,7 @@ final class MemberClocks implements AutoCloseable {
                 answered++;
                 differences.put(other.getId().toString(), Long.parseLong(Utf8.decode(answer)) - midpointMicros);
             } else if (failure != null && Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED) {
-                // Members that run release 0.3 do not report their time. They count as having responded.
+                // Members that run release 0.3 cannot report their time. Count them as having responded.
                 answered++;
             }
             evaluate();

@@ -109,7 +109,7 @@ final class MembershipChanges {
     }
 
     /**
-     * Makes the node at this address a voter. If it is already a voter, commits its new address instead. If a voter
+     * Makes the node at this address a voter. If the node is already a voter, commits its new address to the log instead. If a voter
      * with the same name but another data directory exists, that voter is removed first.
      */
     private void add(RaftServer.Division division, NodeAddress added) throws IOException, RefusedChangeException {
@@ -132,7 +132,7 @@ final class MembershipChanges {
     }
 
     /**
-     * Refuses to add a node that has been removed or is being removed. Completes its removal if that was interrupted.
+     * Refuses to add a node that has been removed or is being removed. If the node's removal was interrupted, this method completes the removal first.
      *
      * @param voter the voter that has the node's member id, or null if there is none
      */
@@ -147,12 +147,11 @@ final class MembershipChanges {
         if (removal == null) {
             return;
         }
-        // In earlier releases the member id was just the node name, so a removed data directory can share its id with
-        // a healthy voter. That voter must stay.
+        // In earlier releases, the member id was just the node name. A removed data directory can therefore have the same id as a healthy voter, and that voter must not be removed.
         boolean isVoterLeaving = found.record().state() == NodeRecord.State.MEMBER
                 || !machine.removal(id).isEmpty();
         if (voter != null && isVoterLeaving) {
-            // The node has permanently stopped serving clients, so its removal cannot be undone.
+            // The voter has permanently stopped serving clients, so its interrupted removal cannot be undone. Complete the removal now.
             remove(division, voter, removal);
         }
         throw new RefusedChangeException(
@@ -168,7 +167,7 @@ final class MembershipChanges {
         }
     }
 
-    /** Asks the new node to create an empty log for this cluster, and checks that it still has the expected id. */
+    /** Asks the new node to create an empty log for this cluster, and checks that the node still has the expected member id. */
     private void requestJoin(NodeAddress added, String id, NodeHandshake own) throws RefusedChangeException {
         // The timeout is long because the node's disk may be slow. The link's keepalive detects a dead node sooner.
         byte[] joined = links.to(added.address()).call(NodeMessages.JOIN, own.bytes(), ClusterAdmin.CHANGE_LIMIT);
@@ -208,7 +207,7 @@ final class MembershipChanges {
     }
 
     /**
-     * Refuses to add a node while this node's settings list only itself. If this node later lost its disk, it could
+     * Refuses to add a node if this node may bootstrap a cluster and its settings list no other member. If this node later lost its disk, it could
      * bootstrap a second cluster without consulting the other members.
      */
     private static void checkGrowth(NodeHandshake own) throws RefusedChangeException {
@@ -245,8 +244,7 @@ final class MembershipChanges {
     }
 
     /**
-     * Waits until the new node has caught up and become a voter. If the new node is lost, this node steps down as the
-     * leader. That is the only way to cancel a change in Ratis, which would otherwise refuse further changes for
+     * Waits until the new node has caught up and become a voter. If the new node stops responding, this node steps down as the leader. Stepping down is the only way to cancel a change in Ratis, which would otherwise refuse further changes for
      * minutes.
      */
     private void awaitVote(RaftServer.Division division, String id, NodeAddress added, CompletableFuture<Void> change)
@@ -303,14 +301,13 @@ final class MembershipChanges {
             if (membership.leaving().isEmpty()) {
                 throw new RefusedChangeException(name + " leads; have another node lead first");
             }
-            // This node's own removal was interrupted, and it has since been elected. Let another leader complete the
-            // removal.
+            // This node was elected leader after its own removal had been interrupted. Transfer leadership, so that the next leader can complete the removal.
             transferLeadership(ids(quorum.await(division, remaining, 1)));
             throw new RefusedChangeException(NOT_LEADING);
         }
         quorum.requireMajority(division, name, remaining);
         decommission.drain(voter.getId().toString(), () -> locate(division, voter), why);
-        // Check again, because draining may have taken minutes.
+        // Check the majority again, because draining the node may have taken minutes.
         remaining = others(division, voter.getId());
         quorum.requireMajority(division, name, remaining);
         node.setVoters(division, remaining).join();
@@ -322,8 +319,7 @@ final class MembershipChanges {
             throw new RefusedChangeException(problem);
         }
         if (quorum.await(division, List.of(next), 1).isEmpty()) {
-            // Do not attempt the transfer: if its call fails immediately, Ratis 3.3.0 refuses all entries until another
-            // node is elected.
+            // The successor is not responding, so do not attempt the transfer. If the transfer request fails immediately, Ratis 3.3.0 refuses all entries until another node is elected.
             throw new RefusedChangeException(nameOf(next) + " does not follow the leader");
         }
         node.transfer(division, next.getId(), TRANSFER_TIMEOUT.toMillis());

@@ -40,7 +40,7 @@ final class MembershipManager {
     private final ReplicatedStateMachine machine;
     private final FatalErrorHandler fatalErrors;
 
-    /** Addresses of members according to their own settings, by member id. */
+    /** Maps each member id to the address that the member has reported for itself in a handshake. */
     private final Map<String, String> reportedAddresses = new ConcurrentHashMap<>();
 
     /** See {@link NodeHandshake#leaving}. */
@@ -112,9 +112,7 @@ final class MembershipManager {
         return ownHandshake();
     }
 
-    /**
-     * Records that a cluster exists, because one of its members has sent a request to this node's previous member id.
-     */
+    /** Records that a cluster already exists. This method is called when another node sends a request to a member id that this node had with an earlier data directory. */
     synchronized void onPredecessorCalled() {
         if (!record().hasLog()) {
             update(own -> own.record().withClusterSeen());
@@ -140,10 +138,7 @@ final class MembershipManager {
         return ownHandshake();
     }
 
-    /**
-     * Records that the leader has started to remove this node. Returns false if this node is not a member, in which
-     * case the request was meant for its predecessor.
-     */
+    /** Records that the leader has started to remove this node. Returns false if this node is not a member. In that case, the request was meant for an earlier member with the same name. */
     boolean onRemovalStarted(String why) {
         boolean isMember = record().state() == State.MEMBER;
         if (isMember) {
@@ -157,10 +152,7 @@ final class MembershipManager {
         return leaving.isEmpty() ? machine.removal(record().id()) : leaving;
     }
 
-    /**
-     * Returns the addresses to try if a member does not respond at its address in the log: the one that it reported in
-     * a handshake, and the one in this node's settings.
-     */
+    /** Returns the addresses to try if a member does not respond at the address that the log has for it. These are the address that the member reported in a handshake, and its address in this node's settings. */
     List<String> otherAddresses(String id) {
         return Stream.concat(
                         Stream.ofNullable(reportedAddresses.get(id)),
@@ -171,14 +163,14 @@ final class MembershipManager {
                 .toList();
     }
 
-    /** Whether the answer came from the member of this cluster that has this id. */
+    /** Whether the answer came from a node that has the given member id and belongs to this cluster. */
     boolean isFrom(String id, @Nullable NodeHandshake answer) {
         return answer != null
                 && answer.isMemberWith(record())
                 && answer.record().id().equals(id);
     }
 
-    /** Applies a rule that computes the next record from this node's handshake. */
+    /** Updates this node's record with the result of {@code rule}, which receives this node's current handshake. */
     synchronized void update(Function<NodeHandshake, NodeRecord> rule) {
         NodeRecord next = rule.apply(ownHandshake());
         if (next.equals(record())) {

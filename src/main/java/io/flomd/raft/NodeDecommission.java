@@ -22,7 +22,7 @@ record NodeDecommission(ReplicatedStateMachine machine, NodeLinks links, Boolean
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
     /**
-     * Waits until the member has no clients and a log entry bars it from accepting new ones.
+     * Waits until the member has no clients and a log entry has forbidden it to accept new clients.
      *
      * @param address returns the address at which the member currently responds, or null; the member may move or be
      *     replaced during the wait

@@ -23,7 +23,7 @@ record NodeHandshake(
         long configuration,
         String leaving) {
 
-    /** The value of {@link #configuration} for releases before 1.0.0, which do not send it and have no member ids. */
+    /** The value of {@link #configuration} if the sender runs a release before 1.0.0. Those releases do not send this field, and do not support member ids. */
     private static final long NOT_SENT = Long.MAX_VALUE;
 
     /**

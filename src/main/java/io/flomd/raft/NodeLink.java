@@ -37,18 +37,14 @@ final class NodeLink implements AutoCloseable {
      */
     private static final Duration KEEPALIVE_PERMITTED = Duration.ofSeconds(1);
 
-    /**
-     * The timeout for the response to a keepalive. Where the operating system supports it, it also applies to the TCP
-     * acknowledgement of sent data.
-     */
+    /** How long the link waits for the response to a keepalive. If the operating system supports it, the same timeout applies to the TCP acknowledgement of sent data. */
     private static final Duration KEEPALIVE_TIMEOUT = Duration.ofSeconds(2);
 
-    /** This timeout is short because a lost host never responds, and its name may already resolve to a new address. */
+    /** The timeout for opening a connection. It is short because a host that has disappeared never responds, and the next attempt may resolve its name to a new address. */
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
     /**
-     * Makes gRPC retry idempotent calls once if the connection breaks. After the other node has restarted, the
-     * connection to its previous process may still appear to be open.
+     * Makes gRPC retry idempotent calls once if the connection breaks. The retry is needed after the other node has restarted, because the connection to its previous process may still appear to be open.
      */
     private static final Map<String, ?> RETRY_POLICY = retryOnce(List.of(NodeMessages.HANDSHAKE, NodeMessages.REMOVAL));
 
@@ -109,7 +105,7 @@ final class NodeLink implements AutoCloseable {
         if (current == null) {
             current = new MessageStream();
             stream = current;
-            // Opening may fail immediately and reset the field to null, so use the local variable.
+            // open() may fail immediately and reset the field "stream" to null, so use the local variable from here on.
             current.open(channel());
         }
         return current.send(message);
@@ -146,7 +142,7 @@ final class NodeLink implements AutoCloseable {
 
             @Override
             public void onCompleted() {
-                // onNext() has completed the answer.
+                // Nothing to do, because onNext() has already completed the future.
             }
         });
         return answer;
@@ -156,13 +152,10 @@ final class NodeLink implements AutoCloseable {
         return CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /**
-     * Returns the channel, and replaces it first if it has failed. After a failure, gRPC would back off for up to two
-     * minutes and fail all calls during that time, even if the node is reachable again.
-     */
+    /** Returns the channel. If the channel has failed, it is first replaced with a new one. Otherwise gRPC would back off for up to two minutes and fail all calls during that time, even if the node were reachable again. */
     private synchronized ManagedChannel channel() {
         ConnectivityState state = channel.getState(false);
-        // A call fails shortly before the channel's state shows the failure, so hasFailed is checked too.
+        // Also check hasFailed, because the channel's state changes only shortly after a call has failed.
         if (state == ConnectivityState.TRANSIENT_FAILURE || (hasFailed && state != ConnectivityState.READY)) {
             channel.shutdown();
             channel = channels.build();
@@ -175,7 +168,7 @@ final class NodeLink implements AutoCloseable {
         hasFailed = true;
     }
 
-    /** Returns the innermost cause of a failed call, since gRPC's own message only says where it failed. */
+    /** Returns the innermost cause of a failed call, because gRPC's own message says only where the call failed, not why. */
     static String reason(Throwable failure) {
         if (Status.fromThrowable(failure).getCode() == Code.DEADLINE_EXCEEDED) {
             return "the call timed out";

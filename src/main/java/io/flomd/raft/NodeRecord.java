@@ -34,15 +34,10 @@ record NodeRecord(
         Lineage lineage,
         String removal) {
 
-    /**
-     * The current file format. Earlier releases must refuse it, because they would use the node name as the member id.
-     */
+    /** The current file format. Earlier releases refuse this format, which is intended: they would wrongly use the node name as the member id. */
     private static final String FORMAT = "3";
 
-    /**
-     * The format of all handshakes. It is also the file format of members that joined under an earlier release, so that
-     * they can be rolled back to it.
-     */
+    /** The format in which records are sent in handshakes. A member that joined under an earlier release also stores its record in this format, so that the member can be rolled back to that release. */
     private static final String FORMAT_2 = "2";
 
     /** The file format of releases before 0.3. It is read but never written. */
@@ -56,9 +51,9 @@ record NodeRecord(
     }
 
     /**
-     * The history of recoveries from which a cluster originates.
+     * The recoveries that led to a cluster. Each recovery creates a new cluster from the log of an older one.
      *
-     * @param predecessors the ids of the clusters from which it was recovered, oldest first
+     * @param predecessors the ids of the older clusters, oldest first
      * @param recoveredTerm the last term before the latest recovery, or 0. Every member stores it, because any member
      *     may become the first leader that writes an entry after the recovery
      */
@@ -106,8 +101,7 @@ record NodeRecord(
     }
 
     /**
-     * Returns the Raft group id for a cluster. Releases before 0.3 derive a different id, so their nodes and current
-     * nodes reject each other's Raft messages.
+     * Returns the Raft group id for a cluster. Releases before 0.3 derive a different id, so nodes of those releases and current nodes reject each other's Raft messages.
      */
     static UUID logOf(UUID cluster) {
         return UUID.nameUUIDFromBytes(Utf8.encode(cluster + "/" + FORMAT_2));
@@ -125,7 +119,7 @@ record NodeRecord(
         return new NodeRecord(id, State.PREPARED, newCluster, newFounders, hasSeenCluster, lineage, "");
     }
 
-    /** Returns this record with the state {@link State#MEMBER}, for the cluster that it already names. */
+    /** Returns a copy of this record with the state {@link State#MEMBER}. The cluster id stays the same. */
     NodeRecord member() {
         return new NodeRecord(id, State.MEMBER, cluster, founders, false, lineage, "");
     }

@@ -49,10 +49,7 @@ import org.jspecify.annotations.Nullable;
  * block for minutes. Thread-safe.
  */
 public final class RatisLog implements ReplicatedLog, ClusterAdmin {
-    /**
-     * The timeout for a change that is forwarded to the leader. It exceeds a removal plus an addition, so that the
-     * leader's own timeout, which has a better message, comes first.
-     */
+    /** The timeout for a membership change that is forwarded to the leader. It is longer than the leader may take for a removal plus an addition. The leader therefore times out first, and the user sees the leader's more informative error message. */
     private static final Duration CHANGE_TIMEOUT = CHANGE_LIMIT.multipliedBy(2).plusMinutes(1);
 
     /** How long a change is retried while leadership is moving to another node. */
@@ -171,7 +168,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
 
     private RatisNode startRatis(RatisStateMachine adapter) throws IOException {
         NodeRecord record = directory.record();
-        // A recovery opens the log itself, once it has checked that no other member is running.
+        // During a recovery, do not open the log here. ClusterRecovery opens it after checking that no other member is running.
         boolean opensLog = recovery == null && record.state() == NodeRecord.State.MEMBER;
         return new RatisNode(
                 settings,
@@ -195,7 +192,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         started.probe.start(started.clocks::onElected);
     }
 
-    /** Stops this node because its disk is a stale copy, and prevents later processes from starting with that disk. */
+    /** Stops this node because its data directory is an outdated copy, such as a restored backup. Also marks the directory so that no later process can start with it. */
     private void onStaleCopy(String why) {
         markUnusable(why);
         fatalErrors.onFatalError("the data directory", new IllegalStateException(why));
@@ -203,7 +200,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
 
     private void onElected() {
         Running current = running;
-        // An election during startup is ignored here, because the first clock comparison will notice it.
+        // If this node wins an election before startup has finished, ignore the event. The first clock comparison will notice that the node has been elected.
         if (current != null) {
             current.clocks.onElected();
         }
@@ -225,7 +222,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         }
     }
 
-    /** Checks that the port is free. Otherwise Ratis would log 200 lines and exit the process. */
+    /** Checks that the port is free. If Ratis found the port in use, it would log 200 lines and exit the process. */
     private void checkPortIsFree() throws StartRefusedException {
         String host = settings.listenHost();
         int port = settings.listenPort();
@@ -243,7 +240,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     @Override
     public CompletionStage<Void> propose(byte[] entry) {
         if (entry.length > RatisSettings.MAX_ENTRY_BYTES) {
-            // Refuse the entry here, because Ratis would react to it by stepping down.
+            // Refuse an oversized entry before it reaches Ratis, because Ratis would make this node step down as the leader.
             return CompletableFuture.failedFuture(new IllegalArgumentException("an entry of " + entry.length
                     + " bytes is too long; allowed are " + RatisSettings.MAX_ENTRY_BYTES));
         }
@@ -421,8 +418,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
 
     /** Makes a change as the leader. Returns the reason for a refusal, or an empty string on success. */
     private String makeChange(String what) {
-        // A change must continue if its caller disconnects. In the caller's gRPC context, all outgoing calls would be
-        // cancelled.
+        // Run the change in its own gRPC context, so that it continues if the caller disconnects. In the caller's context, a disconnect would cancel all calls that the change makes to other nodes.
         Context independent = Context.current().fork();
         Context previous = independent.attach();
         try {
@@ -519,17 +515,14 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         return true;
     }
 
-    /**
-     * Starts or continues to drain this node's clients. Returns what it is still waiting for, or an empty string when
-     * it has finished.
-     */
+    /** Starts or continues to drain this node's clients. Returns a description of what the drain is still waiting for, or an empty string if the drain has finished. */
     private String drainClients(String why) {
         return !requireRunning().membership.onRemovalStarted(why) || clients.test(why)
                 ? ""
                 : "its clients have not finished";
     }
 
-    /** Returns who removed the member with this id, and why; empty unless the removal is committed. */
+    /** Returns who removed the member with this id, and why. If no removal of that member has been committed, returns an empty string. */
     private String removal(String member) {
         Running current = requireRunning();
         return current.node.isMember(member) ? "" : current.machine.removal(member);

@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
 final class RatisNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RatisNode.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
-    /** How long a change of the voters waits for a running change of addresses. */
+    /** How long a change to the set of voters waits for a change of their addresses that is already in progress. */
     private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(30);
 
     private final RatisStateMachine machine;
@@ -69,10 +69,10 @@ final class RatisNode implements AutoCloseable {
      * Binds the port.
      *
      * @param id member id of this node
-     * @param member record of the member whose log is opened at once; null to start without a log
+     * @param member this node's record if its log should be opened immediately, or null to start without a log
      * @param log directory for the files of Ratis
      * @param service answers other nodes on the same port
-     * @param onStaleCopy receives the problem if the log is an old copy
+     * @param onStaleCopy receives an error message if this node's log turns out to be an outdated copy
      * @param onPredecessorCalled called for each request that is meant for an earlier disk of this node
      */
     RatisNode(
@@ -152,7 +152,7 @@ final class RatisNode implements AutoCloseable {
         return RaftGroup.valueOf(RaftGroupId.valueOf(NodeRecord.logOf(cluster)), founders);
     }
 
-    /** Opens the log of a node that has become a member, unless it is open. The log's folder must exist. */
+    /** Opens the log after this node has become a member. Does nothing if the log is already open. The log's folder must exist. */
     synchronized void openLog(NodeRecord record) throws IOException {
         if (division == null) {
             RaftGroup group = group(record);
@@ -268,7 +268,7 @@ final class RatisNode implements AutoCloseable {
     }
 
     /**
-     * Changes the voters and their addresses. Waits for a {@link #move} first, because Ratis makes one change at a
+     * Changes the voters and their addresses. If an address change by {@link #move} is in progress, waits for it first, because Ratis makes one change at a
      * time. Ratis gives a new node its vote only when that node has caught up.
      *
      * @return completed when the change is committed
@@ -296,8 +296,7 @@ final class RatisNode implements AutoCloseable {
     }
 
     /**
-     * Changes the addresses of voters, unless another change is in progress. Does not block. If it fails, the caller
-     * tries again later.
+     * Changes the addresses of voters, unless another change is in progress. Does not block. If the change fails, the caller must try again later.
      *
      * @param voters all voters
      * @return whether the change was begun
@@ -330,7 +329,7 @@ final class RatisNode implements AutoCloseable {
                 self, server.getId(), of.getMemberId().getGroupId(), calls.incrementAndGet(), arguments.build());
     }
 
-    /** Gives up leadership without naming a successor, which cancels a change that has not reached the log. */
+    /** Gives up leadership without naming a successor. If a membership change has not been written to the log yet, stepping down cancels it. */
     void stepDown(RaftServer.Division of, long timeoutMillis) throws IOException {
         transfer(of, null, timeoutMillis);
     }
@@ -346,10 +345,7 @@ final class RatisNode implements AutoCloseable {
         closeWithin(CLOSE_TIMEOUT, server);
     }
 
-    /**
-     * Closes the log, but gives up after the timeout. Ratis hangs if its log is closed while it is evicting entries
-     * from its cache.
-     */
+    /** Closes the log, but stops waiting after the timeout. The timeout is needed because Ratis hangs if the log is closed while Ratis is evicting entries from its cache. */
     static void closeWithin(Duration limit, Closeable log) {
         Thread closing = new Thread(
                 () -> {

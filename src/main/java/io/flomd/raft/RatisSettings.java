@@ -16,27 +16,21 @@ import org.apache.ratis.util.TimeDuration;
 
 /** The configuration of Ratis. ADR-14 gives the measurement or failure that motivates each setting. */
 final class RatisSettings {
-    /** Longest entry in bytes. Ratis adds less than a kilobyte. */
+    /** The maximum length of a log entry in bytes. Ratis adds less than a kilobyte of overhead to each entry. */
     static final int MAX_ENTRY_BYTES = 1_048_576;
 
-    /** Size of the entries in one request to a follower. */
+    /** The maximum total size of the log entries in one request to a follower. */
     private static final long APPEND_BYTES = 2L * MAX_ENTRY_BYTES;
     /** Ratis requires a write buffer that holds one request and eight more bytes. */
     private static final long WRITE_BUFFER_BYTES = APPEND_BYTES + 8;
 
-    /**
-     * The log cache is limited to the heap size divided by this number. Small entries take five times their length on
-     * the heap, so the cache and the open log file together use an eighth of the heap.
-     */
+    /** The log cache is limited to the heap size divided by this number. A small entry takes five times as much space on the heap as on disk. With this limit, the cache and the open log file together use an eighth of the heap. */
     private static final int CACHES_IN_HEAP = 64;
 
     private static final long MAX_CACHE_BYTES = 16L << 20;
     private static final long MIN_CACHE_BYTES = 1L << 20;
     private static final int MAX_FILES = 1_000_000;
-    /**
-     * The leader's retry policy for an unreachable follower. The default delay grows to 7 s, which delays a follower
-     * that is back.
-     */
+    /** The leader's retry policy for an unreachable follower. With the default policy, the pause between attempts grows to 7 s, so a follower that has come back would wait that long for the leader. */
     private static final String RETRIES = "1ms,10, 250ms," + (Integer.MAX_VALUE - 10);
 
     private static final TimeDuration NEVER = TimeDuration.valueOf(365, TimeUnit.DAYS);
@@ -51,15 +45,14 @@ final class RatisSettings {
         safety(settings);
         memory(settings, node.snapshotBytes(), cacheBytes(Runtime.getRuntime().maxMemory()));
         snapshots(settings);
-        // Otherwise Ratis writes a second entry for each commit.
+        // Disable metadata entries. If they are enabled, Ratis writes an additional log entry for each commit.
         Log.setLogMetadataEnabled(settings, false);
-        // Do not pause between requests. Java 17 rounds short pauses up to a millisecond, and batching keeps requests
-        // few.
+        // Do not pause between requests to a follower. Java 17 would round even a short pause up to a millisecond, and the pause is unnecessary because commands are already batched.
         Log.Appender.setWaitTimeMin(settings, TimeDuration.ZERO);
         return settings;
     }
 
-    /** Without these settings Ratis acknowledged entries that a full disk had not stored, or ignored damage. */
+    /** Applies the settings that protect against data loss. Without them, Ratis acknowledged entries that it could not store on a full disk, and ignored damage to the log. */
     private static void safety(RaftProperties settings) {
         Log.setAppendEntriesComposeEnabled(settings, true);
         Log.setAsyncFlushEnabled(settings, false);
@@ -82,15 +75,14 @@ final class RatisSettings {
         RaftServerConfigKeys.Rpc.setTimeoutMax(settings, millis(electionMillis));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(settings, millis(electionMillis / 2));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(settings, millis(electionMillis));
-        // With the default timeout of 3 s, nodes whose disks need longer to store a vote could never elect a leader.
+        // Raise the timeout for requests. With the default of 3 s, nodes could never elect a leader if their disks took longer than that to store a vote.
         RaftServerConfigKeys.Rpc.setRequestTimeout(settings, millis(ElectionTimeout.MAX_MILLIS));
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(settings, millis(2 * electionMillis));
-        // Do not let Ratis shut down after a long pause, such as a suspend. Leases and terms protect against outdated
-        // state.
+        // Do not let Ratis shut down after the process has been paused for a long time, for example by a suspend. Membership leases and Raft terms already keep such a node from acting on outdated state.
         RaftServerConfigKeys.setCloseThreshold(settings, NEVER);
-        // A node with a slow disk does not answer while it installs its first snapshot.
+        // Give a new node a long time to catch up. If its disk is slow, it does not respond while it installs its first snapshot.
         RaftServerConfigKeys.setStagingTimeout(settings, millis(ClusterAdmin.CHANGE_LIMIT.toMillis()));
-        // flomd never retries a proposal through Ratis, so the cache is useless.
+        // flomd never retries a proposal through Ratis, so let the entries of Ratis's retry cache expire quickly.
         RaftServerConfigKeys.RetryCache.setExpiryTime(settings, TimeDuration.ONE_SECOND);
     }
 
@@ -100,13 +92,12 @@ final class RatisSettings {
     }
 
     private static void memory(RaftProperties settings, long snapshotBytes, long cacheBytes) {
-        // Ratis purges and evicts only whole files.
+        // Keep the log files small, because Ratis can only purge whole files from the log and evict whole files from the cache.
         SizeInBytes segment = SizeInBytes.valueOf(Math.min(cacheBytes / 2, snapshotBytes));
         Log.setSegmentSizeMax(settings, segment);
         Log.setPreallocatedSize(
                 settings, SizeInBytes.valueOf(Math.min(SizeInBytes.ONE_MB.getSize(), segment.getSize())));
-        // Limit the cache by size only. Each term may add a file, and an eviction while the log is closed makes Ratis
-        // hang (see RatisNode).
+        // Limit the cache by its size in bytes, not by its number of files. Each term may add a file, so a limit on files would cause extra evictions. Ratis hangs if it closes the log during an eviction (see RatisNode).
         Log.setSegmentCacheNumMax(settings, MAX_FILES);
         Log.setSegmentCacheSizeMax(settings, SizeInBytes.valueOf(cacheBytes));
         Log.setWriteBufferSize(settings, SizeInBytes.valueOf(WRITE_BUFFER_BYTES));

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * A gRPC interceptor that rejects two kinds of Raft requests before Ratis sees them:
  *
  * <ul>
- *   <li>Requests that are addressed to another member, whose former address this node now has. If Ratis processed them,
+ *   <li>Requests that are addressed to another member. They arrive if this node has taken over that member's address. If Ratis processed them,
  *       this node would count twice towards a majority.
  *   <li>Requests that show that this node once had more entries than its disk has now. The disk is then a stale copy,
  *       such as a restored virtual machine. This can be detected because leaders distribute the commit index of every
@@ -78,8 +78,7 @@ record RequestCheck(
             return "this is the node " + node + ", not " + addressee;
         }
         RaftServer.Division current = division.get();
-        // Skip the check while this node is being added, because the others may remember the commit index of its
-        // previous disk.
+        // Skip the check for an outdated disk while this node is being added, because the other nodes may still remember the commit index of this node's previous disk.
         if (current == null || !(message instanceof AppendEntriesRequestProto request) || request.getInitializing()) {
             return null;
         }

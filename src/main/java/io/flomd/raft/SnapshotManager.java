@@ -18,9 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes a snapshot on a background thread whenever the log has grown enough, and keeps the last two snapshots. The log
- * is purged only up to the older one, so that a slow follower can still catch up from log entries. A follower that has
- * to install a snapshot instead loses its clients' sessions.
+ * Writes a snapshot on a background thread whenever the log has grown enough, and keeps the last two snapshots. The log is purged only up to the older snapshot, so that a slow follower can still catch up from log entries. This matters because a follower loses its clients' sessions if it has to install a snapshot.
  */
 final class SnapshotManager implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotManager.class);
@@ -36,11 +34,11 @@ final class SnapshotManager implements AutoCloseable {
 
     /** Incremented to cancel the snapshot that is being written. */
     private volatile long generation;
-    /** Whether Ratis is replacing the snapshots of this node with a received one. */
+    /** Whether Ratis is replacing this node's snapshots with a snapshot from the leader. */
     private boolean isReplaced;
 
     private volatile boolean isWriting;
-    /** The index up to which the log can be purged, or -1 once {@link #offer} has passed it to Ratis. */
+    /** The index up to which the log can be purged. It is reset to -1 once {@link #offer} has passed the index to Ratis. */
     private volatile long purgeable = NONE;
 
     private long logBytes;
@@ -81,10 +79,7 @@ final class SnapshotManager implements AutoCloseable {
         return last.getTermIndex();
     }
 
-    /**
-     * Cancels the snapshot that is being written, because Ratis is about to install one that it received from the
-     * leader.
-     */
+    /** Cancels the snapshot that this node is writing, because Ratis is about to install a snapshot from the leader. */
     synchronized void prepareReplacement() {
         generation++;
         isReplaced = true;

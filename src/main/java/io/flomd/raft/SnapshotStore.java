@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores the last two snapshots of a node. Each has an MD5 file, which Ratis needs to send the snapshot to another
- * node. Ratis asks for the latest snapshot on every message, so its description is cached in memory. Only one thread at
+ * node. Ratis asks for the latest snapshot on every message, so the metadata of that snapshot is cached in memory. Only one thread at
  * a time may modify the store.
  */
 final class SnapshotStore implements StateMachineStorage {
@@ -72,7 +72,7 @@ final class SnapshotStore implements StateMachineStorage {
         }
     }
 
-    /** Syncs a received snapshot to disk, and deletes incomplete downloads, which have no digest file. */
+    /** Syncs a snapshot that was received from the leader to disk. Also deletes incomplete downloads, which are recognized by their missing digest file. */
     void syncReceived() throws IOException {
         for (Path received : files(drafts, RECEIVED)) {
             if (files(received, ANY).stream().noneMatch(file -> file.toString().endsWith(DIGEST))) {
@@ -160,10 +160,7 @@ final class SnapshotStore implements StateMachineStorage {
         return new SingleFileSnapshotInfo(new FileInfo(file, digest), termIndex(file));
     }
 
-    /**
-     * Returns the digest that was stored with a snapshot, or null if it cannot be read. The caller then computes it
-     * again.
-     */
+    /** Returns the digest that was stored with a snapshot. If the digest cannot be read, returns null, and the caller computes the digest again. */
     private static @Nullable MD5Hash storedDigest(Path file) {
         try {
             return MD5FileUtil.readStoredMd5ForFile(file.toFile());
@@ -172,7 +169,7 @@ final class SnapshotStore implements StateMachineStorage {
         }
     }
 
-    /** Adds a complete snapshot, and deletes all but this one and its predecessor. Returns its final path. */
+    /** Adds a complete snapshot to the store, and returns its final path. Deletes all older snapshots except the most recent one. */
     Path add(TermIndex at, Path draft, MD5Hash digest) throws IOException {
         Path file = folder.resolve(SimpleStateMachineStorage.getSnapshotFileName(at.getTerm(), at.getIndex()));
         MD5FileUtil.saveMD5File(file.toFile(), digest);

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Replaces connections of Ratis that have died silently. If Ratis receives nothing from a member, this class probes the
- * member with a handshake over a separate connection, at its address in the log and at those in the settings. If the
+ * member with a handshake over a separate connection, trying both the member's address in the log and its addresses in the settings. If the
  * member responds, Ratis is made to reconnect. If it responds at a new address, the leader writes that address to the
  * log.
  *
@@ -32,15 +32,15 @@ import org.slf4j.LoggerFactory;
 final class StaleConnectionMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StaleConnectionMonitor.class);
 
-    /** The interval between checks, which bounds how soon a returning node is noticed. */
+    /** The interval between checks. It determines how quickly this class notices that a node is reachable again. */
     private static final long CHECK_MILLIS = 250;
-    /** The minimum silence before a member is probed. A node with a busy disk or CPU may be silent for this long. */
+    /** The minimum time for which a member must be silent before it is probed. A shorter silence is normal for a node with a busy disk or CPU. */
     private static final Duration MIN_SILENCE = Duration.ofSeconds(2);
 
-    /** The silence before a member is probed, in election timeouts. An election takes one timeout, and often two. */
+    /** The number of election timeouts for which a member must be silent before it is probed. The value allows for an election, which takes at least one timeout and often two. */
     private static final int ELECTION_TIMEOUTS = 3;
 
-    /** Longest pause between two reconnects, as a multiple of {@link #silence}, to give slow connections time. */
+    /** The longest pause between two reconnects, as a multiple of {@link #silence}. The pause doubles up to this limit, so that a slow connection gets enough time to be established. */
     private static final int MAX_PAUSES = 16;
 
     private final RatisNode ratis;
@@ -73,7 +73,7 @@ final class StaleConnectionMonitor implements AutoCloseable {
         watch.scheduleWithFixedDelay(this::check, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Runs one check. It catches exceptions, because they would silently cancel the schedule. */
+    /** Runs one check. Exceptions are caught here, because an uncaught exception would silently cancel all later checks. */
     private void check() {
         try {
             RaftServer.Division division = ratis.division();
@@ -103,7 +103,7 @@ final class StaleConnectionMonitor implements AutoCloseable {
         return silent;
     }
 
-    /** Writes the addresses at which members were found to the log. */
+    /** Commits the new addresses of members that have moved, by writing them to the log. */
     private void commitAddresses(RaftServer.Division division) {
         List<RaftPeer> moved = new ArrayList<>();
         List<RaftPeer> voters = new ArrayList<>();
@@ -120,11 +120,7 @@ final class StaleConnectionMonitor implements AutoCloseable {
         }
     }
 
-    /**
-     * Returns the members to probe. On the leader, these are the silent followers, and the leader itself if its address
-     * in the log is outdated. If there has been no leader for a while, they are all other members, because their votes
-     * are needed.
-     */
+    /** Returns the members to probe. The leader probes its silent followers, and also itself if its address in the log is outdated. A node that has had no leader for a while probes all other members, because it needs their votes. */
     private List<RaftPeer> silent(RaftServer.@Nullable Division current) {
         if (current == null || current.getInfo().getLeaderId() != null) {
             leaderSeenNanos = System.nanoTime();

@@ -21,8 +21,7 @@ final class TornRecord {
     }
 
     /**
-     * Whether the record at offset {@code at} is the last one in the file, and either its end or one of its sectors was
-     * never written.
+     * Whether the record at offset {@code at} was only partly written. That is the case if it is the last record in the file, and its end or one of its sectors is missing.
      *
      * @param dataEnd offset after the last byte of the file that is not zero
      */
@@ -60,7 +59,7 @@ final class TornRecord {
         return false;
     }
 
-    /** Whether part of the length is in an unwritten sector or after the end of the data. */
+    /** Whether part of the record's length field lies in an unwritten sector or beyond the end of the data. */
     private boolean isLengthMissing() {
         int zero = at;
         while (zero < dataEnd && content.get(zero) != 0) {
@@ -72,7 +71,7 @@ final class TornRecord {
     private boolean isFollowedByIntactRecord() {
         for (int next = at + 1; next < dataEnd; next++) {
             long end = LogRecord.declaredEnd(content, next);
-            // The checksum may end with zeros.
+            // A record's checksum may end with zero bytes, so an intact last record can end slightly after dataEnd, the end of the non-zero data.
             if (end >= dataEnd && end < dataEnd + LogRecord.CHECKSUM_BYTES && LogRecord.end(content, next) > 0) {
                 return true;
             }
@@ -85,8 +84,7 @@ final class TornRecord {
         if (missing <= 0 || missing >= LogRecord.CHECKSUM_BYTES) {
             return missing > 0;
         }
-        // Part of the checksum reads as zeros, but a complete checksum may end with zeros too. The record is torn only
-        // if the written bytes match the expected checksum and a single flipped bit cannot explain the rest.
+        // The last bytes of the checksum are zero. They may be unwritten, but a complete checksum can end with zeros too. Treat the record as torn only if the other bytes match the expected checksum, and if the mismatch in the zero bytes cannot be explained by a single flipped bit.
         int sumAt = (int) end - LogRecord.CHECKSUM_BYTES;
         int found = 0;
         for (int i = 0; i < LogRecord.CHECKSUM_BYTES; i++) {

@@ -32,8 +32,7 @@ class GlobTest {
 
     @Test
     void detectsWhetherAnyTextWithGivenPrefixCanMatch() {
-        // If a pattern of four characters can match an extension of the text, it can match one that is at most four
-        // bytes longer.
+        // Suffixes of up to four characters are enough. If a four-character pattern matches the text plus any suffix, it also matches the text plus a suffix of at most four characters.
         List<String> ends = words("ab", 4);
         for (String pattern : words("ab*?", 4)) {
             if (pattern.isEmpty()) {

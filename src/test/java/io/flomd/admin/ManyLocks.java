@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Engine that counts the locks that are read. */
+/** An engine that counts how many locks are read from it. */
 final class ManyLocks extends EngineDecorator {
     final AtomicInteger pages = new AtomicInteger();
     final AtomicInteger claims = new AtomicInteger();

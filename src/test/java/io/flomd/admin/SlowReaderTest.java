@@ -30,7 +30,7 @@ import reactor.core.scheduler.Schedulers;
 import reactor.netty.DisposableServer;
 import reactor.netty.http.server.HttpServer;
 
-/** Tests clients that request a listing over a real socket and then do not read it. */
+/** Tests the server with clients that request a listing over a real socket and then do not read the response. */
 class SlowReaderTest {
     private static final int MOST = 2;
     private static final int RESOURCES = 10_000;
@@ -84,8 +84,7 @@ class SlowReaderTest {
     @Test
     void stopsReadingTableWhileClientDoesNotReadResponse() throws IOException {
         Socket slow = begin("/locks");
-        // The whole listing is larger than 10 MB. The server may buffer at most 1 MB of it, in addition to the socket
-        // buffers.
+        // The client does not read, so the server must stop reading the table early. The whole listing is larger than 10 MB, and the server may buffer at most 1 MB in addition to the socket buffers.
         await().during(Duration.ofSeconds(1)).atMost(LONG).until(() -> locks.claims.get() < RESOURCES / 6);
         assertThat(locks.threads).allMatch(name -> name.startsWith("looks-at-locks"));
         byte[] rest = slow.getInputStream().readAllBytes();
@@ -114,8 +113,7 @@ class SlowReaderTest {
         assertThat(answer("/other")).startsWith("HTTP/1.1 404 ");
         second.close();
         await().atMost(LONG).until(() -> answer("/locks/r").startsWith("HTTP/1.1 404 "));
-        // A listing counts until the server has closed its connection. The client cannot observe that moment, so
-        // retry.
+        // A listing counts towards the limit of concurrent listings until the server has closed its connection. The client cannot observe that moment, so retry.
         await().atMost(LONG).until(() -> answer("/locks/none").startsWith("HTTP/1.1 404 "));
     }
 

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * security policy.
  */
 final class Chromium implements AutoCloseable {
-    /** The headless build of Chromium. The full browser would add about a quarter of these tests' run time. */
+    /** The headless build of Chromium. With the full browser, these tests would take about 25% longer. */
     static final String PROGRAM = "chromium-headless-shell";
 
     /**
@@ -64,7 +64,7 @@ final class Chromium implements AutoCloseable {
         return open(new Browser.NewContextOptions().setViewportSize(1440, 900));
     }
 
-    /** Closes all pages, because each one uses one of the service's limited event streams. */
+    /** Closes all pages. Each open page occupies an event stream, and the service allows only a limited number of streams. */
     void closePages() {
         for (BrowserContext context : List.copyOf(browser.contexts())) {
             // Remove the stubbed routes first, because their handlers would fail on a closed page.

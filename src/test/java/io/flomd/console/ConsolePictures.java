@@ -9,11 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * Takes screenshots of a real service with the clients of a {@link WorkingDay}: every page and dialog, at 1280 and 390
- * pixels, light and dark. Also replaces the pictures of the manual. {@code src/test/scripts/console-pictures.sh} runs
- * it.
- */
+/** Takes screenshots of the console while a real service serves the clients of a {@link WorkingDay}. It captures every page and dialog at widths of 1280 and 390 pixels, in the light and dark themes. It also replaces the pictures in the manual. Run it with {@code src/test/scripts/console-pictures.sh}. */
 public final class ConsolePictures {
     private static final int DESK = 1280;
     private static final int PHONE = 390;
@@ -108,7 +104,7 @@ public final class ConsolePictures {
     private void show(Page page, View view) {
         page.navigate(address + view.hash);
         page.locator("tbody a").first().waitFor();
-        // Charts and events arrive after the lists.
+        // Wait a little longer, because the page loads its charts and events after its lists.
         page.waitForTimeout(1_200);
     }
 

@@ -42,7 +42,7 @@ final class FaultyProxy implements Closeable {
         change(State.FROZEN);
     }
 
-    /** Closes all connections, and every new one. */
+    /** Closes all open connections, and from then on closes each new connection immediately. */
     void cut() {
         change(State.CUT);
         sockets.forEach(FaultyProxy::end);

@@ -19,15 +19,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the console when its data is incomplete or the server is unreachable. It must show nothing false, and keep
- * showing the last known state.
+ * Tests the console when its data is incomplete or the server is unreachable. The console must not show false information, and must keep showing the last known state.
  */
 @Tag("system")
 @Tag("together")
 class OutageIT extends ConsoleFixture {
-    /**
-     * A time in milliseconds that is longer than the silence after which the console considers the server unresponsive.
-     */
+    /** A duration in milliseconds. If the server is silent for this long, the console has certainly marked it as unresponsive. */
     private static final int SILENCE = 5_000;
 
     @Test

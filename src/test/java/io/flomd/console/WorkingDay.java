@@ -17,7 +17,7 @@ import java.util.List;
  */
 final class WorkingDay implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    /** Duration of a job that keeps running until all screenshots are taken, in seconds. */
+    /** The duration, in seconds, of jobs that must keep running until all screenshots have been taken. */
     private static final int LONG = 1_800;
 
     private static final String STARTED = "started";
@@ -57,7 +57,7 @@ final class WorkingDay implements AutoCloseable {
         leaveGap(Duration.ofSeconds(8));
     }
 
-    /** Lets one host run the nightly job, while another one finds it busy. */
+    /** Runs the nightly job on {@code host}. Meanwhile, {@code other} tries to run the same job and finds the lock taken. */
     private void nightly(String host, String other, int seconds) throws IOException, InterruptedException {
         String options = "-r /cron/nightly -o 0 --keep=" + (seconds + 4) + "s";
         RunningProcess job = start("root@" + host, "nightly.sh", seconds, options, "nightly backup");
@@ -105,7 +105,7 @@ final class WorkingDay implements AutoCloseable {
         return flom(account, arguments);
     }
 
-    /** @param account user and host, as {@code root@web1} */
+    /** @param account the user and host, such as {@code root@web1} */
     private RunningProcess flom(String account, List<String> arguments) {
         int at = account.indexOf('@');
         List<String> command = new ArrayList<>(List.of(

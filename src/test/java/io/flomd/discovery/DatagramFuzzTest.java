@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A query is answered once, to its sender. Anything else counts as malformed, and the socket stays open. */
+/** Sends arbitrary datagrams to the discovery handler. A valid query must get exactly one reply, addressed to its sender. Any other datagram must count as malformed, and the socket must stay open. */
 class DatagramFuzzTest extends FuzzHarness {
     private static final InetSocketAddress GROUP = new InetSocketAddress("239.255.0.1", 28_015);
     private static final InetSocketAddress CLIENT = new InetSocketAddress("192.0.2.77", 40_000);
@@ -29,7 +29,7 @@ class DatagramFuzzTest extends FuzzHarness {
     private final DiscoveryResponder.Settings settings =
             TestResponder.settings().withUnicast("192.0.2.2").build();
     private final List<Outcome> outcomes = new ArrayList<>();
-    /** Advances by a second for each input, so that no limit is reached. */
+    /** A fake clock that advances by a second for each input, so that no rate limit is reached. */
     private final MockTicker ticker = Ticker.newMockTicker();
 
     private final EmbeddedChannel channel = new EmbeddedChannel(new QueryHandler(

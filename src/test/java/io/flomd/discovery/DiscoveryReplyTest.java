@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Compares replies with recorded ones of the original server. */
+/** Compares flomd's discovery replies with recorded replies of the original FLoM server. */
 class DiscoveryReplyTest {
     @ParameterizedTest
     @CsvSource({

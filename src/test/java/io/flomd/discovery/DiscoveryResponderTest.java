@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Responder on real sockets of the loopback interface. */
+/** Tests the discovery responder with real sockets on the loopback interface. */
 @MostlyWaits
 class DiscoveryResponderTest {
     private static final String ANSWER =
@@ -120,7 +120,7 @@ class DiscoveryResponderTest {
             for (int first = 0; first < 256; first++) {
                 client.send(new byte[] {(byte) first, (byte) 0xff, (byte) 0xc0, '<', (byte) first});
                 if (first % 16 == 15) {
-                    int sent = first + 1; // send no more than the socket can buffer
+                    int sent = first + 1; // Wait for the server to catch up, so that its socket buffer does not overflow.
                     await().until(() -> server.outcomes(MALFORMED) == sent);
                 }
             }
@@ -160,7 +160,7 @@ class DiscoveryResponderTest {
             }
             await().until(() -> server.outcomes(LIMITED) == 1);
             assertThat(server.outcomes(ANSWERED)).isEqualTo(5);
-            // The limit holds for one second; then the same client is answered again.
+            // The rate limit applies per second, so the same client soon gets a reply again.
             await().until(() -> {
                 client.sendQuery();
                 return client.reply(100) != null;

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests how the membership follows interfaces that appear and disappear, with both epoll and NIO. */
+/** Tests that the responder joins and leaves the multicast group as network interfaces appear and disappear, with both epoll and NIO. */
 class GroupMembershipTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
@@ -81,7 +81,7 @@ class GroupMembershipTest {
         return DiscoverySocket.open(epoll, false, 0, 1025, new ChannelInboundHandlerAdapter());
     }
 
-    /** Updates the membership as if the host had only these interfaces. */
+    /** Updates the multicast group membership as if the host had only the given interfaces. */
     private static void follow(DiscoverySocket socket, GroupMembership membership, List<NetworkInterface> wanted)
             throws Exception {
         Set<Integer> existing = wanted.stream().map(NetworkInterface::getIndex).collect(Collectors.toSet());

@@ -31,7 +31,7 @@ class QueryHandlerTest {
     private final MockTicker ticker = Ticker.newMockTicker();
     private final List<Throwable> broken = new ArrayList<>();
     private int readLimitReached;
-    /** If not null, this is thrown when the handler asks for the address of the lock listener. */
+    /** If not null, the test throws this exception when the handler asks for the address of the lock listener. */
     private @Nullable Throwable fault;
 
     @Test
@@ -136,7 +136,7 @@ class QueryHandlerTest {
         channel.finishAndReleaseAll();
     }
 
-    /** Datagrams that one system call reads beyond the limit lengthen the next pause. */
+    /** One system call can read more datagrams than the rate limit allows. The next pause must then be longer to make up for the excess. */
     @Test
     void pausesLongerAfterReadingMoreDatagramsThanAllowed() throws Exception {
         EmbeddedChannel channel =

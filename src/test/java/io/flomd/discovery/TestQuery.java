@@ -10,7 +10,7 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Socket of a client that sends datagrams to a responder and receives its replies. */
+/** A test client that sends datagrams to a discovery responder and receives the replies. */
 final class TestQuery implements AutoCloseable {
     static final String QUERY =
             "<?xml version=\"1.0\" encoding=\"UTF-8\" ?><msg level=\"3\" verb=\"4\" step=\"8\"></msg>";
@@ -28,7 +28,7 @@ final class TestQuery implements AutoCloseable {
         return new TestQuery(new DatagramSocket(), new InetSocketAddress(address, port));
     }
 
-    /** Sends through the loopback interface. */
+    /** Creates a client that sends multicast queries through the loopback interface. */
     static TestQuery multicast(String group, int port) throws IOException {
         MulticastSocket socket = new MulticastSocket(new InetSocketAddress(InetAddress.getByName("0.0.0.0"), 0));
         socket.setNetworkInterface(java.net.NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress()));

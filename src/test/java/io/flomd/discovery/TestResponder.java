@@ -10,7 +10,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Responder on the loopback interface that counts outcomes. */
+/** A discovery responder for tests. It listens on the loopback interface and counts the outcome of each datagram. */
 final class TestResponder implements AutoCloseable {
     private final Map<Outcome, Integer> counts = new EnumMap<>(Outcome.class);
     private volatile @Nullable InetSocketAddress lockListener;
@@ -60,7 +60,7 @@ final class TestResponder implements AutoCloseable {
         responder.stop();
     }
 
-    /** Settings for tests: any free port, loopback, ample limits. */
+    /** Responder settings for tests. By default, they use a free port on the loopback interface and generous rate limits. */
     static final class Settings {
         private String group = "239.255.0.1";
         private int port;

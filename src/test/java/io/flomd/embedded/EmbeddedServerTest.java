@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how the embedded server handles connections. */
 class EmbeddedServerTest {
-    /** Number of requests that keeps the server busy after the client has sent them. */
+    /** A number of requests that is large enough that the server is still handling them after the client has finished sending. */
     private static final int REQUESTS = 2_000;
 
     private final EmbeddedServer server = new EmbeddedServer();

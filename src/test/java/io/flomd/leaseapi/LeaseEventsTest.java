@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The stream of a lease's events, which keeps the lease alive. */
+/** Tests the event stream of a lease. An open stream keeps the lease alive. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class LeaseEventsTest {
     private final ApiServer server = new ApiServer();
@@ -41,7 +41,7 @@ class LeaseEventsTest {
         assertComes(":");
     }
 
-    /** Reads up to a line that begins with this text. */
+    /** Reads the event stream until a line begins with the given text, and fails if there is no such line. */
     private void assertComes(String begin) {
         assertThat(lines.lines().anyMatch(line -> line.startsWith(begin)))
                 .as(begin)

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/** Valid and invalid parameters of leases and their locks. */
+/** Tests valid and invalid parameters of leases and their locks. */
 class LeaseParametersTest {
     private static final String SECRET = "6f1c1a52-6d1f-4c39-9d3c-0e6c2f1f8a11";
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
-/** Tests that a request for several locks gets all of them or none while the cluster is below table level 4. */
+/** Checks that, in a cluster below table level 4, a request for several locks acquires either all of them or none. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class SeveralLocksTest {

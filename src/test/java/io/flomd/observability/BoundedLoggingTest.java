@@ -148,7 +148,7 @@ class BoundedLoggingTest {
         log.info("in the output");
         logging.close();
         log.info("after the end");
-        // Logback closes its outputs when the process ends.
+        // Stop Logback, as happens when the process exits. Stopping must finish even though the output is blocked.
         Thread end = new Thread(context::stop);
         end.start();
         await().atMost(Duration.ofSeconds(30)).until(() -> !end.isAlive());

@@ -63,7 +63,7 @@ class LeaseEndMetersTest {
         assertThat(log).doesNotContain("has vanished");
     }
 
-    /** Leases may have ended before the snapshot was taken, and observers receive no effects for that. */
+    /** A restored snapshot may lack leases that ended in the skipped part of the log, and observers are never told that those leases ended. */
     @Test
     void forgetsKnownClientsWhenSnapshotIsRestored(CapturedOutput log) {
         ReplicatedStateMachine[] machine = new ReplicatedStateMachine[1];

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringBootVersion;
 
-/** Generates src/docs/metrics.md from {@link LockMeters}: {@code -Dgolden=write} rewrites it. */
+/** Checks that src/docs/metrics.md matches {@link LockMeters}. Run with {@code -Dgolden=write} to regenerate the page. */
 public class MetricsPageTest {
     private static final Path PAGE = Path.of("src", "docs", "metrics.md");
     private static final String HEAD = """

@@ -18,8 +18,7 @@ import org.junit.jupiter.api.TestInstance;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Sends the server every input that crashed or hung the original FLoM daemon. The sender must be disconnected, a client
- * with a lock must keep it, and another client must still be able to lock and unlock.
+ * Sends the server every input that crashed or hung the original FLoM daemon. The server must disconnect the sender, a client that holds a lock must keep that lock, and another client must still be able to lock and unlock.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BrokenInputTest {
@@ -132,7 +131,7 @@ class BrokenInputTest {
         long start = System.nanoTime();
         assertThat(other.lock("free")).contains("<answer rc=\"0\"/>");
         other.unlock("free");
-        // An unlock has no answer. The next request on the connection shows that it was handled.
+        // The server does not answer an unlock. Send another request on the same connection, because its answer proves that the unlock was handled.
         assertThat(other.send(TestClient.lockMessage("free", 5, false)).receive())
                 .contains("<answer rc=\"0\"/>");
         long nanos = System.nanoTime() - start;
@@ -180,10 +179,7 @@ class BrokenInputTest {
         return inputs;
     }
 
-    /**
-     * Whether the original daemon closed the connection without an answer. Timestamp formats that are too coarse are
-     * excluded, because flomd answers them.
-     */
+    /** Whether the original daemon closed the connection without answering this recorded input. Requests with a timestamp format that is too coarse do not count, because flomd does answer those. */
     private static boolean isMalformed(JsonNode probe) {
         return probe.get("received").get(0).asString().equals("<EOF>")
                 && !probe.get("name").asString().startsWith("NAME");

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Disconnects clients in every way and at every stage of a connection, and checks that the server retains nothing.
- * {@code -Dclients=1000} tries more, and {@code -Dseed=7} repeats a run.
+ * Use {@code -Dclients=1000} to test more clients, and {@code -Dseed=7} to repeat a run.
  */
 @Tag("slow")
 class ConnectionCleanupTest {

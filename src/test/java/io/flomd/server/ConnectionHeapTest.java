@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A connection needs little memory, and does not keep buffers of earlier messages. */
+/** Checks that a connection needs little memory and does not retain the buffers of earlier messages. */
 class ConnectionHeapTest {
     private static final int CONNECTIONS = 200;
     private static final int SENT_BYTES = 65_536;
@@ -17,7 +17,7 @@ class ConnectionHeapTest {
      * measured.
      */
     private static final int MAX_BYTES_OF_A_CONNECTION = 16_384;
-    /** Limit for the memory that a connection retains after a burst. It is smaller than the smallest read buffer. */
+    /** The maximum memory that a connection may retain after it has received a burst of data. The limit is smaller than the smallest read buffer, so a retained buffer fails the test. */
     private static final int MAX_BYTES_KEPT_OF_WHAT_WAS_SENT = 1024;
 
     @Test
@@ -27,7 +27,7 @@ class ConnectionHeapTest {
         try (TestServer server = new TestServer()) {
             List<TestClient> clients = new ArrayList<>();
             try (TestClient first = new TestClient(server.address())) {
-                // Loads classes and creates buffers that all connections share.
+                // Warm up before measuring, so that classes are loaded and the buffers that all connections share exist.
                 first.lock("first");
                 sendAndAwait(first, blanks);
             }
@@ -47,7 +47,7 @@ class ConnectionHeapTest {
         }
     }
 
-    /** Sends white space and a lock request with an invalid name. Neither leaves anything in memory. */
+    /** Sends whitespace and a lock request with an invalid name, and waits for the refusal. Neither input should make the server retain any memory. */
     private static void sendAndAwait(TestClient client, byte[] blanks) {
         assertThat(client.send(blanks).lock("no name!")).contains("rc=\"-14\"");
     }

@@ -350,7 +350,7 @@ class ConversationTest {
             return conversation.wantsBytes();
         }
 
-        /** Returns a short form of each answer since the last call, and of the close if there was one. */
+        /** Returns a short description of each answer that has arrived since the last call. If the connection was closed, the list includes that event too. */
         List<String> answers() {
             List<String> news = List.copyOf(shown);
             shown.clear();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class EffectInboxTest {
     private static final int EFFECTS = 20_000;
 
-    /** Several threads add effects one after another, as the engine does under its lock. */
+    /** Several threads take turns adding effects, in the same way that the engine's threads do while they hold the engine's lock. */
     @Test
     void deliversEffectsFromManyThreadsInOrderOnOneThread() throws Exception {
         ExecutorService loop = Executors.newSingleThreadExecutor();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class IoUringTest {
-    /** Minimum number of tests to run. A lower count means that the pattern no longer matches some test class. */
+    /** The minimum number of tests that must run. If fewer run, the pattern that selects the test classes probably misses one of them. */
     private static final int MIN_TESTS = 150;
 
     @Test

@@ -22,7 +22,7 @@ public final class PlayedConnection implements ClientLink {
     public interface Transport {
         void send(byte[] bytes);
 
-        /** Called after the last answer. */
+        /** Called when the server has sent its last answer and closes the connection. */
         void finish();
 
         void after(long delayMicros, Runnable action);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests which server gets to publish the file of a Unix domain socket, and which one removes it. */
+/** Tests which of several servers creates the file of a Unix domain socket, and which server removes that file. */
 class SocketFileTest {
     private static final int RACES = 20;
 
@@ -62,7 +62,7 @@ class SocketFileTest {
         }
     }
 
-    /** Creates the file of a socket without a listener. */
+    /** Creates a socket file on which no server is listening. */
     private void leaveBehind(Path socket) throws IOException {
         Path bound = folder.resolve("b");
         try (ServerSocketChannel gone = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Options of accepted sockets, read with {@code ss} of iproute2. */
+/** Checks the options of accepted sockets, by reading them with the {@code ss} command of iproute2. */
 @Tag("system")
 @Tag("together")
 class SocketOptionsIT {

@@ -150,7 +150,7 @@ class SourceLimitsTest {
         for (int i = 0; i < 10_000; i++) {
             busy.countRequest();
             if (i % 100 == 0) {
-                // A client that connects again for each lock.
+                // Simulate a client that opens a new connection for each lock.
                 busy.leave();
                 busy = limits.enter(address("192.0.2.7"));
             }

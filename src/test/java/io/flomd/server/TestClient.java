@@ -10,7 +10,7 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/** Plain socket on which a test sends and receives messages. */
+/** A test client that sends and receives protocol messages over a plain socket. */
 public final class TestClient implements AutoCloseable {
     public static final String HEADER = "<?xml version=\"1.0\" encoding=\"UTF-8\" ?>";
     private static final int TIMEOUT_MILLIS = 60_000;
@@ -22,7 +22,7 @@ public final class TestClient implements AutoCloseable {
         this(address, 0);
     }
 
-    /** @param receiveBufferBytes receive buffer of the system; 0 for the default */
+    /** @param receiveBufferBytes the size of the socket's receive buffer, or 0 for the operating system's default */
     public TestClient(InetSocketAddress address, int receiveBufferBytes) {
         try {
             if (receiveBufferBytes > 0) {
@@ -73,7 +73,7 @@ public final class TestClient implements AutoCloseable {
         send(unlockMessage(name));
     }
 
-    /** Returns the next complete message, or what arrived before the end of the connection. */
+    /** Returns the next complete message. If the connection closes first, returns the data that has arrived so far. */
     public String receive() {
         StringBuilder text = new StringBuilder();
         while (text.indexOf(END) < 0) {
@@ -91,7 +91,7 @@ public final class TestClient implements AutoCloseable {
         return read() < 0;
     }
 
-    /** Whether nothing arrives during this time. */
+    /** Whether no data arrives from the server within the given time. */
     public boolean isSilentFor(int millis) {
         try {
             socket.setSoTimeout(millis);
@@ -106,12 +106,12 @@ public final class TestClient implements AutoCloseable {
             try {
                 socket.setSoTimeout(TIMEOUT_MILLIS);
             } catch (SocketException e) {
-                // The next read fails with the reason.
+                // Ignore the failure here, because the next read from the socket will report it.
             }
         }
     }
 
-    /** Half-closes the connection unless the server has closed it. */
+    /** Half-closes the connection. Does nothing if the server has already closed it. */
     public void tryHalfClose() {
         try {
             socket.shutdownOutput();

@@ -37,7 +37,7 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 
-/** Running server on a free port that records its events. */
+/** A lock server for tests, which runs on a free port and records its events. */
 public final class TestServer implements AutoCloseable, FatalErrorHandler {
     public static final String PEER_ID = "5f0c1e2d3b4a59687766554433221100";
 
@@ -50,7 +50,7 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
     /** Commands that the table has applied, in order. */
     public final List<LockCommand> applied = new CopyOnWriteArrayList<>();
 
-    /** Deadlocks that were ended or reported. */
+    /** The deadlocks that the server has resolved or reported. */
     public final List<Deadlock> deadlocks = new CopyOnWriteArrayList<>();
 
     private final DeadlockDetector watch = new DeadlockDetector(DeadlockDetector.Action.END);
@@ -79,7 +79,7 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
         this(settings("127.0.0.1"), EngineClock.WALL, limits, ZoneOffset.UTC, (command, effects) -> {});
     }
 
-    /** @param decorator wraps the engine for connections */
+    /** @param decorator wraps the engine that the server's connections use */
     public TestServer(UnaryOperator<LockEngine> decorator) {
         this(
                 settings("127.0.0.1"),
@@ -90,7 +90,7 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
                 decorator);
     }
 
-    /** @param decorator wraps the engine for connections */
+    /** @param decorator wraps the engine that the server's connections use */
     public TestServer(
             ServerSettings settings,
             EngineClock clock,
@@ -196,8 +196,7 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
         });
         Long late = Long.getLong("late");
         LockEngine served = decorator.apply(late == null ? engine : new LateEngine(engine, late));
-        // Otherwise the operating system could give this port to another test's server as soon as this server is
-        // closed.
+        // Take the port from FreePorts instead of binding to port 0. The operating system could give a port that it chose itself to another test's server as soon as this server is closed.
         ServerSettings placed = settings.port() == 0 ? with(settings, "port", FreePorts.one()) : settings;
         server = new FlomServer(
                 Boolean.getBoolean("io_uring") ? with(placed, "transport", SocketTransport.IO_URING) : placed,
@@ -212,7 +211,7 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
         server.start();
     }
 
-    /** Returns settings with enough time for the first message on a busy machine. */
+    /** Returns settings whose timeout for a client's first message is long enough for a busy machine. */
     public static ServerSettings settings(String address) {
         return settings(address, "", new ServerSettings.Keepalive(60, 10, 6), 1000, Duration.ofMinutes(2));
     }
@@ -263,7 +262,7 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
         }
     }
 
-    /** Returns the settings with TLS. */
+    /** Returns a copy of the settings with TLS enabled. */
     public static ServerSettings withTls(ServerSettings base, ServerSettings.Tls tls) {
         return with(base, "tls", tls);
     }
@@ -284,7 +283,7 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
         }
     }
 
-    /** Returns the malformed and misplaced messages that were recorded. */
+    /** Returns the recorded protocol violations: messages that were malformed or arrived in the wrong state. */
     public List<String> violations() {
         return seen.stream()
                 .filter(text -> text.startsWith("offence") || text.startsWith("malformed"))

@@ -150,7 +150,7 @@ class TlsServerTest {
 
     @Test
     void releasesLocksWhenClientHalfClosesWithoutCloseNotify() throws Exception {
-        // FLoM's clients half-close the TCP connection and then read.
+        // Imitate FLoM's clients, which half-close the TCP connection and then continue to read.
         try (TlsClient client = connect(good)) {
             client.send(lockMessage("r", 5, true)).receive();
             client.plain.shutdownOutput();
@@ -254,7 +254,7 @@ class TlsServerTest {
     void sendsAlertToPlaintextClientAndClosesConnection() throws Exception {
         try (TestClient client = server.connect()) {
             client.send(lockMessage("r", 5, true));
-            // Fatal alert (2) of TLS 1.2, "unexpected message" (10).
+            // Expect a TLS 1.2 alert record with level 2 (fatal) and description 10 (unexpected message).
             assertThat(client.socket.getInputStream().readNBytes(7)).containsExactly(21, 3, 3, 0, 2, 2, 10);
             assertThat(client.isClosedByPeer()).isTrue();
         }
@@ -282,7 +282,7 @@ class TlsServerTest {
         awaitRejections("TLS_HANDSHAKE_TIMEOUT", 2);
     }
 
-    /** Tries again if the handshake itself exceeds the limit, as on a busy machine. */
+    /** The test retries, because on a busy machine the TLS handshake alone may exceed the timeout. */
     @Test
     void closesConnectionWhenNoMessageFollowsHandshakeInTime() {
         await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(() -> {

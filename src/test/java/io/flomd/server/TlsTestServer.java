@@ -8,11 +8,11 @@ import io.netty.handler.ssl.SslContext;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Creates servers with TLS, whose machine id is {@link TestServer#PEER_ID}. */
+/** Creates test servers that use TLS. Their machine id is {@link TestServer#PEER_ID}. */
 public final class TlsTestServer {
     private TlsTestServer() {}
 
-    /** Starts a server with these files that requires client certificates. */
+    /** Starts a server that uses the given TLS files and requires client certificates. */
     public static TestServer start(TlsFiles files, boolean checkPeerId) {
         return start(new AtomicReference<>(context(files)), checkPeerId);
     }
@@ -22,7 +22,7 @@ public final class TlsTestServer {
         return start(context, checkPeerId, Duration.ofSeconds(10));
     }
 
-    /** Starts a server with another time limit for handshakes and first messages. */
+    /** Starts a server with the given timeout for the TLS handshake and the first message. */
     public static TestServer start(
             AtomicReference<SslContext> context, boolean checkPeerId, Duration firstMessageTimeout) {
         ServerSettings settings = TestServer.settings(
@@ -31,7 +31,7 @@ public final class TlsTestServer {
         return new TestServer(TestServer.withTls(settings, tls), EngineClock.WALL);
     }
 
-    /** Returns the context of a server with these files. */
+    /** Returns a server-side TLS context that uses the given files. */
     public static SslContext context(TlsFiles files) {
         try {
             TlsIdentity identity = TlsIdentity.load(files);

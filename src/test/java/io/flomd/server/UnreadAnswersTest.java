@@ -23,9 +23,7 @@ class UnreadAnswersTest {
         assumeTrue(Epoll.isAvailable(), "the native transport is not available: " + Epoll.unavailabilityCause());
     }
 
-    /**
-     * Creates a server that times out a client after two seconds, and whose limit for unread answers is never reached.
-     */
+    /** Creates a server that times out a client after two seconds. The limit for unread answers is so high that the tests never reach it. */
     private static TestServer server() {
         ServerSettings settings =
                 TestServer.with(TestServer.settings("127.0.0.1"), "keepalive", new ServerSettings.Keepalive(1, 1, 1));
@@ -47,9 +45,7 @@ class UnreadAnswersTest {
         });
     }
 
-    /**
-     * Returns the recorded connection events, except for paused requests, whose number depends on the engine's timing.
-     */
+    /** Returns the recorded connection events. Events about paused requests are omitted, because their number depends on the engine's timing. */
     private static List<String> outcomes(TestServer server) {
         return server.seen.stream()
                 .filter(text -> !text.equals("requests held"))

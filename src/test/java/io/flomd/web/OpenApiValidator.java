@@ -9,7 +9,7 @@ import org.springframework.web.util.pattern.PathPatternParser;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Compares responses with their description in OpenAPI: the status, the type of a problem, and each member. */
+/** Compares HTTP responses with their OpenAPI description. It checks the status code, the problem type of an error, and each JSON property. */
 public final class OpenApiValidator {
     private final List<ApiRoute> routes;
     private final JsonNode document;
@@ -61,7 +61,7 @@ public final class OpenApiValidator {
             case "string" -> assertThat(value.isString()).as(where).isTrue();
             case "boolean" -> assertThat(value.isBoolean()).as(where).isTrue();
             case "integer" -> assertThat(value.isIntegralNumber()).as(where).isTrue();
-            // A series has null for a missing number.
+            // Accept null too, because a series of numbers uses null for a missing value.
             default -> assertThat(value.isNumber() || value.isNull()).as(where).isTrue();
         }
     }

@@ -23,8 +23,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * An HTTP server for routes that a test defines. Requests reach the routes on a worker thread, as they do in production
- * after a token file was read.
+ * An HTTP server for routes that a test defines. Requests reach the routes on a worker thread, which also happens in production if a request had to wait for a token file to be read.
  */
 public final class RouteServer implements AutoCloseable {
     public static final String WORKER = "routes-test";
@@ -41,7 +40,7 @@ public final class RouteServer implements AutoCloseable {
         this(true, new HttpConnectionLimiter(100, 100, Duration.ofMinutes(10), () -> {}, () -> {}), routes);
     }
 
-    /** @param isNative whether Netty uses its native transport, not that of Java */
+    /** @param isNative whether Netty uses its native transport instead of Java NIO */
     public RouteServer(boolean isNative, HttpConnectionLimiter connections, ApiRoute... routes) {
 
         ApiRoutes table = new ApiRoutes(

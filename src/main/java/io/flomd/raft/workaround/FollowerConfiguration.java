@@ -16,8 +16,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * Keeps the configuration of a follower equal to the last one in its log. Ratis 3.3.0 forgets configurations whose
- * entries stay in the log, and the leader does not send them again. The follower then uses outdated voters and
+ * Ensures that a follower always uses the last configuration in its log. Ratis 3.3.0 can forget a configuration even though its entry is still in the log, and the leader does not send that entry again. The follower then uses outdated voters and
  * addresses until its next start. This happens in three cases:
  *
  * <ul>
@@ -55,10 +54,7 @@ record FollowerConfiguration(RaftServer server) {
         return server.appendEntriesAsync(heartbeat).thenApply(reply -> asReplyToEntries(reply, last));
     }
 
-    /**
-     * Makes Ratis use a stored entry as its current configuration, if the entry is a configuration. Ratis has no public
-     * method for this.
-     */
+    /** If the stored entry is a configuration, makes Ratis use it as the current configuration. Ratis has no public method for this. */
     private static void adopt(RaftServer.Division follower, LogEntryProto entry) {
         if (!entry.hasConfigurationEntry()) {
             return;
@@ -86,10 +82,7 @@ record FollowerConfiguration(RaftServer server) {
         return converted.build();
     }
 
-    /**
-     * Passes a snapshot chunk to Ratis, and strips the configuration from the request if that configuration is
-     * outdated.
-     */
+    /** Passes a snapshot chunk to Ratis. If the configuration in the request is outdated, it is removed from the request first. */
     InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
         RaftServer.Division follower = division(request.getServerRequest());
         boolean isFromFormerLeader =

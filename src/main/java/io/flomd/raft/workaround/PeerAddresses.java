@@ -78,7 +78,7 @@ public final class PeerAddresses {
         RaftPeer peer = RaftPeer.newBuilder().setId(node).setAddress(address).build();
         CheckedSupplier<? extends Closeable, IOException> before = connections.computeIfAbsent(peer);
         try {
-            // Ratis creates missing connections under this lock.
+            // Replace the peer under the same lock that Ratis holds when it creates a missing connection.
             synchronized (LOCK.get(connections)) {
                 ((Map<?, ?>) PEERS.get(connections)).remove(node);
                 connections.addRaftPeers(List.of(peer));

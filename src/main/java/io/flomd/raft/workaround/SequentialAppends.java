@@ -57,7 +57,7 @@ final class SequentialAppends {
 
     private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
         if (request.getEntriesCount() == 0) {
-            // Heartbeats must not wait for the disk.
+            // Pass heartbeats on immediately, without waiting for earlier entries to be written to disk.
             return server.appendEntriesAsync(request)
                     .thenApply(reply -> reply.toBuilder()
                             .setFollowerCommit(committedIndex(request))

@@ -71,7 +71,7 @@ import reactor.netty.http.server.HttpServer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Lock server with the API and all its filters. */
+/** A lock server for tests that serves the HTTP API with all its filters. */
 public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
     public static final String READER = "reader-token-of-tests";
     public static final String CLIENT = "client-token-of-tests";
@@ -81,10 +81,7 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
     /** Test-only header that sets the apparent remote address of a request. */
     private static final String PEER = "Test-Peer";
 
-    /**
-     * A clock whose monotonic time stands still. On a busy machine, a scan would seem slow, and the overview cache
-     * would then return stale lists.
-     */
+    /** A clock whose monotonic time stands still. With a real clock, a table scan would seem slow on a busy machine, and the overview cache would then return stale lists. */
     private static final EngineClock SCANS_TAKE_NO_TIME = new EngineClock() {
         @Override
         public long nowMicros() {
@@ -220,7 +217,7 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
                 .build();
     }
 
-    /** Returns the origin of the service's own pages, as browsers write it. */
+    /** Returns the origin of the service's own pages, in the form that browsers send in the {@code Origin} header. */
     public String origin() {
         return "http://127.0.0.1:" + http.port();
     }
@@ -237,12 +234,12 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
         return askWith(HttpRequest.BodyPublishers.noBody(), address, method, path, headers);
     }
 
-    /** Sends a form to a route of the lease, from this host. */
+    /** Sends a form from the local host to an HTTP route of the lease that has this secret. */
     public Answer askLease(String secret, String method, String path, String form) {
         return askLease(secret, method, path, form, "Content-Type", "application/x-www-form-urlencoded");
     }
 
-    /** Sends a form to a route of the lease, with the token of an operator. */
+    /** Sends a form with an operator token to an HTTP route of the lease that has this secret. */
     public Answer askAsOperator(String secret, String method, String path, String form) {
         return askLease(secret, method, path, form, "Authorization", "Bearer " + OPERATOR);
     }
@@ -339,7 +336,7 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
         return Objects.requireNonNull(server.engine.open(info, effect -> {}));
     }
 
-    /** Opens a session whose client has named its process. */
+    /** Opens a session whose client has reported the given process description. */
     public LockSession sessionOf(String process) {
         SessionInfo info = new SessionInfo("tcp", "192.0.2.1:1", null, null, process, 0);
         return Objects.requireNonNull(server.engine.open(info, effect -> {}));

@@ -16,7 +16,7 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.scheduler.Scheduler;
 
-/** Uses a manual clock and fake scans, in which each step reads one row and takes a configurable time. */
+/** Tests the cache with a manual clock and fake table scans. Each step of a scan reads one row and takes a configurable time. */
 class OverviewCacheTest implements Scheduler {
     private long nowNanos;
     private long stepNanos = 1_000;
@@ -29,7 +29,7 @@ class OverviewCacheTest implements Scheduler {
     private final Queue<Runnable> later = new ArrayDeque<>();
     private final OverviewCache<Integer> overview = new OverviewCache<>(this::whole, this, () -> nowNanos);
 
-    /** Scan of this many rows. */
+    /** A fake scan that reads a given number of rows. */
     private final class Steps implements Overview<Integer> {
         private final List<Integer> rows = new ArrayList<>();
         private final int all;
@@ -134,7 +134,7 @@ class OverviewCacheTest implements Scheduler {
         runSoon();
         assertThat(overview.get().isComplete()).isTrue();
         assertThat(nowNanos).isEqualTo(size * stepNanos);
-        // The scan was slow, so the overview stays valid for some time, even if much has changed.
+        // Because the scan was slow, the cache keeps its result for MAX_AGE before it looks for changes.
         pass(OverviewCache.MAX_AGE.minusNanos(1));
         overview.get();
         assertThat(changes).isZero();

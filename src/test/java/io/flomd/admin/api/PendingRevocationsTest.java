@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** If several operators revoke the same lock or session, only one of them succeeds. */
+/** Checks that if several operators revoke the same lock or session, only one of them succeeds. */
 class PendingRevocationsTest {
     private static final SessionId SESSION = new SessionId(1, 7);
     private static final List<LockEffect> DONE =

@@ -39,7 +39,7 @@ class ReleaseOutcomeTest {
         return api.askAsOperator("GET", "/api/v1" + path).body();
     }
 
-    /** Asks for locks with a new lease, and returns its secret. */
+    /** Opens a new lease, requests locks with it, and returns the lease's secret. */
     private String ask(String name, String form) {
         String secret = UUID.randomUUID().toString();
         api.askLease(secret, "PUT", "/locks/1", "ttl=1h&wait=1h&poll=0&name=" + name + "&" + form);
@@ -50,7 +50,7 @@ class ReleaseOutcomeTest {
         return get("/resource?name=" + resource).at("/holders/0/token").asString();
     }
 
-    /** Returns a summary of the preview: each non-empty list, followed by the names of its clients. */
+    /** Returns a summary of the revocation preview. For each non-empty list in the preview, the summary has the list's name followed by the names of the clients in it. */
     private String outcome(String token) {
         JsonNode outcome = get("/locks/" + token).get("outcome");
         List<String> lists = new ArrayList<>();
@@ -79,7 +79,7 @@ class ReleaseOutcomeTest {
         assertThat(api.seen).containsOnlyOnce("preview too large");
     }
 
-    /** Clients a, b, c and d make the requests in this order, and the lock of a is revoked. */
+    /** Clients a, b, c and d make their requests in this order. The test then previews the revocation of client a's lock. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             x            | x                                         |

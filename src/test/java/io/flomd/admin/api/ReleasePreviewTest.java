@@ -41,7 +41,7 @@ class ReleasePreviewTest {
         LEASES(LeaseTraces::withOptions),
         COMPOUND(CompoundTraces::of);
 
-        @SuppressWarnings("ImmutableEnumChecker") // a function without state
+        @SuppressWarnings("ImmutableEnumChecker") // the function is stateless
         private final Function<Random, Trace> traces;
 
         Kind(Function<Random, Trace> traces) {
@@ -152,7 +152,7 @@ class ReleasePreviewTest {
     @Test
     void doesNotCountUnrelatedLocksTowardsPreviewSizeLimit() {
         LockTable table = new LockTable(LockLimits.INITIAL, TableZone.UTC, 1);
-        // The resource itself counts as one item.
+        // Add one holder fewer than MAX_COPIED, because the resource itself also counts towards that limit.
         for (int i = 1; i < ReleasePreview.MAX_COPIED; i++) {
             read(table, i, "shared");
         }

@@ -15,11 +15,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Engine that knows which lease handles are open. */
+/** An engine that tracks which lease handles are open. */
 public final class TrackingEngine extends EngineDecorator {
     public final Set<LeaseHandle> open = ConcurrentHashMap.newKeySet();
 
-    /** Refuses requests that need table level 3, as in a cluster that is being upgraded. */
+    /** If true, the engine refuses requests that need table level 3, like a cluster that is being upgraded. */
     public volatile boolean isOld;
     /** Number of further lease handles that the engine will open before it refuses. */
     public final AtomicInteger handlesLeft = new AtomicInteger(Integer.MAX_VALUE);

@@ -24,7 +24,7 @@ import org.springframework.security.oauth2.jwt.NimbusReactiveJwtDecoder;
 import org.springframework.security.oauth2.server.resource.authentication.JwtReactiveAuthenticationManager;
 import reactor.core.publisher.Mono;
 
-/** Tokens of an identity provider, as with {@code spring.security.oauth2.resourceserver.jwt}. */
+/** Tests tokens from an identity provider, such as one that is configured under {@code spring.security.oauth2.resourceserver.jwt}. */
 class IdentityProviderTest {
     @ParameterizedTest
     @CsvSource({

@@ -102,7 +102,7 @@ class LocalOperatorTokenTest {
     void usesFirstWritableDirectory() throws IOException {
         Path none = Files.writeString(directory.resolve("none"), "");
         Path folder = directory.resolve("folder");
-        // Not even root can write to the second folder.
+        // The second candidate is /proc, because not even root can write to it.
         assertThat(new LocalOperatorToken(List.of(none, Path.of("/proc"), folder)).write(1))
                 .hasParent(folder);
         assertThatThrownBy(() -> new LocalOperatorToken(List.of(none, none.resolve("x"))).write(1))
