@@ -93,7 +93,7 @@ class ChartRenderingTest {
 
     @ParameterizedTest
     @MethodSource("modes")
-    void servicesTargetPortsOfTheServerPod(String mode) {
+    void everyServiceTargetsPortsThatServerPodExposes(String mode) {
         RenderedChart chart = Chart.render(mode);
         Map<String, String> podLabels = chart.pods().getMetadata().getLabels();
         Map<String, String> selector = chart.selector();
@@ -141,7 +141,7 @@ class ChartRenderingTest {
             {server: {ssl: {bundle: web}}, management: {server: {ssl: {enabled: false}}}}        | 8081 | HTTP
             {management: {server: {ssl: {bundle: web}}}}                                         | 8081 | HTTPS
             """)
-    void probesAndScrapesUseHttpsWhenTlsIsConfigured(String config, int managementPort, String scheme) {
+    void usesHttpsForProbesAndScrapesWhenTlsIsConfigured(String config, int managementPort, String scheme) {
         RenderedChart chart =
                 Chart.renderValues("config: %s\nservice: {managementPort: %d}\nserviceMonitor: {enabled: true}"
                         .formatted(config, managementPort));
@@ -173,15 +173,15 @@ class ChartRenderingTest {
     }
 
     @Test
-    void configChangeChangesThePodChecksum() {
+    void changesPodChecksumWhenConfigChanges() {
         assertThat(checksum(Chart.renderValues("config: {flom: {locking: {max-overtakes: 3}}}")))
                 .isNotEqualTo(checksum(Chart.render(Chart.DEFAULT)))
                 .isEqualTo(checksum(Chart.renderValues("config: {flom: {locking: {max-overtakes: 3}}}")));
     }
 
     /**
-     * A group can be missing because a user left it empty, or because {@code --reuse-values} kept the values of an
-     * older chart.
+     * A group of values can be missing because a user left it empty, or because {@code --reuse-values} kept the values
+     * of an older chart.
      */
     @Test
     void usesDefaultsForMissingValueGroups() {
@@ -220,9 +220,12 @@ class ChartRenderingTest {
                 .containsExactly("a", "b", "c");
     }
 
-    /** The templates must merge the maps, because a duplicate key would be invalid YAML. */
+    /**
+     * The templates must merge the user's labels and annotations with the chart's own, because a duplicate key would be
+     * invalid YAML.
+     */
     @Test
-    void userLabelsAndAnnotationsMayOverrideTheChartsOwn() {
+    void letsUserOverrideChartLabelsAndAnnotations() {
         RenderedChart chart = Chart.renderValues("""
                 commonLabels: {team: storage, app.kubernetes.io/version: "2"}
                 podLabels: {team: locks}

@@ -74,7 +74,7 @@ class NetworkAccessTest {
     }
 
     @Test
-    void ingressRoutesToHttpPortWithTlsAndAnAllowedHost() {
+    void routesIngressToHttpPortWithTlsAndAnAllowedHost() {
         RenderedChart chart = Chart.render("console");
         IngressSpec ingress = chart.one(Ingress.class).getSpec();
         assertThat(ingress.getTls())
@@ -91,7 +91,7 @@ class NetworkAccessTest {
 
     /** The chart must omit the rule, because Kubernetes treats a rule without peers as admitting everyone. */
     @Test
-    void emptyPeerListAdmitsOnlyTheTestPod() {
+    void admitsOnlyTheTestPodWhenPeerListIsEmpty() {
         NetworkPolicy policy = Chart.renderValues("networkPolicy: {enabled: true, lockFrom: []}")
                 .one(NetworkPolicy.class);
         assertThat(policy.getSpec().getIngress())
@@ -137,7 +137,7 @@ class NetworkAccessTest {
             assertThat(service.getSpec().getPorts())
                     .anyMatch(port -> port.getName()
                             .equals(monitor.getSpec().getEndpoints().get(0).getPort()));
-            // A draining pod is not ready, but must still be scraped.
+            // The Service must include unready pods, because Prometheus must still scrape a pod that is draining.
             assertThat(service.getSpec().getPublishNotReadyAddresses()).isTrue();
             if (mode.equals("monitored")) {
                 assertThat(Alerts.ONE_POD.rules().get(0).getExpr().getStrVal()).contains("job=\"flomd\"");

@@ -36,7 +36,7 @@ class OperatorCommandsTest {
     }
 
     @Test
-    void everyCommandThatTheScriptRunsExistsInTheDocs() {
+    void kubernetesTestScriptRunsOnlyDocumentedCommands() {
         List<MatchResult> steps = STEP.matcher(Chart.read(Path.of("src/test/scripts/operate-kubernetes.sh")))
                 .results()
                 .toList();
@@ -46,7 +46,10 @@ class OperatorCommandsTest {
                         .isNotEmpty());
     }
 
-    /** The default tag is the chart's version, which need not exist in the user's registry. */
+    /**
+     * Without an explicit tag, the chart uses its own version as the image tag. The user's registry may have no image
+     * with that tag.
+     */
     @Test
     void commandsThatSetTheImageRepositoryAlsoSetTheTag() {
         assertThat(commands.stream().flatMap(String::lines).filter(line -> line.contains("image.repository=")))
@@ -54,9 +57,9 @@ class OperatorCommandsTest {
                 .allMatch(line -> line.contains("--set-string image.tag="));
     }
 
-    /** Otherwise, Helm reuses the previous tag and starts the old release again. */
+    /** If the command did not set the new tag, Helm would reuse the previous tag and start the old release again. */
     @Test
-    void upgradeFromAnEarlierReleaseSetsTheNewImageTag() {
+    void documentedUpgradeCommandSetsTheNewImageTag() {
         assertThat(commands)
                 .filteredOn(block -> block.contains("delete deployment") && block.contains("helm upgrade"))
                 .isNotEmpty()
@@ -65,7 +68,7 @@ class OperatorCommandsTest {
 
     /** Without {@code --wait}, Helm returns before the pod exists, and {@code helm test} fails. */
     @Test
-    void installCommandWaitsBeforeHelmTest() {
+    void documentedInstallCommandWaitsBeforeHelmTestRuns() {
         assertThat(commands)
                 .filteredOn(block -> block.contains("helm install") && block.contains("helm test"))
                 .isNotEmpty()
@@ -74,14 +77,17 @@ class OperatorCommandsTest {
 
     /** Even with {@code --wait}, Helm 4.1 returns while the pods are still running. */
     @Test
-    void uninstallCommandWaitsForPodsWithKubectl() {
+    void documentedUninstallCommandWaitsUntilPodsAreDeleted() {
         assertThat(commands)
                 .filteredOn(block -> block.contains("helm uninstall"))
                 .isNotEmpty()
                 .allMatch(block -> block.contains("kubectl wait --for=delete pod"));
     }
 
-    /** After {@code kubectl scale}, Helm 4 no longer owns the replica count and rejects every later upgrade. */
+    /**
+     * After {@code kubectl scale}, Helm 4 no longer owns the replica count of the StatefulSet, and rejects every later
+     * upgrade.
+     */
     @Test
     void docsNeverUseKubectlScale() {
         assertThat(commands).noneMatch(block -> block.contains("kubectl scale"));

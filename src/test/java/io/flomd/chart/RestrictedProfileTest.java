@@ -73,7 +73,10 @@ class RestrictedProfileTest {
         assertThat(RestrictedProfile.violations(pod)).isEmpty();
     }
 
-    /** Tests the checker itself, so that the tests above cannot pass by accident. */
+    /**
+     * Checks that {@code RestrictedProfile} detects violations, so that the other tests in this class cannot pass by
+     * accident.
+     */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             podSecurityContext: {runAsUser: 0}                             | pod: user root
@@ -101,7 +104,7 @@ class RestrictedProfileTest {
 
     @ParameterizedTest
     @CsvSource({"hostPID, host PID", "hostIPC, host IPC", "automountServiceAccountToken, token"})
-    void checkerDetectsViolationsThatValuesCannotCause(String key, String violation) {
+    void checkerDetectsViolationsInManuallyEditedPod(String key, String violation) {
         PodSpec pod = Chart.renderValues("{}")
                 .one(StatefulSet.class)
                 .getSpec()

@@ -35,12 +35,12 @@ class SecretsTest {
                 .isNotEqualTo(text(Chart.renderValues("{}"), "flomd-tokens", "operator-token"));
         assertThat(config(chart)).contains("operator-token-file: /etc/flomd/tokens/operator-token");
         assertThat(mounted(chart)).containsExactly("flomd-tokens");
-        // A different token must not change the pod template, which would restart the pod.
+        // The pod template must not depend on the token, because a changed template restarts the pod.
         assertThat(chart.pods()).isEqualTo(Chart.renderValues("{}").pods());
     }
 
     @Test
-    void upgradeKeepsExistingTokenAndNodeSecret() {
+    void keepsExistingTokenAndNodeSecretOnUpgrade() {
         RenderedChart chart = Chart.renderValues("""
                 cluster: {enabled: true}
                 global:
@@ -53,9 +53,12 @@ class SecretsTest {
         assertThat(text(chart, "flomd-nodes", "secret")).isEqualTo("old-secret");
     }
 
-    /** A rollback applies an earlier manifest but does not run these hooks, so it cannot restore an old secret. */
+    /**
+     * The chart creates its Secrets in install and upgrade hooks. A rollback applies an earlier manifest without
+     * running those hooks, so it cannot restore an old secret.
+     */
     @Test
-    void writesSecretsOnlyFromHooksOnARealInstall() {
+    void createsSecretsOnlyThroughHooksWhenInstalledInACluster() {
         RenderedChart chart = renderInCluster("cluster: {enabled: true}", "");
         assertThat(hooks(chart))
                 .containsExactlyInAnyOrder(
@@ -77,11 +80,11 @@ class SecretsTest {
     }
 
     /**
-     * Helm 3 cannot roll back to a revision that contains an object which exists but is missing from the current
-     * revision.
+     * The Secret must stay in the manifest to keep rollbacks working. Helm 3 cannot roll back if an object of the
+     * target revision exists in the cluster but is missing from the current revision.
      */
     @Test
-    void keepsSecretOfAnEarlierChartInTheManifest() {
+    void leavesSecretInManifestIfEarlierChartCreatedIt() {
         RenderedChart chart = renderInCluster("", tokens("other: annotation", "operator-token: b2xk"));
         assertThat(hooks(chart)).containsExactly("flomd-tokens null");
         assertThat(text(chart, "flomd-tokens", "operator-token")).isEqualTo("old");
@@ -139,7 +142,7 @@ class SecretsTest {
 
     /** The user supplies these tokens through a mounted file and an environment variable. */
     @Test
-    void leavesTokensFromFilesOrVariablesUntouched() {
+    void doesNotChangeTokensThatComeFromFilesOrVariables() {
         RenderedChart chart = Chart.renderValues(
                 "config: {flom: {admin: {operator-token-file: /mine/token, reader-token: '${READER_TOKEN}'}}}");
         assertThat(chart.every(Secret.class)).isEmpty();

@@ -93,14 +93,15 @@ class SeriesTest {
             String notReady = await().atMost(Duration.ofMinutes(1))
                     .until(() -> get(context, "prometheus").body(), text -> text.contains("status=\"503\""));
             scrape.add(notReady);
-            // This metric exists only with TLS. ServerTlsTest checks that such a server exposes it.
+            // Add this metric by hand, because only a server with TLS exposes it. ServerTlsTest checks that such a
+            // server does.
             scrape.add("flom_tls_certificate_expiry_seconds 1");
         }
     }
 
     @ParameterizedTest
     @MethodSource("expressions")
-    void queryUsesOnlyExistingSeriesAndLabels(Query query) {
+    void everyQueryUsesOnlyExistingSeriesAndLabels(Query query) {
         assertThat(PromSelector.unread(query.expression)).isEmpty();
         List<PromSelector> selectors = PromSelector.selectors(query.expression);
         assertThat(selectors).isNotEmpty();
@@ -127,7 +128,7 @@ class SeriesTest {
     }
 
     @Test
-    void checkDetectsWrongMetricLabelOrValue() {
+    void detectsQueryWithUnknownMetricLabelOrValue() {
         String good = "sum by (type) (flom_waiters{job=\"flomd\",mode=\"EX\"})";
         assertThat(scrape.find(PromSelector.selectors(good).get(0))).isNotEmpty();
         for (String bad : List.of("flom_waiting{}", "flom_waiters{mode=\"XX\"}", "flom_waiters{kind=\"simple\"}")) {

@@ -25,7 +25,7 @@ class FlomScriptIT extends FlomScriptFixture {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @Test
-    void streamsAndStatusPassThrough() throws Exception {
+    void passesThroughStandardStreamsAndExitStatus() throws Exception {
         assertThat(script.run("echo in | flom -- sh -c 'cat; echo err >&2; exit 5'"))
                 .isEqualTo(new CommandRun(5, "in\n", "err\n"));
         assertThat(script.run("flom -- /nonexistent")).satisfies(run -> {
@@ -144,7 +144,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void nothingRunsWhenJavaDoesNotStart() throws Exception {
+    void doesNotRunCommandWhenJavaFailsToStart() throws Exception {
         CommandRun run =
                 script.run("export FLOM_JAVA_OPTS='-Xms100m -Xmx10m'", "exec " + FlomScript.PATH + " echo ran");
         assertThat(run.exitStatus()).isEqualTo(99);
@@ -262,7 +262,7 @@ class FlomScriptIT extends FlomScriptFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"HUP", "INT", "QUIT", "USR1", "USR2", "ALRM", "TERM"})
-    void everySignalReachesTheCommandAndItsChildren(String signal) throws Exception {
+    void forwardsEverySignalToCommandAndItsChildren(String signal) throws Exception {
         Path grandchild = script.write(
                 "grandchild.sh",
                 "trap 'echo grandchild; exit' " + signal,
@@ -283,11 +283,12 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     /**
-     * The wrapper forwards TERM to its tool but not to its helper. Each of them must receive the signal exactly once.
+     * The command is a wrapper script with two children. It forwards TERM to tool.sh but not to helper.sh. Each child
+     * must receive the signal exactly once.
      */
     @ParameterizedTest
     @ValueSource(strings = {"signal", "lost lock", "killed JVM"})
-    void inMixedModeOtherProcessesAreTerminatedAfterTheCommand(String cause) throws Exception {
+    void terminatesCommandBeforeOtherProcessesInMixedKillMode(String cause) throws Exception {
         String loop = "while :; do sleep 0.05; done";
         script.write(
                 "tool.sh",
@@ -323,7 +324,10 @@ class FlomScriptIT extends FlomScriptFixture {
         }
     }
 
-    /** The signal interrupts the shell's {@code wait}, and the command exits before the shell waits again. */
+    /**
+     * The signal interrupts the {@code wait} in the flom script, and the command exits before the script calls
+     * {@code wait} again.
+     */
     @ParameterizedTest
     @CsvSource({"exit 6, 6", "exit 0, 0", "exit 127, 127", "kill -KILL $$, 137"})
     void returnsStatusOfCommandThatExitsWhileSignalIsForwarded(String end, int status) throws Exception {
@@ -344,9 +348,9 @@ class FlomScriptIT extends FlomScriptFixture {
         }
     }
 
-    /** Process 1 of a container gets such a storm of signals when many orphans exit. */
+    /** When flom is process 1 of a container and many orphans exit, it receives a similar burst of signals. */
     @Test
-    void survivesBurstOfChildAndPipeSignals() throws Exception {
+    void survivesBurstOfSigchldAndSigpipe() throws Exception {
         Path restless = script.write(
                 "restless.sh",
                 "i=0",
@@ -386,7 +390,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void signalTerminatesWaitingFlom() throws Exception {
+    void exitsWhenSignalArrivesWhileWaitingForLock() throws Exception {
         Process holder = script.start("flom -r foo -- sh -c 'echo > held; while ! test -e go; do sleep 0.05; done'");
         await().atMost(LIMIT).until(() -> Files.exists(dir.resolve("held")));
         Process waiter = new FlomScript(Files.createDirectory(dir.resolve("other")), script.port())
@@ -404,7 +408,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void ignoredSignalsDoNothing() throws Exception {
+    void keepsRunningWhenIgnoredSignalsArrive() throws Exception {
         Process flom =
                 script.start("flom --ignore-signal=SIGTERM --ignore-signal=SIGVTALRM --ignore-signal=SIGKILL -- sh -c '"
                         + "echo > ready; while ! test -e go; do sleep 0.05; done; exit 6'");
@@ -420,7 +424,8 @@ class FlomScriptIT extends FlomScriptFixture {
     @ValueSource(strings = {"dash", "bash", "busybox sh"})
     void deliversProcessGroupSignalToCommandOnlyOnce(String shell) throws Exception {
         SystemRequirements.requirePrograms(shell.split(" ")[0]);
-        // This process is outside the group, so only flom signals it. That shows when flom has forwarded the signal.
+        // apart.sh runs outside the process group, so only flom signals it. The file "apart" therefore appears once
+        // flom has forwarded the signal.
         Path apart = script.write(
                 "apart.sh", "trap 'echo > apart; exit' TERM", "echo > ready", "while :; do sleep 0.05; done");
         Path command = script.write(
@@ -459,7 +464,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void takeReleasesLockWhenKeyCannotBePrinted() throws Exception {
+    void releasesLockWhenTakeOptionCannotPrintKey() throws Exception {
         server.close();
         server = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 100));
         script = new FlomScript(dir, server.address().getPort());

@@ -165,7 +165,7 @@ class KilledFlomIT {
     @Test
     void terminatesCommandWhenJvmIsKilledRightAfterStart() throws Exception {
         FlomScript flomScript = new FlomScript(dir, server.address().getPort());
-        // The command's first action is to kill the JVM that holds its lock, which is the script's first child.
+        // The command first kills the JVM that holds its lock. That JVM is the first child of the flom script.
         String killer = script(
                 "killer.sh",
                 "read -r holder rest </proc/$PPID/task/$PPID/children",
@@ -180,7 +180,7 @@ class KilledFlomIT {
     }
 
     @Test
-    void commandSurvivesKilledFlomWithOnLostContinue() throws Exception {
+    void keepsCommandRunningAfterFlomIsKilledIfOnLostOptionIsContinue() throws Exception {
         String done = "echo yes > " + dir.resolve("done");
         String child = script(
                 "child.sh",
@@ -209,7 +209,7 @@ class KilledFlomIT {
     }
 
     @Test
-    void doesNotKillProcessThatReusedCommandsPid() throws Exception {
+    void doesNotKillUnrelatedProcessWhenPidIsReused() throws Exception {
         Process other = new ProcessBuilder("sleep", "600").start();
         try {
             String startTime = ProcessTree.startTime(other.pid());

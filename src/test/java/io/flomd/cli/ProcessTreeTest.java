@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class ProcessTreeTest {
     @Test
-    void processesReceiveTermBeforeKill() throws Exception {
+    void sendsSigtermBeforeSigkill() throws Exception {
         Process told = new ProcessBuilder("sleep", "600").start();
         ProcessTree tree = new ProcessTree("no such mark", new Termination(Termination.KillMode.ALL, 0));
         tree.add(told.toHandle());
@@ -25,7 +25,10 @@ class ProcessTreeTest {
         assertThat(ProcessTree.startTimeOfChild(self, self)).isNull();
     }
 
-    /** Java looks up descendants by process id, so after the id is reused it returns those of an unrelated process. */
+    /**
+     * Java looks up descendants by process id. If the id has been reused, Java returns the descendants of an unrelated
+     * process.
+     */
     @Test
     void doesNotSignalChildrenOfProcessThatReusedPid() {
         AtomicBoolean isTold = new AtomicBoolean();

@@ -24,8 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests the explanation that flom prints before FLoM's own error message. It names the resource, the server and the
- * cause.
+ * Tests the explanation that flom prints before the FLoM-compatible error message. The explanation names the resource,
+ * the server and the cause.
  */
 @MostlyWaits
 class RequestFailuresTest {
@@ -112,7 +112,7 @@ class RequestFailuresTest {
     }
 
     @Test
-    void namesHolderOfBusyLock() {
+    void reportsHolderWhenLockIsBusy() {
         try (TestServer server = new TestServer();
                 FlomClient holder = new FlomClient(ClientSettings.builder(new ServerAddress.Tcp(
                                 "127.0.0.1", server.address().getPort()))
@@ -133,7 +133,7 @@ class RequestFailuresTest {
     }
 
     @Test
-    void namesHolderByAddressWhenItsProgramIsUnknown() {
+    void identifiesHolderByAddressWhenItsProgramIsUnknown() {
         try (TestServer server = new TestServer();
                 FlomClient holder = new FlomClient(ClientSettings.builder(new ServerAddress.Tcp(
                                 "127.0.0.1", server.address().getPort()))
@@ -147,7 +147,7 @@ class RequestFailuresTest {
     }
 
     @Test
-    void busyStatusAndQuietChangeHowBusyLockIsReported() {
+    void honorsBusyStatusAndQuietOptionsWhenLockIsBusy() {
         try (TestServer server = new TestServer();
                 FlomClient holder = new FlomClient(ClientSettings.of(
                         new ServerAddress.Tcp("127.0.0.1", server.address().getPort())))) {
@@ -168,11 +168,12 @@ class RequestFailuresTest {
     }
 
     @Test
-    void reportsUnresponsiveServerDespiteQuiet() {
+    void reportsUnresponsiveServerEvenInQuietMode() {
         try (ScriptedServer silent = new ScriptedServer()) {
             String[] words = {"--quiet", "--busy-status=0", "-r", "/backup", "-o", "300ms", "--", "true"};
             CommandRun run = CommandRun.at(silent.port(), words);
-            // The busy status still applies here, because scripts written for earlier releases expect it.
+            // flom exits with the --busy-status value even if the server does not answer, because scripts written for
+            // earlier releases expect that.
             assertThat(run.exitStatus()).isZero();
             assertThat(run.err()).contains("did not answer");
             words[0] = "--status=no-server=75";
@@ -183,7 +184,7 @@ class RequestFailuresTest {
     }
 
     @Test
-    void quietSuppressesOnlyBusyMessages() throws IOException {
+    void suppressesOnlyBusyMessagesInQuietMode() throws IOException {
         String[] quiet = {"--quiet", "--busy-status=0", "-r", "/backup", "--", "true"};
         CommandRun noServer = CommandRun.at(FreePorts.one(), quiet);
         assertThat(noServer.exitStatus()).isEqualTo(99);

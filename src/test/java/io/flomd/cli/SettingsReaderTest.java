@@ -67,7 +67,7 @@ class SettingsReaderTest {
     }
 
     @Test
-    void printsTheDefaultsAsTheOriginalDoes() {
+    void printsDefaultsLikeOriginalFlom() {
         CommandRun run = run();
         assertThat(run.out()).isEqualTo(DEFAULTS);
         assertThat(run.asTheOriginal().err()).isEqualTo("No command to execute!\n");
@@ -129,7 +129,7 @@ class SettingsReaderTest {
     }
 
     @Test
-    void everyKeyOfTheOriginalIsPrinted() {
+    void printsEveryConfigurationKeyOfOriginalFlom() {
         long ours = Stream.of(
                         FlomConfKey.NAME_HINT,
                         FlomConfKey.SHOW_URL,
@@ -189,10 +189,10 @@ class SettingsReaderTest {
                         "[Resource]/Timeout=6");
     }
 
-    /** If the file were skipped, flom might lock on the wrong server. */
+    /** A malformed file must be an error. If flom skipped the file, it might request the lock from the wrong server. */
     @ParameterizedTest
     @ValueSource(strings = {".flom", "flom.conf"})
-    void aMalformedDefaultFileIsNotSkipped(String name) throws IOException {
+    void failsWhenDefaultConfigurationFileIsMalformed(String name) throws IOException {
         Files.writeString(home.resolve(name), "nonsense\n");
         CommandRun run = run();
         assertThat(run.exitStatus()).isEqualTo(99);
@@ -200,10 +200,10 @@ class SettingsReaderTest {
         assertThat(run.out()).contains("error while loading file");
     }
 
-    /** Container engines create a directory in place of a missing file. */
+    /** If a bind-mounted file does not exist on the host, container engines create a directory in its place. */
     @ParameterizedTest
     @ValueSource(strings = {".flom", "flom.conf"})
-    void aDirectoryInPlaceOfADefaultFileIsNotSkipped(String name) throws IOException {
+    void failsWhenDefaultConfigurationFileIsDirectory(String name) throws IOException {
         Files.createDirectory(home.resolve(name));
         CommandRun run = run();
         assertThat(run.exitStatus()).isEqualTo(99);
@@ -219,7 +219,7 @@ class SettingsReaderTest {
     }
 
     @Test
-    void warnsAboutTrailingSpacesInNameAndTrimsThemFromAddress() throws IOException {
+    void warnsAboutTrailingSpacesInNameButTrimsAddress() throws IOException {
         Files.writeString(home.resolve(".flom"), "[Resource]\nName=/room \n[Daemon]\nUnicastAddress=127.0.0.1 \n");
         CommandRun run = run();
         assertThat(run.out()).contains("[Resource]/Name='/room '\n", "[Daemon]/UnicastAddress='127.0.0.1'\n");
@@ -230,7 +230,10 @@ class SettingsReaderTest {
         assertThat(run().err()).doesNotContain("Warning");
     }
 
-    /** If the key were ignored silently, flom would lock on the wrong server. */
+    /**
+     * A misspelled key or section must be reported. If flom ignored it silently, it would request the lock from the
+     * wrong server.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"[Daemon]\nUnicastAdress=192.0.2.1", "[daemon]\nUnicastAddress=192.0.2.1"})
     void warnsAboutUnknownKey(String text) throws IOException {
@@ -238,7 +241,10 @@ class SettingsReaderTest {
         assertThat(run().err()).contains(".flom line 2: FLoM has no key [");
     }
 
-    /** An unset shell variable produces such a value, and Java would resolve an empty host to localhost. */
+    /**
+     * An unset shell variable produces an empty address. flom must reject it, because Java would resolve an empty host
+     * name to localhost.
+     */
     @ParameterizedTest
     @CsvSource({"unicast-address, ''", "unicast-address, '192.0.2.1,'", "multicast-address, ' '", "socket-name, ''"})
     void rejectsEmptyServerAddress(String option, String value) {
@@ -278,7 +284,7 @@ class SettingsReaderTest {
                 "[Resource]/Lease | -1",
                 "[Resource]/Lease | 30s",
             })
-    void failsWithFileAndLineOfInvalidValue(String key, String value) throws IOException {
+    void reportsFileAndLineWhenValueIsInvalid(String key, String value) throws IOException {
         Path file = home.resolve(".flom");
         Files.writeString(
                 file, key.substring(0, key.indexOf('/')) + "\n" + key.substring(key.indexOf('/') + 1) + "=" + value);

@@ -88,7 +88,10 @@ class ShowCommandTest {
                         "/locks/%2Fa application/json");
     }
 
-    /** The service's certificate names its public host, which does not match a loopback address. */
+    /**
+     * A service's certificate usually names its public host, so it does not match when flom connects to a loopback
+     * address.
+     */
     @Test
     void acceptsAnyLocalCertificateUnlessUserSuppliesToken(@TempDir Path folder) throws Exception {
         SSLContext tls = SSLContext.getInstance("TLS");
@@ -118,7 +121,7 @@ class ShowCommandTest {
     }
 
     @Test
-    void mineFiltersByCurrentUserAndHost() {
+    void filtersByCurrentUserAndHostWhenMineOptionIsGiven() {
         CommandRun.of("--show-url", url, "--show", "--mine");
         CommandRun.of("--show-url", url, "--show", "/a", "--mine");
         String user = System.getProperty("user.name") + "@";
@@ -127,7 +130,7 @@ class ShowCommandTest {
     }
 
     @Test
-    void watchRepeatsUntilRequestFails() {
+    void repeatsListingInWatchModeUntilRequestFails() {
         answersLeft.set(1);
         CommandRun run = CommandRun.of("--show-url", url, "--show", "--watch");
         assertThat(run.exitStatus()).isEqualTo(99);
@@ -136,7 +139,7 @@ class ShowCommandTest {
     }
 
     @Test
-    void releaseSendsReasonAndTokenFromEnvironment() {
+    void sendsReasonAndEnvironmentTokenWhenReleasingLock() {
         Map<String, String> environment = Map.of("FLOM_SHOW_URL", url, "FLOM_TOKEN", "\uFEFFan-operator-token\n");
         CommandRun run = CommandRun.in(home, environment, "--release", "17", "--reason", "it hangs & more");
         assertThat(run).isEqualTo(new CommandRun(0, "{\"released\":17}\n", ""));
@@ -150,7 +153,7 @@ class ShowCommandTest {
     }
 
     @Test
-    void theUrlComesFromTheOptionTheFileOrTheEnvironment() throws IOException {
+    void readsUrlFromOptionFileOrEnvironment() throws IOException {
         assertThat(CommandRun.in(home, Map.of("FLOM_SHOW_URL", url), "--show").exitStatus())
                 .isZero();
         Files.writeString(home.resolve(".flom"), "[Monitor]\nShowUrl=" + url + "\n");
@@ -273,7 +276,7 @@ class ShowCommandTest {
 
     @Test
     @Timeout(value = 1, unit = TimeUnit.MINUTES)
-    void watchStopsWhenStdoutIsClosed() {
+    void stopsWatchingWhenStdoutIsClosed() {
         OutputStream pipe = new OutputStream() {
             private int lines;
 

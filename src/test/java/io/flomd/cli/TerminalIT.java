@@ -78,14 +78,14 @@ class TerminalIT {
 
     @ParameterizedTest
     @CsvSource({"3, INT", "28, QUIT"})
-    void interruptKeyStopsShellLoopAroundFlom(int key, String signal) throws Exception {
+    void ctrlCStopsShellLoopThatRunsFlom(int key, String signal) throws Exception {
         start(
                 "cd " + dir,
                 "for i in 1 2 3; do (flom -- sh -c 'echo > started; exec sleep 600'); echo $i >> ended; done",
                 "echo > after");
         awaitFile("started");
         press(key);
-        // Shells ignore SIGQUIT themselves, so after that signal the loop continues.
+        // Shells ignore SIGQUIT, so only SIGINT stops the shell's loop.
         if (signal.equals("INT")) {
             awaitEnd();
             assertThat(dir.resolve("ended")).doesNotExist();
@@ -119,7 +119,8 @@ class TerminalIT {
         awaitFile("started");
         press(3);
         awaitFile("ints");
-        // Press Ctrl-C again. Any duplicate of the first signal would arrive before this one.
+        // Press Ctrl-C again. If flom had duplicated the first signal, the duplicate would arrive before this second
+        // signal.
         press(3);
         await().atMost(LIMIT)
                 .until(() -> Files.readAllLines(dir.resolve("ints")).size() >= 2);
@@ -129,7 +130,7 @@ class TerminalIT {
     }
 
     @Test
-    void theCommandReadsFromTheTerminal() throws Exception {
+    void letsCommandReadFromTerminal() throws Exception {
         start("cd " + dir, "flom -- sh -c 'echo > started; read line; echo got $line; test -t 0 && echo terminal'");
         awaitFile("started");
         terminal.getOutputStream().write("words\n".getBytes(StandardCharsets.US_ASCII));

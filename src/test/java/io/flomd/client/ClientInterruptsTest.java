@@ -59,7 +59,7 @@ class ClientInterruptsTest {
         return new FlomClient(ClientSettings.of(address));
     }
 
-    /** Keeps interrupting a thread until it is closed. */
+    /** Interrupts a thread repeatedly until this object is closed. */
     private static final class Interrupter implements AutoCloseable {
         private final AtomicBoolean ended = new AtomicBoolean();
         private final CountDownLatch begun = new CountDownLatch(1);
@@ -112,7 +112,7 @@ class ClientInterruptsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"unix", "tcp"})
-    void lockAndTryLockSucceedWhileThreadIsInterrupted(String kind) throws Exception {
+    void acquiresWithLockAndTryLockWhileThreadIsInterrupted(String kind) throws Exception {
         for (int round = 1; round <= ROUNDS / 10; round++) {
             try (FlomClient client = client(kind);
                     Interrupter interrupter = new Interrupter(Thread.currentThread())) {
@@ -152,7 +152,7 @@ class ClientInterruptsTest {
     }
 
     @Test
-    void lockKeepsQueuePositionWhenInterrupted() throws Exception {
+    void keepsQueuePositionWhenLockMethodIsInterrupted() throws Exception {
         try (FlomClient client = client("unix");
                 FlomClient other = client("unix")) {
             HeldLock held = other.acquire(LockRequest.of("r"));

@@ -107,12 +107,12 @@ class ClientLeaseTest {
     }
 
     @Test
-    void releaseReportsExpiredLeaseBeforeBackgroundThreadsNoticeIt() throws Exception {
+    void reportsExpiredLeaseOnReleaseBeforeBackgroundThreadsDetectIt() throws Exception {
         try (FlomClient client = client(SHORT_LEASE)) {
             HeldLock lock = client.acquire(REQUEST);
             ClientLease lease = ((LeaseLockHandle) lock.handle).lease;
-            // The condition runs under the signal's lock, which blocks the renewer and expiry threads as a suspension
-            // would.
+            // Wait inside the condition, which runs while the lock of lease.changes is held. This blocks the renewal
+            // and expiry threads, as if the process were suspended.
             lease.changes.awaitUninterruptibly(
                     () -> {
                         await().pollInSameThread().until(() -> lease.validNanos() <= 0);
@@ -141,7 +141,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void sendsConcurrentRequestsInOrderOfTheirNumbers() throws Exception {
+    void sendsConcurrentRequestsInSequenceNumberOrder() throws Exception {
         int threads = 32;
         // Use one server. On a busy machine, a failover would resend some requests and disturb the order.
         try (FlomClient client = clientOfOneServer()) {
@@ -196,7 +196,7 @@ class ClientLeaseTest {
         }
     }
 
-    /** A stopped server reads nothing, so the socket buffer fills up and a sending thread blocks. */
+    /** A frozen server reads nothing, so the socket buffer fills up and a sending thread blocks. */
     @Test
     void failsOverFromFrozenNodeWhileSendBufferIsFull() throws Exception {
         try (FlomClient client = new FlomClient(ClientSettings.builder(
@@ -239,7 +239,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void leaseExpiryDoesNotRestartTimeoutOfNonWaitingRequest() throws Exception {
+    void doesNotRestartAnswerTimeoutWhenLeaseExpires() throws Exception {
         Duration limit = Duration.ofSeconds(5);
         try (FlomClient client =
                 new FlomClient(ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", firstPlace.port()))
@@ -250,7 +250,8 @@ class ClientLeaseTest {
             firstPlace.freeze();
             long beginNanos = System.nanoTime();
             assertThatThrownBy(() -> client.tryAcquire(REQUEST.notWaiting())).isInstanceOf(FlomException.class);
-            // The lease is lost after 4 seconds. Restarting the 5-second timeout then would exceed this bound.
+            // The lease is lost after 4 seconds. If the client restarted the 5-second timeout at that point, the call
+            // would take 9 seconds.
             assertThat(Duration.ofNanos(System.nanoTime() - beginNanos)).isLessThan(Duration.ofSeconds(8));
         }
     }
@@ -274,9 +275,12 @@ class ClientLeaseTest {
         }
     }
 
-    /** The test holds the monitor of the first lock, so that reporting the loss must not depend on it. */
+    /**
+     * The test synchronizes on the first lock object, to check that this does not delay reporting the loss of the
+     * second lock.
+     */
     @Test
-    void lossIsAvailableAsSoonAsIsHeldReturnsFalse() throws Exception {
+    void exposesLossDetailsAsSoonAsLockIsNoLongerHeld() throws Exception {
         try (FlomClient client = client(SHORT_LEASE)) {
             HeldLock first = client.acquire(REQUEST);
             HeldLock second = client.acquire(LockRequest.of("s"));
@@ -324,7 +328,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void waiterRetriesWithBackoffAtDrainingServer() throws Exception {
+    void retriesWaitingRequestWithBackoffWhileServerIsDraining() throws Exception {
         try (FlomClient client = clientOfOneServer();
                 FlomClient other = other();
                 TestServer next = new TestServer(LEASES)) {
@@ -348,8 +352,8 @@ class ClientLeaseTest {
     }
 
     /**
-     * If it were sent, a server might grant it and block the lock for its minimum hold time, although no client uses
-     * it.
+     * If the client resent a withdrawn request, a server might grant it. The unused lock would then stay held for its
+     * minimum hold time.
      */
     @Test
     void doesNotResendRequestWithdrawnBetweenAttempts() throws Exception {
@@ -398,9 +402,9 @@ class ClientLeaseTest {
         }
     }
 
-    /** The loss listener brings a server back, so none is reachable until close() has begun. */
+    /** Both servers are down when close() is called. One comes back only when close() notifies the loss listener. */
     @Test
-    void closeReconnectsToReleaseLocks() throws Exception {
+    void reconnectsToReleaseLocksWhenClientCloses() throws Exception {
         FlomClient client = new FlomClient(ClientSettings.builder(
                         ServerAddress.tcp("127.0.0.1:" + firstPlace.port() + ",127.0.0.1", secondPlace.port()))
                 .lease(LEASE)
@@ -417,12 +421,13 @@ class ClientLeaseTest {
     }
 
     @Test
-    void leaveRetriesWithBackoffWhenServerIsDown() throws Exception {
+    void retriesDetachingLocksWithBackoffWhenServerIsDown() throws Exception {
         AtomicInteger changes = new AtomicInteger();
         ClientObserver observer = new ClientObserver() {
             @Override
             public void onSent(String message) {
-                // The first message only checks that the server accepts the time. Disconnect at the second, final one.
+                // The client sends the long TTL twice, the first time only to check that the server accepts it.
+                // Disconnect when it is sent the second time.
                 if (message.contains("ttl=\"600000\"") && changes.incrementAndGet() == 2) {
                     firstPlace.end();
                 }
@@ -473,7 +478,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void minimumHoldTimeBlocksLockAfterRelease() throws Exception {
+    void keepsLockUnavailableForMinimumHoldTimeAfterRelease() throws Exception {
         try (FlomClient client = client(LEASE);
                 FlomClient other = other()) {
             client.acquire(REQUEST.keepFor(Duration.ofSeconds(5))).release();
@@ -510,7 +515,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void minimumHoldTimeExtendsShorterMaximumHoldTime() throws Exception {
+    void raisesMaximumHoldTimeWhenMinimumIsLonger() throws Exception {
         try (FlomClient client = client(LEASE)) {
             HeldLock lock = client.acquire(REQUEST.holdFor(Duration.ofMillis(1500)));
             lock.extend(Duration.ofMillis(2000));
@@ -566,7 +571,10 @@ class ClientLeaseTest {
         }
     }
 
-    /** The first node receives the minimum hold time but never confirms it. */
+    /**
+     * The client sends the minimum hold time to the first node, which never confirms it. The client must send it again
+     * to the second node.
+     */
     @Test
     void resendsMinimumHoldTimeBeforeReleaseAfterFailover() throws Exception {
         try (FlomClient client = client(LEASE);
@@ -599,7 +607,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void anotherClientReleasesDetachedLocksByKey() throws Exception {
+    void letsAnotherClientReleaseDetachedLocksByKey() throws Exception {
         try (FlomClient client = client(LEASE);
                 FlomClient other = other()) {
             HeldLock lock = client.acquire(REQUEST);
@@ -617,7 +625,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void closeReleasesLocksImmediately() throws Exception {
+    void releasesLocksImmediatelyWhenClientCloses() throws Exception {
         FlomClient client = client(LEASE);
         client.connect();
         HeldLock lock = client.acquire(REQUEST);

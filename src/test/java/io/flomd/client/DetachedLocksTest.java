@@ -7,13 +7,16 @@ import io.flomd.testing.MostlyWaits;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Tests the locks that a client has kept with {@link FlomClient#leave}, and that others change by their key. */
+/**
+ * Tests detached locks, which stay held after a client calls {@link FlomClient#leave}. Other clients can change them by
+ * using their key.
+ */
 @MostlyWaits
 class DetachedLocksTest extends ClientFixture {
     private static final LockRequest JOB = LockRequest.ofText("/job");
 
     @Test
-    void extendAndReleaseByKeyReturnFalseAfterRevocation() throws Exception {
+    void returnsFalseWhenExtendingOrReleasingRevokedLockByKey() throws Exception {
         FlomClient owner = client(true);
         owner.acquire(JOB.and(LockRequest.ofText("/other")));
         String key = owner.leave(Duration.ofHours(1));
@@ -26,7 +29,7 @@ class DetachedLocksTest extends ClientFixture {
     }
 
     @Test
-    void extendByKeyCanShortenDetachedLock() throws Exception {
+    void expiresDetachedLockEarlierWhenExtendedWithShorterTime() throws Exception {
         FlomClient owner = client(true);
         owner.acquire(JOB);
         String key = owner.leave(Duration.ofHours(1));

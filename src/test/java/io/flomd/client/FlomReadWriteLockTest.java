@@ -49,7 +49,7 @@ class FlomReadWriteLockTest extends ClientFixture {
         Random random = new Random(7);
         List<Call> calls = new ArrayList<>();
         for (int i = 0; i < 400; i++) {
-            // Unlocks are more frequent, so that the lock is often free.
+            // Choose unlock calls more often than lock calls, so that the lock is often free.
             Call call = Call.values()[random.nextInt(2) + (random.nextInt(5) < 2 ? 0 : 2)];
             calls.add(call);
             assertThat(call.on(lock)).as("%s", calls).isEqualTo(call.on(model));
@@ -89,7 +89,7 @@ class FlomReadWriteLockTest extends ClientFixture {
     }
 
     @Test
-    void readAndWriteLockBothReportLoss() {
+    void reportsLossOnBothReadLockAndWriteLock() {
         FlomReadWriteLock lock = client(true).readWriteLock("/rw");
         lock.writeLock().lock();
         lock.readLock().lock();
@@ -101,7 +101,7 @@ class FlomReadWriteLockTest extends ClientFixture {
     }
 
     @Test
-    void isHeldIsFalseWhenThreadHoldsOnlyWeakerMode() {
+    void reportsNotHeldWhenThreadHoldsOnlyWeakerMode() {
         FlomClient client = client(false);
         client.lock(REQUEST.withMode(LockMode.PR)).lock();
         assertThat(client.lock(REQUEST).isHeld()).isFalse();
@@ -110,7 +110,7 @@ class FlomReadWriteLockTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void unlockingLostChildUnblocksNameOfItsParent(boolean hasLease) throws Exception {
+    void freesParentResourceWhenLostChildLockIsUnlocked(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         HeldLock parent = client.acquire(REQUEST);
         FlomLock child = client.lock(LockRequest.ofText("/rw/child").under(parent));

@@ -93,10 +93,11 @@ class HeartbeatTest {
     }
 
     /**
-     * The heartbeat is slow on purpose. If it closed the connection first, the request would be retried on a new one.
+     * Use a long heartbeat interval, so that the answer timeout expires first. If a missed heartbeat closed the
+     * connection, the client would retry the request on a new connection.
      */
     @Test
-    void losesOtherLocksOfConnectionWhenRequestIsNeverAnswered() throws Exception {
+    void losesOtherLocksOnConnectionWhenRequestIsNeverAnswered() throws Exception {
         try (ScriptedServer server = new ScriptedServer(ScriptedServer.granted(1));
                 FlomClient client =
                         new FlomClient(ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", server.port()))
@@ -137,7 +138,7 @@ class HeartbeatTest {
     }
 
     @Test
-    void aWaiterGetsItsLockAfterAHeartbeat() throws Exception {
+    void stillGrantsLockToWaiterAfterHeartbeat() throws Exception {
         List<Object> received = new CopyOnWriteArrayList<>();
         ClientObserver observer = new ClientObserver() {
             @Override

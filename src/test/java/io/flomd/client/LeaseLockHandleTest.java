@@ -41,7 +41,7 @@ class LeaseLockHandleTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void leaveKeepsHeldLocksAndWithdrawsWaitingRequests(boolean isDisconnected) throws Exception {
+    void keepsHeldLocksButWithdrawsWaitingRequestsWhenClientLeaves(boolean isDisconnected) throws Exception {
         HeldLock busy = other.acquire(REQUEST);
         FlomClient client = new FlomClient(settings(30).build());
         client.acquire(LockRequest.of("left"));
@@ -106,8 +106,8 @@ class LeaseLockHandleTest extends ClientFixture {
             for (int i = 0; i < 2; i++) {
                 long leftMillis = client.leaseLeft().orElseThrow().toMillis();
                 place.strand();
-                // Wait until the remaining time falls and then rises again, which only a renewal on a new connection
-                // can cause.
+                // Wait until the lease's remaining time falls and then rises again. It can rise only if the client has
+                // renewed the lease on a new connection.
                 await().atMost(LIMIT)
                         .until(() -> client.leaseLeft().orElseThrow().toMillis() < leftMillis - 1000);
                 await().atMost(LIMIT)
@@ -117,9 +117,12 @@ class LeaseLockHandleTest extends ClientFixture {
         }
     }
 
-    /** The network is cut right after the grant. The job still runs, so no other host may repeat it. */
+    /**
+     * The network is cut right after the grant. The client's job is still running, so no other host may get the lock
+     * and repeat the job.
+     */
     @Test
-    void theServerKnowsTheMinimumHoldTimeWhenItGrantsTheLock() throws Exception {
+    void honorsMinimumHoldTimeWhenClientIsCutOffRightAfterGrant() throws Exception {
         ClientObserver cut = new ClientObserver() {
             @Override
             public void onReceived(Object message) {
@@ -171,7 +174,7 @@ class LeaseLockHandleTest extends ClientFixture {
     }
 
     @Test
-    void tryLockWithHoldTimeExpiresUnlessExtended() throws Exception {
+    void expiresLockFromTryLockAfterHoldTimeUnlessExtended() throws Exception {
         try (FlomClient client = new FlomClient(settings(60).build())) {
             FlomLock lock = client.lock("r");
             assertThat(lock.tryLock(30_000, 500, TimeUnit.MILLISECONDS)).isTrue();
@@ -194,7 +197,7 @@ class LeaseLockHandleTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void tryLockFailsAfterTryTimeoutWhenServerIsFrozen(boolean hasLease) throws Exception {
+    void tryLockTimesOutWhenServerIsFrozen(boolean hasLease) throws Exception {
         ClientSettings.Builder settings = settings(60).tryTimeout(Duration.ofSeconds(1));
         try (FlomClient client = new FlomClient(
                 hasLease ? settings.build() : settings.lease(null).build())) {

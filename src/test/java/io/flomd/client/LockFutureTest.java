@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that asynchronous work never leaks its lock, however it completes, and never delays other requests. */
+/**
+ * Checks that an asynchronous task always releases its lock, no matter how the task completes, and that it never delays
+ * other requests.
+ */
 @MostlyWaits
 class LockFutureTest extends ClientFixture {
     private static final LockRequest REQUEST = LockRequest.of("r");
@@ -104,7 +107,7 @@ class LockFutureTest extends ClientFixture {
     }
 
     @Test
-    void keepsJoinedLockWhenDependentStageIsCancelled() {
+    void keepsLockWhenDependentStageIsCancelledAfterJoin() {
         CompletableFuture<HeldLock> future = client(true).acquireAsync(REQUEST);
         HeldLock lock = future.join();
         future.thenAcceptAsync(this::work, never -> {}).cancel(true);
@@ -113,7 +116,7 @@ class LockFutureTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void releasesLockWhenExecutorNeverRunsWork(boolean isRunAsync) throws Exception {
+    void releasesLockWhenExecutorNeverRunsTask(boolean isRunAsync) throws Exception {
         FlomClient client = client(true);
         Function<Executor, CompletableFuture<Integer>> start = executor -> isRunAsync
                 ? client.runAsync(REQUEST, this::work, executor)
@@ -149,7 +152,7 @@ class LockFutureTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void runAsyncReportsResultFailureOrLockLoss(boolean hasLease) throws Exception {
+    void reportsResultOrFailureOrLockLossFromRunAsync(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         assertThat(client.runAsync(REQUEST, HeldLock::isHeld))
                 .succeedsWithin(LIMIT)
@@ -170,7 +173,7 @@ class LockFutureTest extends ClientFixture {
     }
 
     @Test
-    void keepsLockOfRunningWorkWhenResultIsCancelled() throws Exception {
+    void keepsLockForRunningTaskWhenFutureIsCancelled() throws Exception {
         CompletableFuture<HeldLock> begun = new CompletableFuture<>();
         CompletableFuture<String> work = new CompletableFuture<>();
         CompletableFuture<String> result = client(true).composeAsync(REQUEST, lock -> {
@@ -219,7 +222,7 @@ class LockFutureTest extends ClientFixture {
     }
 
     @Test
-    void refusesToHandOutLockThatWasReleasedAsUnused() throws Exception {
+    void throwsCancellationExceptionAfterUnclaimedLockIsReleased() throws Exception {
         CompletableFuture<HeldLock> future = client(true).acquireAsync(REQUEST);
         await().atMost(LIMIT).until(future::isDone);
         future.thenAcceptAsync(this::work, never -> {}).cancel(true);

@@ -39,7 +39,7 @@ class ProxiedNodesIT {
     /** One user for each node. */
     private List<User> users;
 
-    /** A client that holds a lock of its own and waits for one that another client holds. */
+    /** A client that holds its own lock, and waits for a second lock that another client holds. */
     private final class User implements AutoCloseable {
         final AtomicInteger connections = new AtomicInteger();
         final FlomClient client = new FlomClient(
@@ -111,7 +111,7 @@ class ProxiedNodesIT {
     }
 
     @Test
-    void locksAndWaitsOutlastIdleTimeoutOfProxy() throws Exception {
+    void keepsLocksAndWaitingRequestsBeyondProxyIdleTimeout() throws Exception {
         try (FlomClient holder = holderAt(0)) {
             await().during(LONG)
                     .atMost(LONG.multipliedBy(2))
@@ -123,7 +123,7 @@ class ProxiedNodesIT {
     }
 
     @Test
-    void frozenNodeLosesItsLocksAndItsWaitersFailOver() throws Exception {
+    void clientsLoseLocksAndWaitersFailOverWhenNodeFreezes() throws Exception {
         int frozen = 1;
         try (FlomClient holder = holderAt(0)) {
             long begun = System.nanoTime();

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks that, after its host has slept, a client considers a lock held only once a server has confirmed it. Merely
- * setting the wall clock must not lose a lock.
+ * Checks that after a system sleep, a client considers a lock held only once a server has confirmed the lock. Merely
+ * changing the wall clock must not cause a lock to be lost.
  */
 @MostlyWaits
 class SleepDetectorTest extends ClientFixture {
@@ -56,7 +56,7 @@ class SleepDetectorTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void lockIsNotHeldAfterSleepUntilServerConfirmsIt(boolean hasLease) throws Exception {
+    void reportsNotHeldAfterSystemSleepUntilServerConfirmsLock(boolean hasLease) throws Exception {
         try (FlomClient client = client(hasLease)) {
             HeldLock lock = client.acquire(REQUEST);
             place.freeze();
@@ -72,7 +72,7 @@ class SleepDetectorTest extends ClientFixture {
     }
 
     @Test
-    void lockLostDuringSleepIsNotHeld() throws Exception {
+    void reportsNotHeldWhenLockWasLostDuringSystemSleep() throws Exception {
         try (FlomClient client = client(false)) {
             HeldLock lock = client.acquire(REQUEST);
             place.freeze();
@@ -83,9 +83,12 @@ class SleepDetectorTest extends ClientFixture {
         }
     }
 
-    /** The thread gets a new lock, and the old one must not stay held at the server. */
+    /**
+     * When the thread locks again after the sleep, it gets a new lock. The lock from before the sleep must not stay
+     * held at the server.
+     */
     @Test
-    void relockingAfterSleepReleasesUnconfirmedLock() throws Exception {
+    void releasesUnconfirmedLockWhenRelockingAfterSystemSleep() throws Exception {
         try (FlomClient client = client(false);
                 FlomClient other = new FlomClient(ClientSettings.of(
                         new ServerAddress.Tcp("127.0.0.1", server.address().getPort())))) {
@@ -104,7 +107,7 @@ class SleepDetectorTest extends ClientFixture {
     }
 
     @Test
-    void renewsLeasePromptlyAfterSleep() throws Exception {
+    void renewsLeasePromptlyAfterSystemSleep() throws Exception {
         try (FlomClient client = client(true)) {
             client.acquire(REQUEST);
             place.freeze();

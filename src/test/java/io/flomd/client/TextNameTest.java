@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests how arbitrary texts are mapped to resource names. */
 class TextNameTest {
     private static final int TEXTS = 10_000;
-    /** The original FLoM server closes the connection after a longer request. */
+    /** The original FLoM server closes the connection if a request is longer than this. */
     private static final int ORIGINAL_MAX_REQUEST_BYTES = 511;
 
     /** These mappings must never change, because clients of other releases and languages lock the same names. */
@@ -97,14 +97,14 @@ class TextNameTest {
     }
 
     @Test
-    void anEmptyTextIsRefused() {
+    void rejectsEmptyText() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> LockRequest.ofText(""))
                 .withMessage("the name of a lock is empty, and must have at least one character");
     }
 
     @Test
-    void invalidResourceNameErrorSuggestsOfText() {
+    void suggestsOfTextMethodWhenResourceNameIsInvalid() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> LockRequest.of("order-42"))
                 .withMessageStartingWith("'order-42' is not a resource name")
@@ -132,7 +132,7 @@ class TextNameTest {
     }
 
     @Test
-    void longestTextFitsMessageLimitOfOriginalServer() {
+    void keepsLongestNameWithinMessageLimitOfOriginalServer() {
         FlomMessage.LockRequest longest = new FlomMessage.LockRequest(
                 "5f0c1e2d3b4a59687766554433221100",
                 TextName.of("-".repeat(TextName.MAX_BYTES)).bytesAsText(),

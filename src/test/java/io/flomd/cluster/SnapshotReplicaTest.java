@@ -56,7 +56,7 @@ class SnapshotReplicaTest {
     }
 
     @Test
-    void snapshotExcludesEntriesAddedAfterItStarted() {
+    void excludesEntriesAddedAfterSnapshotStarted() {
         begin();
         lock("r");
         long then = checksum();
@@ -70,7 +70,7 @@ class SnapshotReplicaTest {
     }
 
     @Test
-    void startingNewSnapshotAbortsPreviousOne() {
+    void abortsRunningSnapshotWhenNewOneStarts() {
         begin();
         Iterator<byte[]> first = shadow.segments();
         first.next();
@@ -110,7 +110,7 @@ class SnapshotReplicaTest {
     }
 
     @Test
-    void computesDigestAtCheckEntryAfterRunningSnapshotFinishes() {
+    void defersDigestUntilRunningSnapshotFinishes() {
         begin();
         lock("r");
         Iterator<byte[]> snapshot = shadow.segments();
@@ -133,7 +133,10 @@ class SnapshotReplicaTest {
         assertThat(told).containsExactly(Map.entry(9L, expected));
     }
 
-    /** Computing a digest may take seconds, and the process must be able to shut down normally during that time. */
+    /**
+     * Computing a digest may take seconds. If the process shuts down in the meantime, the late result must not disturb
+     * the shutdown.
+     */
     @Test
     void dropsDigestThatCompletesDuringShutdown() {
         begin();

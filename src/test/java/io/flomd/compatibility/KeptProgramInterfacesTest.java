@@ -39,7 +39,7 @@ class KeptProgramInterfacesTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void librariesKeepReleasedApiWithoutBreakingAdditions(Release release) throws Exception {
+    void librariesStayCompatibleWithReleasedApi(Release release) throws Exception {
         compare(release, "libraries.txt", Today.libraries(), KeptProgramInterfacesTest::breaksCallers);
     }
 
@@ -77,7 +77,7 @@ class KeptProgramInterfacesTest {
         ChangedOnPurpose.isAll(release, file, missing);
     }
 
-    /** An added line breaks callers only if the release already had the type that it belongs to. */
+    /** An addition to the API can break callers only if it extends a type that already existed in the release. */
     @ParameterizedTest
     @CsvSource({
         "a.Mode.NEW a.Mode, a.Mode is java.lang.Enum, true",
@@ -104,11 +104,11 @@ class KeptProgramInterfacesTest {
     }
 
     @Test
-    void upgradeGuideListsEveryBreakingChange() {
+    void everyBreakingChangeIsListedInUpgradeGuide() {
         assertThat(ChangedOnPurpose.rowsWithoutPage()).isEmpty();
     }
 
-    /** @param breaks tests whether a line that was added after the release breaks its programs */
+    /** @param breaks tests whether a line that was added after the release breaks programs written for that release */
     static void compare(Release release, String file, Set<String> today, BiPredicate<String, Set<String>> breaks) {
         Set<String> released = new HashSet<>(release.lines(file, today));
         assertThat(released).hasSizeGreaterThan(10);

@@ -34,27 +34,28 @@ class AotSelectionTest {
         "spring.aot.enabled, false, false",
         "spring.config.location, optional:file:/nowhere/, false"
     })
-    void usesGeneratedBeansOnlyIfNoSettingCouldChangeThem(String key, String value, boolean expected) {
+    void usesAotOnlyIfNoSettingCouldChangeTheBeans(String key, String value, boolean expected) {
         assertThat(allowsAot(new MapPropertySource("arguments", Map.of(key, value))))
                 .isEqualTo(expected);
     }
 
     @ParameterizedTest
     @CsvSource({"SERVER_PORT, true", "PATH, true", "MANAGEMENT_SERVER_PORT, false", "SPRING_PROFILES_ACTIVE, false"})
-    void appliesTheSameRuleToEnvironmentVariables(String variable, boolean expected) {
+    void usesAotOnlyIfNoEnvironmentVariableCouldChangeTheBeans(String variable, boolean expected) {
         assertThat(allowsAot(new SystemEnvironmentPropertySource("systemEnvironment", Map.of(variable, "1"))))
                 .isEqualTo(expected);
     }
 
     @Test
-    void noBeanOfTheServiceDependsOnOneOfItsSettings() {
+    void noBeanIsConditionalOnAFlomSetting() {
         Stream<String> conditional = new ClassFileImporter()
                         .withImportOption(new ImportOption.DoNotIncludeTests())
                         .importPackagesOf(FlomConfiguration.class)
                         .stream()
                         .flatMap(AotSelectionTest::conditionalParts);
 
-        // Its condition is on spring.main.web-application-type, which turns the generated beans off.
+        // The only conditional bean is httpEventLoops. It depends on spring.main.web-application-type, and setting that
+        // property turns off the beans that were generated ahead of time.
         assertThat(conditional).containsExactly("httpEventLoops");
     }
 

@@ -122,7 +122,10 @@ class BadConfigurationTest {
                 .doesNotContain("\u001b", "\u202e", "\nsecond line");
     }
 
-    /** A NUL character is invalid in any path. A non-ASCII path in the C locale fails in the same way. */
+    /**
+     * The test uses a NUL character, which is invalid in any path. A non-ASCII path in the C locale would fail in the
+     * same way.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"flom.daemon.socket-name", "flom.tls.certificate"})
     void rejectsPathThatTheFileSystemCannotRepresent(String key, CapturedOutput output) {
@@ -200,7 +203,7 @@ class BadConfigurationTest {
     }
 
     @Test
-    void listsTheSectionsKeysWhenAKeyIsUnknown(CapturedOutput output) {
+    void listsValidKeysWhenAKeyIsUnknown(CapturedOutput output) {
         assertThatThrownBy(() -> Bound.run("--flom.daemon.unicast-prot=1")).isNotNull();
         assertThat(output)
                 .contains("Allowed are flom.daemon.unicast-address, flom.daemon.unicast-port, flom.daemon.multicast-");
@@ -232,7 +235,7 @@ class BadConfigurationTest {
                 "flom_network_mtu",
                 "FLOM_HTTP_ALLOWED_HOSTS_0_"
             })
-    void unknownVariableWithSectionPrefixFailsStartup(String variable, CapturedOutput output) {
+    void failsStartupWhenVariableWithSectionPrefixIsUnknown(String variable, CapturedOutput output) {
         assertThatThrownBy(() -> Bound.run(Map.of(variable, "29000"))).isNotNull();
         assertThat(output).contains(variable + " = 29000: there is no such key (environment). Allowed are flom.");
     }

@@ -41,7 +41,7 @@ class EffectiveLimitsTest {
     }
 
     @Test
-    void limitsNeverShrinkAsTheHeapGrows() {
+    void neverLowersLimitsWhenHeapGrows() {
         EffectiveLimits before = of(8);
         for (long megabytes = 9; megabytes < 100_000; megabytes += 1 + megabytes / 50) {
             EffectiveLimits now = of(megabytes);
@@ -136,12 +136,12 @@ class EffectiveLimitsTest {
         // With plenty of descriptors, HTTP gets its configured maximum and lock clients get the rest.
         "1048576, 1047260, 256, 1000",
         "11340, 10024, 256, 1000",
-        // With few descriptors, HTTP gets 20% and long polls get 10%, but each gets at least 8.
+        // With few descriptors, HTTP gets 20% of them and long polls get 10%. Neither gets fewer than 8.
         "960, 630, 180, 90",
         "160, 70, 20, 10",
         "90, 14, 8, 8"
     })
-    void givesLockClientsMostFileDescriptors(long left, long forLocks, int forHttp, int forPolls) {
+    void reservesMostFileDescriptorsForLockClients(long left, long forLocks, int forHttp, int forPolls) {
         assertThat(FileDescriptorBudget.share(left, HTTP, LEASES))
                 .isEqualTo(new FileDescriptorBudget(forLocks, forHttp, forPolls));
     }

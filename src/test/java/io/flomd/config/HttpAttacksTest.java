@@ -107,7 +107,7 @@ class HttpAttacksTest {
     }
 
     @Test
-    void setsHeadersAgainstFramingCachingAndScriptInjection() throws IOException {
+    void setsHeadersThatPreventFramingCachingAndScriptInjection() throws IOException {
         for (String path : List.of("/api/v1/resources", "/api/v1/sessions/" + session.id(), "/locks")) {
             assertThat(ask("GET " + path, ""))
                     .contains("\r\nX-Frame-Options: DENY\r\n", "frame-ancestors 'none'", "default-src 'none'")
@@ -244,7 +244,9 @@ class HttpAttacksTest {
         }
     }
 
-    /** Runs last, because the server afterwards delays token checks for this address. */
+    /**
+     * This test runs last, because after the wrong guesses the server delays all token checks for this client address.
+     */
     @Test
     @Order(Integer.MAX_VALUE)
     void throttlesTokenGuessingDespiteForgedForwardingHeaders() throws IOException {

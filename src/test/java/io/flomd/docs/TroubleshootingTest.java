@@ -63,7 +63,10 @@ class TroubleshootingTest {
             "resource/TimeWithUnit",
             "resource/EscapedText");
 
-    /** Individual strings that need no row: informational messages, internal exception texts, and search patterns. */
+    /**
+     * Individual strings that troubleshooting.md does not have to list: informational messages, internal exception
+     * texts, and search patterns.
+     */
     private static final Set<String> OTHER_TEXTS = Set.of(
             "Starting FLoM daemon",
             "Locked element is",
@@ -89,7 +92,7 @@ class TroubleshootingTest {
     private final List<String> firstCells = firstCells(Path.of("src/docs/troubleshooting.md"));
 
     @Test
-    void pageListsEveryErrorMessageOfCommand() throws IOException {
+    void listsEveryCommandLineErrorMessage() throws IOException {
         List<String> rows = firstCells.stream()
                 .flatMap(cell -> CODE.matcher(cell).results())
                 .map(code -> code.group(1))
@@ -113,7 +116,7 @@ class TroubleshootingTest {
     }
 
     @Test
-    void pageListsEveryErrorCode() throws IOException {
+    void listsEveryErrorCode() throws IOException {
         List<String> numbers = firstCells.stream()
                 .filter(cell -> !cell.contains("`"))
                 .flatMap(cell -> NUMBER.matcher(cell).results())

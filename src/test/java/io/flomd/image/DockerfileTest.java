@@ -24,7 +24,10 @@ class DockerfileTest {
         assertThat(first("(?m)^USER (\\S+)$", "Dockerfile")).isEqualTo("10001:10001");
     }
 
-    /** Docker's legacy builder sets no platform arguments, and refuses an empty platform and the syntax of BuildKit. */
+    /**
+     * Docker's legacy builder does not set the platform arguments. It also rejects an empty platform and any syntax
+     * that is specific to BuildKit.
+     */
     @Test
     void usesNoBuildKitOnlySyntax() throws IOException {
         assertThat(Files.readString(Path.of("Dockerfile")))
@@ -33,7 +36,7 @@ class DockerfileTest {
     }
 
     @Test
-    void aCheckoutWithAutocrlfKeepsTheLineEndingsOfScripts(@TempDir Path folder) throws Exception {
+    void scriptsKeepLineEndingsWhenCheckedOutWithAutocrlf(@TempDir Path folder) throws Exception {
         Files.copy(Path.of(".gitattributes"), folder.resolve(".gitattributes"));
         Path script = Files.copy(Path.of("src/main/scripts/flomd"), folder.resolve("flomd"));
         String checkout = "git init -q && git add . && rm flomd && git -c core.autocrlf=true checkout-index flomd";

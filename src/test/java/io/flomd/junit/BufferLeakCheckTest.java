@@ -29,16 +29,19 @@ class BufferLeakCheckTest {
         }
         assertThat(results.getSummary().getFailures().get(0).getException())
                 .hasMessageContaining("did not release a Netty buffer")
-                .hasMessageContaining("leaksOneBuffer");
+                .hasMessageContaining("sampleTestThatLeaksOneBuffer");
     }
 
     @EnabledIf(Samples.REQUESTED)
     static class Leaking {
         static final AtomicBoolean LEAKED = new AtomicBoolean();
 
-        /** Leaks only in its first run, so that no second report can fail another test. */
+        /**
+         * This sample leaks a buffer only the first time that it runs, so that a second leak report cannot fail an
+         * unrelated test.
+         */
         @Test
-        void leaksOneBuffer() {
+        void sampleTestThatLeaksOneBuffer() {
             if (!LEAKED.getAndSet(true)) {
                 UnpooledByteBufAllocator.DEFAULT.directBuffer(1);
             }

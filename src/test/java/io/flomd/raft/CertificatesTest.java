@@ -79,7 +79,8 @@ class CertificatesTest {
             assertThat(ask(open)).isEqualTo("yes");
             replace(called, later.files("n1"));
             assertThat(ask(open)).isEqualTo("yes");
-            // Wait, because a TLS session can still be resumed for one second.
+            // Retry until a new connection is refused, because the caller can still resume its old TLS session for one
+            // second.
             await().atMost(TIMEOUT)
                     .untilAsserted(
                             () -> assertThatThrownBy(() -> ask(node, tls)).isInstanceOf(StatusRuntimeException.class));
@@ -89,7 +90,7 @@ class CertificatesTest {
     }
 
     @Test
-    void refusesCertificateThatNamesNoMember() throws Exception {
+    void refusesCertificateIssuedToNonMember() throws Exception {
         SslContext stranger = certificates(earlier.files("n3")).identity().forLinks();
         try (StubNode node =
                 new StubNode("127.0.0.1", 0, certificates(earlier.files("n1")).identity(), "yes")) {

@@ -80,7 +80,7 @@ class DamagedNodeTest {
     }
 
     @Test
-    void aNodeDoesNotStartWithADamagedLog() throws Exception {
+    void refusesToStartWhenLogIsDamaged() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
             nodes.commit("one");
             nodes.commit("two");
@@ -96,7 +96,7 @@ class DamagedNodeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"raft", "current", "raft-meta", "log_.*"})
-    void aNodeDoesNotStartWithoutItsLog(String missing) throws Exception {
+    void refusesToStartWhenLogIsMissing(String missing) throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
             nodes.commit("one");
             nodes.stop("n1");
@@ -119,7 +119,7 @@ class DamagedNodeTest {
         for (int i = 0; i < 60; i++) {
             nodes.commit("a longer entry ".repeat(100) + i);
         }
-        // Keep committing, because snapshots and purges are triggered only by new entries.
+        // Keep committing, because only new entries make the node take snapshots and purge its log.
         nodes.await("two snapshots, and a log without its first entries", () -> {
             nodes.commit("a longer entry ".repeat(100));
             return snapshots().size() == 2
@@ -172,8 +172,8 @@ class DamagedNodeTest {
     }
 
     /**
-     * A crash can lose digest files. On its own, Ratis would prefer an old snapshot with a digest to newer ones
-     * without.
+     * A crash can lose the digest files of snapshots. By default, Ratis would then prefer an old snapshot that has a
+     * digest file to a newer snapshot that has none.
      */
     @Test
     void startsFromNewestSnapshotWhenDigestFilesAreMissing() throws Exception {
@@ -201,7 +201,7 @@ class DamagedNodeTest {
     }
 
     @Test
-    void nodeWithDiskOfAnotherClusterStaysOutAndReportsIt() throws Exception {
+    void doesNotJoinWhenDiskBelongsToAnotherCluster() throws Exception {
         try (TestNodes other = new TestNodes(root.resolve("other"), 3, null).startAll()) {
             other.commit("theirs");
             List.of("n1", "n2", "n3").forEach(other::stop);

@@ -24,7 +24,7 @@ class DataDirectoryTest {
     private Path root;
 
     @Test
-    void refusesDirectoryThatIsInUseOrBelongsToAnotherNodeOrProgram() throws IOException {
+    void refusesDirectoryThatIsInUseOrHasAnotherOwner() throws IOException {
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             try (DataDirectory open = DataDirectory.open(nodes.settings("n1"))) {
                 open.store(open.record().prepared(new UUID(1, 2), List.of()).member());
@@ -45,7 +45,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void aDirectoryKeepsItsMemberIdUntilItIsEmptied() throws IOException {
+    void keepsMemberIdUntilDirectoryIsEmptied() throws IOException {
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             String first = idOf(nodes.settings("n1"));
             assertThat(first).matches("n1@[0-9a-f]{16}");
@@ -73,7 +73,8 @@ class DataDirectoryTest {
             assertThat(idOf(nodes.settings("n1"))).isEqualTo("n1");
             assertThat(record).content().startsWith("format=2\n");
 
-            // Now that the id is stored, editing the node name does not turn a copy into another member.
+            // The member id is now stored in the node file. Editing the node name in a copy of the directory therefore
+            // does not turn that copy into another member.
             Files.writeString(record, Files.readString(record).replace("node=n1", "node=n2"));
             nodes.copyDisk("n1", "n2");
             assertThatThrownBy(() -> idOf(nodes.settings("n2")))
@@ -130,7 +131,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void refusesNodeRecordOfLaterRelease() throws IOException {
+    void refusesNodeRecordWrittenByLaterRelease() throws IOException {
         try (TestNodes nodes = new TestNodes(root, 1, null)) {
             Files.writeString(Files.createDirectory(nodes.disk("n1")).resolve("node"), "format=4\nnode=n1\n");
 
@@ -155,7 +156,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void movesLogOfReleaseWithoutTableLevelsOnlyWhenNodeBecomesMember() throws IOException {
+    void movesLegacyLogOnlyWhenNodeBecomesMember() throws IOException {
         UUID cluster = new UUID(1, 2);
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             Path earlierLog = root.resolve("n1/log/" + cluster);

@@ -47,7 +47,7 @@ class MembershipChangesTest {
     }
 
     @Test
-    void shutdownAbortsRunningMembershipChange() throws Exception {
+    void abortsMembershipChangeOnShutdown() throws Exception {
         CountDownLatch asked = new CountDownLatch(1);
         CountDownLatch never = new CountDownLatch(1);
         try (StubNode silent = new StubNode(0, other -> {
@@ -68,14 +68,15 @@ class MembershipChangesTest {
             nodes.stop("n1");
             assertThatThrownBy(() -> change.get(60, TimeUnit.SECONDS))
                     .hasMessageContaining("n2=" + silent.address() + " does not answer")
-                    // A timeout would mean that the shutdown had waited for the response.
+                    // The call must fail without a timeout. A timeout would mean that n1 had delayed its shutdown to
+                    // wait for the response of n2.
                     .hasMessageNotContaining("timed out");
             never.countDown();
         }
     }
 
     @Test
-    void joinRequestHasTimeoutOfSeveralMinutes() throws Exception {
+    void allowsSeveralMinutesForJoinRequest() throws Exception {
         AtomicLong minutes = new AtomicLong();
         NodeHandshake empty = StubNode.handshake(NodeRecord.empty("n4@04"));
         try (StubNode slow = new StubNode(
@@ -94,7 +95,10 @@ class MembershipChangesTest {
         }
     }
 
-    /** On its own, Ratis would wait ten minutes for the node and refuse other changes during that time. */
+    /**
+     * By default, Ratis would wait ten minutes for the new node to catch up, and would refuse other membership changes
+     * during that time.
+     */
     @Test
     void cancelsAdditionWhenNewNodeLosesItsDisk() throws Exception {
         NodeHandshake empty = StubNode.handshake(NodeRecord.empty("n4@04"));
@@ -125,9 +129,12 @@ class MembershipChangesTest {
         }
     }
 
-    /** Such a node would use its name as its member id, which a previous member may also have used. */
+    /**
+     * A node of an earlier release uses its name as its member id. A previous member with the same name may already
+     * have used that id.
+     */
     @Test
-    void anEmptyNodeOfAnEarlierReleaseIsNotAdded() throws Exception {
+    void refusesToAddEmptyNodeThatRunsEarlierRelease() throws Exception {
         try (StubNode earlier = new StubNode(0, other -> StubNode.earlierHandshake("n3", "NEW", ""));
                 TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             assertThatThrownBy(() -> nodes.log(nodes.leader()).add("n3", earlier.address()))
@@ -138,7 +145,7 @@ class MembershipChangesTest {
     }
 
     @Test
-    void aLeaderOfAnEarlierReleaseCannotAddAnEmptyNode() throws Exception {
+    void cannotAddEmptyNodeWhenLeaderRunsEarlierRelease() throws Exception {
         NodeHandshake leader = StubNode.earlierHandshake("n1", "MEMBER", new UUID(1, 2).toString());
         try (TestNodes nodes = new TestNodes(root, 3, null);
                 NodeLinks links = new NodeLinks(null)) {
@@ -151,7 +158,7 @@ class MembershipChangesTest {
     }
 
     @Test
-    void refusesToAddNodeWithWrongNameClusterOrLevelOrThatRunsTwice() throws Exception {
+    void refusesToAddMismatchedOrDuplicateNode() throws Exception {
         AtomicReference<NodeHandshake> answer = new AtomicReference<>();
         try (StubNode stub = new StubNode(0, other -> answer.get());
                 TestNodes nodes = new TestNodes(root, 1, null).startAll()) {

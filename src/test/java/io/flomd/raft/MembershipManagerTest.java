@@ -54,7 +54,7 @@ class MembershipManagerTest {
     }
 
     @Test
-    void refusesToAddNodeWhileLeaderListsOnlyItself() throws Exception {
+    void refusesToAddNodeWhileLeaderIsConfiguredAsSoleMember() throws Exception {
         try (TestNodes nodes = foundedByOne()) {
             assertThatThrownBy(() -> nodes.log("n1").add("n2", nodes.address("n2")))
                     .isInstanceOf(RefusedChangeException.class)
@@ -70,7 +70,7 @@ class MembershipManagerTest {
     }
 
     @Test
-    void emptyNodeThatListsOnlyItselfDoesNotBootstrapWhenItsClusterCalls() throws Exception {
+    void doesNotBootstrapAloneWhenFormerClusterContactsEmptyNode() throws Exception {
         try (TestNodes nodes = foundedByOne()) {
             grow(nodes);
             nodes.stop("n1");
@@ -81,8 +81,8 @@ class MembershipManagerTest {
             nodes.await(
                     "it to hear so",
                     () -> String.valueOf(nodes.log("n1").problem()).startsWith(EXISTS));
-            // After the removal the other nodes stop calling, so a restarted n1 can know of the cluster only from its
-            // disk.
+            // Once n1 is removed, the other nodes stop contacting it. After a restart, only its own disk can tell n1
+            // that the cluster exists.
             nodes.log(nodes.leader()).remove("n1", "a test");
             restart(nodes, "n1");
             assertThat(NodeRecord.of(Files.readAllBytes(nodes.disk("n1").resolve("node")))
@@ -108,7 +108,7 @@ class MembershipManagerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aNodeIsReplacedAtAnotherAddress(boolean isLost) throws Exception {
+    void replacesMemberWhenSuccessorIsAddedAtNewAddress(boolean isLost) throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -129,7 +129,7 @@ class MembershipManagerTest {
                         "the old node to learn of it",
                         () -> ("removed from the cluster by its successor at " + address).equals(old.problem()));
             }
-            // Restarted nodes know the address only from the log.
+            // A restarted node can learn the new address of n3 only from the log.
             restart(nodes, "n2");
             nodes.stop("n1");
             nodes.commit("last");
@@ -149,7 +149,7 @@ class MembershipManagerTest {
             nodes.log("n3").add("n1", list.get(0).address());
             nodes.stop("n2");
             nodes.emptyDisk("n2");
-            // The replaced node is still at the old address of n1.
+            // The settings of n2 list the old address of n1, where the replaced node is still running.
             nodes.start("n2");
             nodes.await(
                     "it to hear so",
@@ -159,7 +159,7 @@ class MembershipManagerTest {
 
     /** The settings of n2 have the old address of n3, so n2 reaches only the replaced node. */
     @Test
-    void replacedNodeThatReturnsCannotVoteAndLearnsOfItsRemoval() throws Exception {
+    void treatsReplacedNodeAsRemovedWhenItReturns() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -192,7 +192,7 @@ class MembershipManagerTest {
     }
 
     @Test
-    void aNodeThatMustNotBootstrapWaitsForAnAdministrator() throws Exception {
+    void waitsForAdministratorWhenBootstrapIsDisabled() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             nodes.mustNotBootstrap.add("n2");
             nodes.startAll();
@@ -213,7 +213,7 @@ class MembershipManagerTest {
     }
 
     @Test
-    void membersRestartWithTwoNodesInTheirSettings() throws Exception {
+    void restartsWithTwoConfiguredMembersAfterThirdIsRemoved() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");

@@ -14,7 +14,7 @@ class NodeRecordTest {
             EMPTY.prepared(new UUID(1, 2), List.of(OWN)).member();
 
     @Test
-    void recordAndHandshakeSurviveRoundTrip() {
+    void preservesRecordAndHandshakeWhenEncodedAndDecoded() {
         List<NodeRecord> records = List.of(
                 EMPTY,
                 EMPTY.withClusterSeen(),
@@ -29,11 +29,12 @@ class NodeRecordTest {
     }
 
     /**
-     * An earlier release must not open the file, because it would use the node name as the member id. It can still talk
-     * to the node.
+     * The node file has a new format number so that an earlier release refuses it, because that release would use the
+     * node name as the member id. The handshake keeps the old format number so that nodes of an earlier release can
+     * still talk to this node.
      */
     @Test
-    void fileUsesNewFormatWhileHandshakeStaysReadableForEarlierReleases() {
+    void keepsHandshakeBackwardCompatibleWhenFileUsesNewFormat() {
         assertThat(Utf8.decode(MEMBER.bytes())).startsWith("format=3\n");
         assertThat(MEMBER.forHandshake()).startsWith("format=2\nnode=n1\n");
     }

@@ -28,7 +28,7 @@ class RatisSettingsTest {
                     new NodeSettings.Release("of the test", 2)),
             Path.of("log"));
 
-    /** With other values, Ratis lost acknowledged entries on a full disk or ignored corruption. */
+    /** With other values for these settings, Ratis lost acknowledged entries on a full disk or ignored corruption. */
     @Test
     void usesSettingsThatProtectAcknowledgedEntries() {
         assertThat(Log.appendEntriesComposeEnabled(settings)).isTrue();
@@ -40,8 +40,8 @@ class RatisSettingsTest {
     }
 
     /**
-     * Ratis hangs if it evicts files from the cache while the log is being closed. Each term starts a new file, so
-     * there can be many small ones.
+     * Ratis hangs if it evicts log files from its cache while the log is being closed. A limit on the number of files
+     * would cause frequent evictions, because each term starts a new file.
      */
     @Test
     void limitsLogCacheBySizeNotByNumberOfFiles() {
@@ -55,7 +55,7 @@ class RatisSettingsTest {
      * timeout.
      */
     @Test
-    void allowsNewNodeTenMinutesToCatchUp() {
+    void givesNewNodeTenMinutesToCatchUp() {
         assertThat(RaftServerConfigKeys.stagingTimeout(settings).toLong(TimeUnit.MINUTES))
                 .isEqualTo(10);
     }
@@ -81,7 +81,7 @@ class RatisSettingsTest {
     }
 
     @Test
-    void retryDelayStaysShortAfterManyFailures() {
+    void keepsRetryDelayShortAfterManyFailures() {
         RetryPolicy policy = RetryPolicy.parse(Log.Appender.retryPolicy(settings), "");
         for (int failures : new int[] {1, 10, 31, 1_000, 100_000_000}) {
             RetryPolicy.Action action = policy.handleAttemptFailure(() -> failures);

@@ -59,7 +59,7 @@ class RemovedNodeTest {
     }
 
     @Test
-    void aRunningNodeDrainsItsClientsFirstAndThenReportsWhoRemovedIt() throws Exception {
+    void drainsClientsBeforeRunningNodeIsRemoved() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             RatisLog leader = nodes.log(nodes.leader());
@@ -100,7 +100,7 @@ class RemovedNodeTest {
     }
 
     @Test
-    void nodeRemovedWhileDownLearnsOfRemovalAtRestart() throws Exception {
+    void detectsRemovalAtRestartIfNodeWasRemovedWhileDown() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             String removed = nodes.follower();
@@ -138,7 +138,7 @@ class RemovedNodeTest {
     }
 
     @Test
-    void aNodeWithAnEmptyDiskDoesNotCountTowardsTheMajority() throws Exception {
+    void doesNotCountNodeWithEmptyDiskTowardsMajority() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -157,7 +157,7 @@ class RemovedNodeTest {
     }
 
     @Test
-    void aRemovalContinuesWhenTheNodeThatForwardedItStops() throws Exception {
+    void continuesRemovalWhenForwardingNodeStops() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -181,9 +181,12 @@ class RemovedNodeTest {
         }
     }
 
-    /** Two of the three remaining voters are active, but that is not a majority of the current four. */
+    /**
+     * The removal of n4 would leave three voters, and two of them are running. The leader must still refuse, because
+     * the change needs a majority of the current four voters.
+     */
     @Test
-    void aLeaderWithoutAMajorityRefusesARemovalInsteadOfWaiting() throws Exception {
+    void refusesRemovalImmediatelyWhenLeaderHasNoMajority() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 5, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -191,7 +194,7 @@ class RemovedNodeTest {
             leader.remove("n5", WHY);
             ScheduledExecutorService clients = Executors.newSingleThreadScheduledExecutor();
             try {
-                // The leader does not step down while n2 acknowledges entries.
+                // Keep proposing entries, because the leader does not step down as long as n2 acknowledges them.
                 clients.scheduleWithFixedDelay(
                         () -> leader.propose(Utf8.encode("entry")), 0, 50, TimeUnit.MILLISECONDS);
                 nodes.stop("n3");
@@ -208,9 +211,12 @@ class RemovedNodeTest {
         }
     }
 
-    /** In earlier releases, a replacement node got the same member id as the node that it replaced. */
+    /**
+     * In earlier releases, a replacement node got the same member id as the node that it replaced. A refused attempt to
+     * add a removed node must therefore leave the voter with that id in the cluster.
+     */
     @Test
-    void addingRemovedNodeDoesNotRemoveVoterWithSameId() throws Exception {
+    void keepsVoterWithSameIdWhenRemovedNodeIsAddedAgain() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -229,7 +235,7 @@ class RemovedNodeTest {
 
     @ParameterizedTest
     @CsvSource({"DELETE, n2", "DELETE, n3", "PUT, n2", "PUT, n3"})
-    void anInterruptedRemovalIsCompletedWhicheverNodeLeadsNext(String method, String nextLeader) throws Exception {
+    void completesInterruptedRemovalAfterLeaderChanges(String method, String nextLeader) throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -257,15 +263,17 @@ class RemovedNodeTest {
     }
 
     /**
-     * If it were not asked, the node would keep its clients and its lease, and the removal would wait for ten minutes.
+     * If the drain request did not reach the new address, the node would keep its clients and its lease, and the
+     * removal would wait for ten minutes.
      */
     @Test
-    void aNodeThatMovesDuringItsRemovalIsAskedToDrainAtItsNewAddress() throws Exception {
+    void sendsDrainRequestToNewAddressWhenNodeMovesDuringRemoval() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
             nodes.stop("n3");
-            // Like the real state machine, do not bar the node while it may still have clients.
+            // Like the real state machine, do not record the removal of n3 until n3 has been asked to drain its
+            // clients.
             nodes.journal("n1").mayBar = () -> !nodes.drainRequests.isEmpty();
             CompletableFuture<Void> removal = remove(nodes.log("n1"), "n3");
             nodes.await(
@@ -280,7 +288,7 @@ class RemovedNodeTest {
         }
     }
 
-    /** The node was told to join, and died before it received any entry. */
+    /** Simulates a node that was told to join the cluster, and crashed before it received any log entry. */
     @Test
     void nodeThatCrashedWhileJoiningCanBeAddedAgain() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
@@ -304,7 +312,7 @@ class RemovedNodeTest {
         }
     }
 
-    /** A configuration that removes the node may be in a log and yet never be committed. */
+    /** The log entry that removes a node may be stored in a log and still never be committed. */
     @Test
     void reportsRemovalOnlyAfterItIsCommitted() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll();
@@ -339,10 +347,11 @@ class RemovedNodeTest {
     }
 
     /**
-     * Ratis closes the log as soon as the leader tells it to, but the other nodes may confirm the removal only later.
+     * Ratis closes the log of a removed node as soon as the leader tells it to. The other nodes may confirm the removal
+     * only later, so the removed node has to keep asking them.
      */
     @Test
-    void aNodeWhoseLogWasClosedKeepsAskingUntilItsRemovalIsConfirmed() throws Exception {
+    void pollsPeersToConfirmRemovalAfterRatisClosesLog() throws Exception {
         AtomicInteger questions = new AtomicInteger();
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
             nodes.commit("before");
@@ -366,7 +375,7 @@ class RemovedNodeTest {
     }
 
     @Test
-    void logClosedByRatisIsFatalUnlessNodeWasRemoved() throws Exception {
+    void treatsLogClosedByRatisAsFatalUnlessNodeWasRemoved() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
             nodes.leader();
 

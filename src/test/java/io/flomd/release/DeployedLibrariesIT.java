@@ -56,7 +56,7 @@ class DeployedLibrariesIT {
     }
 
     @Test
-    void plainProjectGetsOnlyTheClientJarAndAcquiresALock() throws Exception {
+    void plainProjectAcquiresLockWithOnlyTheClientJar() throws Exception {
         List<String> path = build("sample-client");
         assertThat(path).hasSize(2).last().asString().contains("flomd-client");
         try (TestServer server = new TestServer()) {
@@ -76,7 +76,8 @@ class DeployedLibrariesIT {
                         "--module",
                         "example/example.Application",
                         "--flom.test.embedded=true",
-                        // The working directory contains the application.yml of the service.
+                        // Do not load application.yml from the working directory, because that file configures the
+                        // flomd service.
                         "--spring.config.location=optional:classpath:/"))
                 .contains("module io.flomd.client\n", "module io.flomd.spring\n", "module io.flomd.embedded\n")
                 .contains("locked true\n");
