@@ -16,7 +16,7 @@ final class NextWaiters {
     private static final long FIRST = -1L << (ORDER_BITS - 1);
 
     private final @Nullable Claim[] byMode = new Claim[LockMode.count()];
-    /** The next grantable waiters of all child paths, keyed by mode and then by order; null if there are none. */
+    /** The next grantable waiters of all child paths, or null if there are none. Each key combines a waiter's mode and its position in the queue. */
     private @Nullable NavigableMap<Long, Claim> ofChildren;
 
     private int modes;

@@ -52,7 +52,7 @@ class AsyncLocksTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void failsFutureWithReasonWhenLockIsRefused(boolean hasLease) throws Exception {
+    void failedFutureExplainsWhyLockWasRefused(boolean hasLease) throws Exception {
         try (FlomClient client = client(hasLease)) {
             HeldLock busy = other.acquire(REQUEST);
             for (LockRequest refused : List.of(

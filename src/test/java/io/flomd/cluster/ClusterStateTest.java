@@ -238,7 +238,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void rejectsTableLevelIncreaseSentByFollower() {
+    void rejectsTableUpgradeSentByFollower() {
         byte[] message = commands(1, 1, 1, List.of(new LockCommand.RaiseLevel(LockTable.NEWEST_LEVEL, 0)));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> MessageValidator.isUrgent(message))

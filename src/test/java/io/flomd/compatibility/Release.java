@@ -48,13 +48,13 @@ record Release(String commit) {
 
     /**
      * Returns the lines of a recorded file. If this release is being recorded and the file does not exist yet, the
-     * method first writes {@code today} to the file.
+     * method first creates it from the lines of the current build.
      */
-    List<String> lines(String name, Collection<String> today) {
+    List<String> lines(String name, Collection<String> currentLines) {
         try {
             if (lacks(name)) {
                 Files.createDirectories(file("."));
-                Files.write(file(name), today);
+                Files.write(file(name), currentLines);
             }
             return Files.readAllLines(file(name));
         } catch (IOException e) {

@@ -77,7 +77,7 @@ class OptionRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-362")
-    void refusesOptionsWithReasonWhileClusterIsBeingUpgraded() {
+    void refusesNewOptionsDuringClusterUpgradeAndSaysWhy() {
         TestServer server = closeAfterTest(new TestServer(Upgraded::new));
         Peer peer = user(server);
         assertThat(peer.lock("a362")).isEqualTo(GRANTED);

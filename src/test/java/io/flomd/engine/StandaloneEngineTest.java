@@ -200,7 +200,7 @@ class StandaloneEngineTest {
     }
 
     @Test
-    void rejectsRequestsThatTableLevelDoesNotSupport() {
+    void rejectsNewerRequestsUntilTableIsUpgraded() {
         AcquireRequest plain = request(ResourceName.of("a.b"), LockMode.EX);
         AcquireRequest urgent = plain.with(new AcquireOptions(1, null, null, null, false));
         AcquireRequest both = new AcquireRequest(plain.resource(), LockMode.EX, 2, true, true, 0);

@@ -169,7 +169,7 @@ class TimelineTest {
     }
 
     @Test
-    void leavesNoOpenRequestsAfterRandomCompoundRequestsFinish() {
+    void forgetsRandomCompoundRequestsAfterTheyFinish() {
         Seeds.check(100, CompoundTraces::of, trace -> {
             LockTable traced = trace.newTable();
             List<Span> spans = new ArrayList<>();

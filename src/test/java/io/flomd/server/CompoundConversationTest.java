@@ -85,7 +85,7 @@ class CompoundConversationTest {
                 "YQ==,5,1,1,0,YQ==, | element is for sets only",
                 "YQ==,5,1,1,0,,0 | neither a fencing token nor the secret"
             })
-    void refusesInvalidPartWithReasonAndKeepsConnectionOpen(String parts, String cause) {
+    void explainsInvalidPartAndKeepsConnectionOpen(String parts, String cause) {
         client.lock("first");
 
         assertThat(client.send(compound(parts, "")).receive()).contains("rc=\"-14\"", "state=\"bad-value\"", cause);

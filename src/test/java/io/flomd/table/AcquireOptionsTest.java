@@ -270,7 +270,7 @@ class AcquireOptionsTest {
      * raised.
      */
     @Test
-    void ignoresOptionsBelowTableLevel3() {
+    void ignoresOptionsUntilTableIsUpgradedToLevel3() {
         LockTable old = new LockTable(LockTable.TASKS_LEVEL, LockLimits.INITIAL, TableZone.UTC, 1);
         SessionId session = new SessionId(0, 1);
         AcquireRequest request = new AcquireRequest(ResourceName.of("r.g.b"), LockMode.EX, 2, true, true, 0)

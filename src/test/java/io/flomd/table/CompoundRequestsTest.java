@@ -53,14 +53,14 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void refusesCompoundRequestBelowTableLevel4() {
+    void refusesCompoundRequestUntilTableIsUpgradedToLevel4() {
         assertThat(new Clients(LockTable.LEVEL_3).connect(Wish.of("a", "b")).state())
                 .isEqualTo("refused IMPOSSIBLE");
     }
 
     @Test
     @Rule("LK-369")
-    void leavesNothingLockedWhenRequestFails() {
+    void releasesAllPartsWhenRequestFails() {
         clients.connect(Wish.of("z"));
         LockTimes kept = new LockTimes(0, 0, 60 * SECOND);
         Client busy = clients.lease(Wish.of("a", "z").withoutWaiting(), kept);

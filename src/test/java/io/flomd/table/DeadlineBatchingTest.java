@@ -44,7 +44,7 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void leavesNoOverdueWorkWhenWorkFillsExactlyOneBatch() {
+    void finishesWorkThatFillsExactlyOneBatch() {
         unused(SLICE);
         assertThat(tick(10 * SECOND)).hasSize(SLICE);
         assertThat(table.hasOverdueWork()).isFalse();

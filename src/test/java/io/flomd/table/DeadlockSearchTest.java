@@ -161,7 +161,7 @@ class DeadlockSearchTest {
      */
     @ParameterizedTest
     @CsvSource({"2, true", "3, false"})
-    void ignoresEarlierRequestsOfNestedTasksFromTableLevel3(int level, boolean isDeadlock) {
+    void ignoresEarlierRequestsOfNestedTasksAfterUpgradeToLevel3(int level, boolean isDeadlock) {
         table = new LockTable(level, LockLimits.INITIAL, TableZone.UTC, 1);
         ask("outer", "a", "x", LockMode.EX);
         ask("other", "b", "y", LockMode.EX);
@@ -250,7 +250,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void ignoresTasksAtTableLevel1() {
+    void ignoresTasksUntilTableIsUpgradedToLevel2() {
         table = new LockTable(LockTable.FIRST_LEVEL, LockLimits.INITIAL, TableZone.UTC, 1);
         ask("outer", "a", "x", LockMode.EX);
         ask("inner", "a:1", "x", LockMode.EX);

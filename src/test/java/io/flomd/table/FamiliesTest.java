@@ -141,7 +141,7 @@ class FamiliesTest {
     }
 
     @Test
-    void leavesNoResourceWhenSessionHoldingParentAndChildIsRevoked() {
+    void revokingSessionRemovesItsParentAndChildResources() {
         Client client = clients.connect(Wish.of("a"));
         client.ask(Wish.of("a").under(client.token()));
 

@@ -53,7 +53,7 @@ class GrantBatchingTest {
     }
 
     @Test
-    void leavesNoOverdueWorkWhenWorkFillsExactlyOneBatch() {
+    void finishesWorkThatFillsExactlyOneBatch() {
         acquire(A, "x", LockMode.EX, true);
         for (int i = 0; i < SLICE; i++) {
             acquire(B, "x", LockMode.PR, true);

@@ -35,7 +35,7 @@ class TreeOvertakingTest {
     }
 
     @Test
-    void countsOvertakeForAllPathsAtOlderTableLevel() {
+    void countsOvertakeForAllPathsUntilTableIsUpgraded() {
         LockTable table = crowd(LockTable.LEVEL_3 - 1);
         assertThat(isGranted(table, "/a/" + (LIMIT - 1))).isFalse();
         assertThat(isGranted(table, "/a/" + LIMIT)).isFalse();

@@ -137,7 +137,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void predictsLossOfSiblingLocksIfOneLockIsRevokedAtTableLevel3() {
+    void predictsThatRevokingOneLockRevokesItsSiblingsBeforeUpgrade() {
         api.close();
         api = new ApiServer(LockTable.LEVEL_3);
         ask("a", "resource=/a&resource=/b");

@@ -113,7 +113,7 @@ class LocalOperatorTokenTest {
 
     /** Simulates a full disk with a child process whose file size limit is zero. */
     @Test
-    void leavesNoPartialFileWhenDiskIsFull() throws IOException {
+    void deletesPartialFileWhenDiskIsFull() throws IOException {
         Process process = new ProcessBuilder(
                         "sh",
                         "-c",
