@@ -20,8 +20,8 @@ flom:
     multicast-address: 239.255.0.1
     # UDP port for discovery queries; 0 selects a free port. Allowed: 0 to 65535
     multicast-port: 28015
-    # The server exits after this many milliseconds without clients or resources. With 0 or less, it keeps running.
-    # Allowed: -2147483648 to 2147483647
+    # The server exits after this many milliseconds without clients or resources. If the value is 0 or less, the server
+    # keeps running. Allowed: -2147483648 to 2147483647
     lifespan: -1
     # Path of an optional Unix domain socket for local clients. Allowed: empty (none), or a path of at most 107 bytes
     socket-name: ""
@@ -29,7 +29,7 @@ flom:
   # Multicast and TCP keepalive (the [Network] section of flom.conf). The server accepts the three discovery keys only
   # so that it can share a file with its clients.
   network:
-    # Interface on which the server joins the multicast group. If empty, it joins on all interfaces.
+    # Interface on which the server joins the multicast group. By default, the server joins the group on all interfaces.
     # Allowed: empty (all), or the name of an interface of at most 15 characters
     network-interface: ""
     # Number of discovery queries that a client sends. Allowed: 1 to 2147483647
@@ -38,7 +38,7 @@ flom:
     discovery-timeout: 500
     # IP time to live of a client's discovery queries. Allowed: 1 to 255
     discovery-ttl: 1
-    # Seconds that a connection may be idle before the first keepalive probe. Allowed: 1 to 32767
+    # Seconds that a connection can be idle before the first keepalive probe. Allowed: 1 to 32767
     tcp-keepalive-time: 60
     # Seconds between keepalive probes. Allowed: 1 to 32767
     tcp-keepalive-intvl: 10
@@ -57,13 +57,13 @@ flom:
     max-waiters-per-resource: auto
     # Maximum number of locks that one session holds or waits for. Allowed: auto, or 1 to 2147483647
     max-locks-per-session: auto
-    # Number of times that later requests may overtake a waiting request. Use 0 for strict FIFO order, or -1 for no
-    # limit. Allowed: -1 to 2147483647
+    # Number of times that later requests are allowed to overtake a waiting request. Use 0 for strict FIFO order, or -1
+    # for no limit. Allowed: -1 to 2147483647
     max-overtakes: 16
     # Maximum number of values that a timestamp resource remembers to avoid granting one twice.
     # Allowed: auto, or 1 to 2147483647
     max-timestamp-elements: auto
-    # Maximum heap size of all resources, holders and waiters, in bytes. Allowed: auto, or 1024 to 1099511627776
+    # Maximum heap memory used by all resources, holders and waiters, in bytes. Allowed: auto, or 1024 to 1099511627776
     max-table-bytes: auto
     # Maximum number of levels in a hierarchical name. Deeper names are refused with return code -14. Allowed: 1 to 1000
     max-path-levels: 64
@@ -74,8 +74,8 @@ flom:
     # How deadlocks are handled: "end" refuses the newest request, "report" only logs and counts the deadlock, and
     # "ignore" disables detection. Allowed: end, report or ignore
     deadlocks: end
-    # Time zone of timestamp resources, such as Europe/Rome. If empty, a server uses its host's zone, and a cluster
-    # keeps its current zone. Allowed: empty (the server's), or a time zone as Europe/Rome, UTC or +01:00
+    # Time zone of timestamp resources, such as Europe/Rome. By default, a standalone server uses its host's zone, and a
+    # cluster keeps its current zone. Allowed: empty (the server's), or a time zone as Europe/Rome, UTC or +01:00
     time-zone: ""
 
   # TLS for the TCP connections of lock clients (the [TLS] section of flom.conf). To enable it, set either the three
@@ -113,7 +113,7 @@ flom:
   # The Raft cluster; see cluster.md. If members is empty, the server runs standalone and keeps its locks in memory.
   cluster:
     # Up to 7 nodes, each written as name=host or name=host:port. Use the same list on every node. A new cluster needs
-    # an odd number. Allowed: nodes as n1=host or n1=host:port, separated by commas
+    # an odd number of nodes. Allowed: nodes as n1=host or n1=host:port, separated by commas
     members: ""
     # Name of this node in the member list.
     # Allowed: empty (no cluster), or letters, digits and - of at most 63 characters
@@ -121,13 +121,13 @@ flom:
     # Directory for this node's Raft log and snapshots. It must be on a persistent disk.
     # Allowed: empty (none), or the path of a file
     data-directory: ""
-    # Whether this node may form a new cluster if its data directory is empty. Set it to false once the cluster is
-    # running. Allowed: true or false
+    # Whether this node is allowed to form a new cluster if its data directory is empty. Set it to false once the
+    # cluster is running. Allowed: true or false
     bootstrap: true
     # Port for traffic between nodes, unless the member list specifies one. Allowed: 1 to 65535
     port: 28016
-    # Address on which this node accepts other nodes. If empty, it uses its address in the member list.
-    # Allowed: empty, a host name or an IP address
+    # Address on which this node accepts connections from other nodes. By default, the node listens on the address that
+    # the member list gives for it. Allowed: empty, a host name or an IP address
     listen-address: ""
     # Shared secret of at least 16 characters that authenticates the nodes. Unless all nodes use loopback, a secret or a
     # bundle is required. Allowed: empty (none), or a text of at least 16 characters
@@ -135,23 +135,24 @@ flom:
     # Spring SSL bundle that authenticates the nodes instead of a secret.
     # Allowed: empty (none), or the name of a bundle below spring.ssl.bundle
     bundle: ""
-    # Time without a heartbeat after which the cluster releases the locks of a node's clients. It must be at least 10
-    # times renew-interval and 4 times election-timeout. Allowed: 500ms to 10m
+    # If a node sends no heartbeat for this long, the cluster releases the locks that its clients hold. The value must
+    # be at least 10 times renew-interval and 4 times election-timeout. Allowed: 500ms to 10m
     node-lease: 5s
     # Interval between a node's heartbeats. Allowed: 10ms to 1m
     renew-interval: 500ms
-    # Time without a message from the leader after which the followers start an election. Allowed: 100ms to 1m
+    # If the followers receive no message from the leader for this long, they start an election. Allowed: 100ms to 1m
     election-timeout: 600ms
-    # A node cannot be the leader if its clock differs from the cluster's median by more than this. Allowed: 1s to 7d
+    # A node cannot be the leader if its clock differs from the median of all members' clocks by more than this value.
+    # Allowed: 1s to 7d
     max-clock-difference: 10s
-    # Highest feature level that this node allows; auto means the newest that it supports. A lower level keeps a
-    # downgrade possible. Allowed: auto, or 2 to 1000000
+    # Highest table level that this node allows; auto means the newest that it supports. Set a lower level to be able to
+    # roll back an upgrade. Allowed: auto, or 2 to 1000000
     max-level: auto
     # Interval at which the nodes compare their lock tables; 0s disables the check. A node stops if its table differs
     # from the majority's. Allowed: 0s to 7d
     check-interval: 10m
-    # Size of the in-memory log at which the node writes a snapshot and discards older entries. It is capped at 1/16 of
-    # the heap. Allowed: 65536 to 1073741824
+    # When the in-memory log reaches this size in bytes, the node writes a snapshot and discards older entries. The
+    # value is capped at 1/16 of the heap. Allowed: 65536 to 1073741824
     snapshot-bytes: 16777216
 
   # Limits and options for the connections of lock clients.
@@ -165,30 +166,31 @@ flom:
     # Maximum number of connections from one source that have not yet sent a complete message; 0 means no limit.
     # Allowed: 0 to 1000000
     max-handshakes-per-source: 0
-    # Maximum number of messages per second from one source; 0 means no limit. Further messages are delayed. Taking and
-    # releasing a lock counts as two. Allowed: 0 to 1000000
+    # Maximum number of messages per second from one source; 0 means no limit. Further messages are delayed. Taking a
+    # lock and releasing it count as two messages. Allowed: 0 to 1000000
     max-requests-per-source-per-second: 0
     # Time within which a new connection must send its first complete message. Allowed: 10ms to 1h
     first-message-timeout: 10s
-    # Maximum bytes of responses that a client may leave unread before it is disconnected. Allowed: 1024 to 1073741824
+    # Maximum size of one client's unread responses, in bytes. A client that exceeds this limit is disconnected.
+    # Allowed: 1024 to 1073741824
     max-pending-answer-bytes: 65536
     # Number of unanswered requests at which the server pauses reading from a connection. Allowed: 1 to 1000000
     max-unanswered-requests: 64
-    # Maximum bytes of unread responses for all clients. Above it, clients that use more than an equal share are
-    # disconnected. Allowed: auto, or 1024 to 1099511627776
+    # Maximum total size of all clients' unread responses, in bytes. When this limit is exceeded, the server disconnects
+    # clients that use more than an equal share of it. Allowed: auto, or 1024 to 1099511627776
     max-pending-answer-bytes-total: auto
     # File permissions of the Unix domain socket. Allowed: permissions of owner, group and others, as rwxrwx---
     socket-permissions: rwx------
     # Networks from which the server accepts a shutdown message. The Unix domain socket is always allowed.
     # Allowed: IP addresses and networks as 192.0.2.0/24, separated by commas
     shutdown-from: 127.0.0.0/8,::1
-    # Time that lock holders get to finish during a shutdown. With 0, the server does not wait after a signal, but waits
-    # indefinitely after a shutdown message or an HTTP drain request. Allowed: 0s to 24h
+    # Time that lock holders get to finish during a shutdown. If the value is 0, the server does not wait after a
+    # signal, but waits indefinitely after a shutdown message or an HTTP drain request. Allowed: 0s to 24h
     drain-timeout: 0ms
     # Number of threads that serve connections; auto means half the number of processors. Allowed: auto, or 1 to 1024
     event-loops: auto
     # Linux I/O interface: epoll or io_uring. io_uring is faster with many busy clients, but most containers block it,
-    # and startup then fails. Allowed: epoll or io_uring
+    # in which case the server fails to start. Allowed: epoll or io_uring
     transport: epoll
     # Number that this node includes in every session ID. Allowed: 0 to 65535
     node-id: 0
@@ -197,8 +199,8 @@ flom:
   discovery:
     # Whether the server replies to discovery queries. Allowed: true or false
     enabled: true
-    # Host name or address that the server announces to clients. If empty, it announces the address that it listens on.
-    # Allowed: empty, a host name or an IP address
+    # Host name or address that the server announces to clients. By default, the server announces the address that it
+    # listens on. Allowed: empty, a host name or an IP address
     advertised-address: ""
     # Maximum number of datagrams read per second. The kernel buffers or drops the rest. Allowed: 1 to 1000000
     max-datagrams-per-second: 5000
@@ -211,8 +213,8 @@ flom:
   logging:
     # Maximum number of lines buffered while the log output is blocked. Allowed: 1 to 1000000
     max-queued-lines: 1000
-    # Maximum number of warnings or errors per second from one log statement. One client address may cause a quarter of
-    # them. Allowed: 1 to 1000000
+    # Maximum number of warnings or errors per second from one log statement. A single client address can use up to a
+    # quarter of this limit. Allowed: 1 to 1000000
     max-lines-per-second: 20
 
   # Limits of the HTTP server.
@@ -233,11 +235,11 @@ flom:
 
   # Limits on leases, which hold locks independently of a connection. See leases.md.
   lease:
-    # Shortest time to live that a client may request for a lease. Allowed: 100ms to 24h
+    # Shortest time to live that a client can request for a lease. Allowed: 100ms to 24h
     min-ttl: 1s
-    # Longest time to live that a client may request for a lease. Allowed: 100ms to 365d
+    # Longest time to live that a client can request for a lease. Allowed: 100ms to 365d
     max-ttl: 24h
-    # Longest wait, hold or keep time that a request may specify. Allowed: 1s to 365d
+    # Longest wait time, hold time or keep time that a request can specify. Allowed: 1s to 365d
     max-hold: 7d
     # Maximum number of concurrent long polls and event streams for leases. Further requests get status 503.
     # Allowed: 1 to 1000000
@@ -259,25 +261,25 @@ flom:
     operator-token: ""
     # File that contains the operator token. Allowed: empty (none), or the path of a file
     operator-token-file: ""
-    # Directory in which the server stores a generated operator token at startup. The flom command only finds it with
-    # auto, which means /run/flomd if that exists, and otherwise flomd-USER in the temporary directory.
-    # Allowed: auto, empty (no such token), or the path of a folder
+    # Directory in which the server stores a generated operator token at startup. The flom command finds the token only
+    # if this setting is auto. The server then uses /run/flomd if that directory exists, and otherwise flomd-USER in the
+    # temporary directory. Allowed: auto, empty (no such token), or the path of a folder
     token-directory: auto
-    # Whether clients on 127.0.0.1 or ::1 may view and take locks without a token. Set it to false if a local proxy
+    # Whether clients on 127.0.0.1 or ::1 can view and take locks without a token. Set it to false if a local proxy
     # forwards remote requests. Allowed: true or false
     trust-loopback: true
-    # Number of distinct wrong tokens that one address may try per minute. Further attempts are delayed, and get status
-    # 429 if the token is wrong. Allowed: 1 to 1000000
+    # Number of distinct wrong tokens that one address is allowed to try per minute. Further attempts are delayed, and
+    # get status 429 if the token is wrong. Allowed: 1 to 1000000
     max-wrong-tokens: 10
     # Maximum number of open event streams. Further requests get status 503. Allowed: 1 to 1000
     max-event-streams: 16
-    # Number of events retained so that streams can resume. The same limit applies to resource histories and to
-    # timelines. Allowed: 1000 to 10000000
+    # Number of events that the server retains so that interrupted event streams can resume. The same limit applies to
+    # resource histories and to timelines. Allowed: 1000 to 10000000
     max-kept-events: 10000
     # Label that the console shows for this environment, such as Production.
     # Allowed: empty (none), or at most 40 characters
     environment-name: ""
-    # Colour of that label. In YAML, quote a value that starts with #.
+    # Color of the environment label. In YAML, quote a value that starts with #.
     # Allowed: empty (none), or a colour: #b3261e (six digits), red, orange, green, blue, purple, gray
     environment-color: ""
 
@@ -289,7 +291,7 @@ flom:
 
   # Tracing of locks. It requires libraries that are not in the jar; see operating.md.
   tracing:
-    # Whether the server records spans for waiting for a lock and for holding it. Allowed: true or false
+    # Whether the server records trace spans while clients wait for locks and hold them. Allowed: true or false
     enabled: false
     # Maximum number of held or requested locks that are traced at one time. Allowed: 1 to 1000000
     max-traced-locks: 2000

@@ -5,7 +5,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shutdown hook that withdraws a pending lease request if flom is terminated before its command starts. Otherwise the server would still grant the lock to the lease, and other clients would be blocked until the lease expires.
+ * A shutdown hook that withdraws a pending lease request if flom is terminated before its command starts. Otherwise the
+ * server would still grant the lock to the lease, and other clients would be blocked until the lease expires.
  */
 final class CancelOnShutdown extends Thread implements AutoCloseable {
     /** The maximum time for which the hook delays the shutdown if the server does not answer. */

@@ -63,7 +63,10 @@ record ChildCommand(List<String> words, @Nullable String element, Map<String, St
         return new ChildCommand(all, element, variables);
     }
 
-    /** Whether this is one of the environment variables that describe a lock, including those that an outer flom has set. */
+    /**
+     * Whether this is one of the environment variables that describe a lock, including those that an outer flom has
+     * set.
+     */
     static boolean isLockVariable(String variable) {
         // Scan by hand, because using a regular expression would take a tenth of flom's startup time.
         int digits = variable.length();

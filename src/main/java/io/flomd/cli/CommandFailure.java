@@ -31,7 +31,10 @@ final class CommandFailure extends Exception {
         return error(null, errLine);
     }
 
-    /** Creates a failure with exit status 99 that prints one line on stdout and one on stderr. Scripts written for FLoM expect each line on that stream. */
+    /**
+     * Creates a failure with exit status 99 that prints one line on stdout and one on stderr. Scripts written for FLoM
+     * expect each line on that stream.
+     */
     static CommandFailure error(@Nullable String outLine, @Nullable String errLine) {
         return new CommandFailure(ExitStatus.GENERIC_ERROR, outLine, null, errLine, false);
     }

@@ -76,7 +76,8 @@ final class CommandSettings {
     final Map<ExitCase, Integer> statuses = new EnumMap<>(ExitCase.class);
 
     /**
-     * Whether to print the lock's holder while waiting. If null, the holder is printed only if a person is likely to read stderr.
+     * Whether to print the lock's holder while waiting. If null, the holder is printed only if a person is likely to
+     * read stderr.
      */
     @Nullable
     Boolean progress;
@@ -172,7 +173,8 @@ final class CommandSettings {
     }
 
     /**
-     * Sets the resource names if all are valid, and returns null. Otherwise returns an error message for the first invalid name.
+     * Sets the resource names if all are valid, and returns null. Otherwise returns an error message for the first
+     * invalid name.
      */
     @Nullable
     String setResourceNames(Collection<String> names) {
@@ -194,7 +196,10 @@ final class CommandSettings {
         return resourceNames.get(0);
     }
 
-    /** Returns a message that explains what is wrong with a name that the user typed and how to correct it. Returns null if the name is valid. */
+    /**
+     * Returns a message that explains what is wrong with a name that the user typed and how to correct it. Returns null
+     * if the name is valid.
+     */
     static @Nullable String mistakeIn(String name) {
         if (name.equals(DEFAULT_RESOURCE)) {
             return "'" + name + "' is what commands without a name lock: leave it out";
@@ -207,7 +212,10 @@ final class CommandSettings {
         return UserInputName.mistake(name);
     }
 
-    /** Returns the resource name that flom would lock if the user typed this name. If the name is invalid, returns it unchanged. */
+    /**
+     * Returns the resource name that flom would lock if the user typed this name. If the name is invalid, returns it
+     * unchanged.
+     */
     static String shownName(String typed) {
         return mistakeIn(typed) == null ? UserInputName.of(typed).text() : typed;
     }

@@ -18,7 +18,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the operator token of a service on this host. The service writes the token to a file that only the service's user can read.
+ * Finds the operator token of a service on this host. The service writes the token to a file that only the service's
+ * user can read.
  *
  * <p>The file must belong to the user who listens on the service's address. Otherwise another local user could plant a
  * token file, or could listen on the port and receive the real token.

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * The connection to the launcher script: the {@code flom} shell script that started this JVM and that runs the locked
  * command. Only a shell can pass arguments, variables, file descriptors and signals to the command unchanged.
  *
- * <p>The two sides exchange lines. Lines from the script arrive on standard input. Lines to the script are written to a file descriptor that the script specifies. If one side is killed, the other reads end-of-file. The script sends:
+ * <p>The two sides exchange lines. Lines from the script arrive on standard input. Lines to the script are written to a
+ * file descriptor that the script specifies. If one side is killed, the other reads end-of-file. The script sends:
  *
  * <ul>
  *   <li>{@code pid PID}: the command has started
@@ -35,11 +36,13 @@ import org.jspecify.annotations.Nullable;
  *       interrupted the shell's {@code wait}
  * </ul>
  *
- * <p>This class first sends the lines that {@link #start} writes, and finally {@code exit STATUS} or {@code die SIGNAL}. Thread-safe.
+ * <p>This class first sends the lines that {@link #start} writes, and finally {@code exit STATUS} or {@code die
+ * SIGNAL}. Thread-safe.
  */
 final class Launcher implements Runnable, StartedCommand {
     /**
-     * The system property that the script sets to {@code FD,PID}: the file descriptor from which the script reads, and the script's process id.
+     * The system property that the script sets to {@code FD,PID}: the file descriptor from which the script reads, and
+     * the script's process id.
      */
     private static final String PROPERTY = "flom.launcher";
 
@@ -74,7 +77,8 @@ final class Launcher implements Runnable, StartedCommand {
     }
 
     /**
-     * Simulates a launcher script whose command succeeds immediately, so that a training run loads the same classes as a real run.
+     * Simulates a launcher script whose command succeeds immediately, so that a training run loads the same classes as
+     * a real run.
      *
      * @param copy receives the lines that are sent to the script
      */
@@ -139,7 +143,10 @@ final class Launcher implements Runnable, StartedCommand {
                 "sh");
     }
 
-    /** Chooses how this JVM exits if the script dies before it has started the command. After this call, the JVM runs its shutdown hooks instead of halting. */
+    /**
+     * Chooses how this JVM exits if the script dies before it has started the command. After this call, the JVM runs
+     * its shutdown hooks instead of halting.
+     */
     synchronized void runShutdownHooks() {
         runsShutdownHooks = true;
     }
@@ -242,7 +249,8 @@ final class Launcher implements Runnable, StartedCommand {
     }
 
     /**
-     * Tells the script to exit with this status. If the status means that a signal killed the command, the script kills itself with the same signal.
+     * Tells the script to exit with this status. If the status means that a signal killed the command, the script kills
+     * itself with the same signal.
      */
     void end(int exitStatus) {
         boolean dies;

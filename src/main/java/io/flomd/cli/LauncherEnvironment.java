@@ -15,7 +15,10 @@ import java.util.Map;
  * shell drops variables whose names it cannot use, and adds variables of its own.
  */
 final class LauncherEnvironment {
-    /** Variables that the script changes only for this JVM. They are restored for the command, because the user's Java options are meant for the command and not for flom. */
+    /**
+     * Variables that the script changes only for this JVM. They are restored for the command, because the user's Java
+     * options are meant for the command and not for flom.
+     */
     private static final List<String> OWN = List.of("LC_ALL", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
     private LauncherEnvironment() {}

@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 /** Finds the user who listens on a local TCP address, by reading {@code /proc/net/tcp} and {@code /proc/net/tcp6}. */
 final class ListeningUser {
     private static final List<String> TABLES = List.of("/proc/net/tcp", "/proc/net/tcp6");
-    /** {@code ADDRESS}, {@code STATE} and {@code USER} are column indexes in {@code /proc/net/tcp} and {@code /proc/net/tcp6}. {@code LISTENS} is the state code of a listening socket. */
+    /**
+     * {@code ADDRESS}, {@code STATE} and {@code USER} are column indexes in {@code /proc/net/tcp} and
+     * {@code /proc/net/tcp6}. {@code LISTENS} is the state code of a listening socket.
+     */
     private static final int ADDRESS = 1;
 
     private static final int STATE = 3;

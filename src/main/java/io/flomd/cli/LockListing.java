@@ -128,7 +128,10 @@ final class LockListing {
         }
     }
 
-    /** Adds the entry unless the limit is reached. Holders have a limit of their own, so that a long queue of waiters cannot push the holders of other locks out of the listing. */
+    /**
+     * Adds the entry unless the limit is reached. Holders have a limit of their own, so that a long queue of waiters
+     * cannot push the holders of other locks out of the listing.
+     */
     private void add(Entry entry) {
         if ((entry.isHolder() ? holders : entries.size() - holders) < MAX_ENTRIES) {
             entries.add(entry);

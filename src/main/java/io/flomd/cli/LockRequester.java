@@ -50,7 +50,9 @@ final class LockRequester {
         }
     }
 
-    /** Takes the lock over, and saves its key so that nested flom commands run under the lock instead of waiting for it. */
+    /**
+     * Takes the lock over, and saves its key so that nested flom commands run under the lock instead of waiting for it.
+     */
     private HeldLock takeOver() throws CommandFailure, InterruptedException {
         ServiceHttp.Answer operator = http.operator();
         HeldLock lock =

@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>This JVM is killed. The launcher script, or else a {@link KillWatcher}, terminates the command.
  * </ul>
  *
- * <p>The command may exit at the same moment as the lock is lost or its time expires. This object's monitor decides that race: once {@link #hasExited} is set, nothing
- * is terminated, and once a terminator has started, flom reports its own status instead of the command's.
+ * <p>The command may exit at the same moment as the lock is lost or its time expires. This object's monitor decides
+ * that race: once {@link #hasExited} is set, nothing is terminated, and once a terminator has started, flom reports its
+ * own status instead of the command's.
  *
  * <p>Messages about termination are printed on other threads, because stderr may be a full pipe. This class is on the
  * startup path of every run, so it implements {@link Consumer} and extends {@link Thread} instead of using lambdas.
@@ -139,8 +140,10 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
     }
 
     /**
-     * Whether the command counts as failed although it exited before flom could terminate it. This happens if the lease expires while flom or its host is suspended, so that the command may have run without the lock. {@link HeldLock#isHeld} decides whether the lock is lost;
-     * this method only decides whether that affects the exit status.
+     * Whether the command counts as failed although it exited before flom could terminate it. This happens if the lease
+     * expires while flom or its host is suspended, so that the command may have run without the lock.
+     * {@link HeldLock#isHeld} decides whether the lock is lost; this method only decides whether that affects the exit
+     * status.
      */
     private boolean hasFinishedUnprotected() {
         return lock != null && settings.leaseMillis > 0 && settings.terminatesOnLoss() && !lock.isHeld();
@@ -169,7 +172,8 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
     }
 
     /**
-     * Waits for the command to exit. If there is no launcher script and the command must not outlive the lock, a {@link KillWatcher} runs during the wait. It terminates the command if this JVM is killed.
+     * Waits for the command to exit. If there is no launcher script and the command must not outlive the lock, a
+     * {@link KillWatcher} runs during the wait. It terminates the command if this JVM is killed.
      */
     private int await(StartedCommand process) throws InterruptedException {
         if (launcher != null || !settings.terminatesOnLoss() || process.await(UNWATCHED_MILLIS)) {
@@ -232,7 +236,10 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
         }
     }
 
-    /** A timer that terminates the command when the time of {@code --hold} expires. Interrupt this thread to cancel the timer. */
+    /**
+     * A timer that terminates the command when the time of {@code --hold} expires. Interrupt this thread to cancel the
+     * timer.
+     */
     private final class TimeLimit extends Thread {
         TimeLimit() {
             super("flom-time-limit");
@@ -252,7 +259,8 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
     }
 
     /**
-     * Records that the command has exited, and waits until any termination in progress has finished and its message has been printed.
+     * Records that the command has exited, and waits until any termination in progress has finished and its message has
+     * been printed.
      *
      * @return whether flom terminated the command
      */

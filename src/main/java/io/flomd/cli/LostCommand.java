@@ -3,7 +3,8 @@ package io.flomd.cli;
 import java.util.Optional;
 
 /**
- * A small program that terminates a command after the flom process that held its lock was killed. The program is started by a shell that has outlived the flom process.
+ * A small program that terminates a command after the flom process that held its lock was killed. The program is
+ * started by a shell that has outlived the flom process.
  */
 public final class LostCommand {
     private LostCommand() {}

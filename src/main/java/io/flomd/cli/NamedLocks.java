@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Assigns the values of {@code -l}, {@code -q} and {@code --element} to the resource names of a request.
  *
- * <p>An option that is given once applies to every name that supports it. An option that is given several times must appear exactly once after each name that supports it, and each value applies to the name before it. Any other order is refused as ambiguous: in
- * {@code -l PR -r /a -l EX -r /b}, the mode of {@code /a} could be either. With a single name the last value counts, as
- * in FLoM.
+ * <p>An option that is given once applies to every name that supports it. An option that is given several times must
+ * appear exactly once after each name that supports it, and each value applies to the name before it. Any other order
+ * is refused as ambiguous: in {@code -l PR -r /a -l EX -r /b}, the mode of {@code /a} could be either. With a single
+ * name the last value counts, as in FLoM.
  */
 record NamedLocks(CommandSettings settings, Output output) {
     /** One lock of the request. */
@@ -104,7 +105,10 @@ record NamedLocks(CommandSettings settings, Output output) {
         return values;
     }
 
-    /** Warns about an option that has one value for all names, in two cases: if no name supports the option, or if it is written between names and so seems to apply to only one. */
+    /**
+     * Warns about an option that has one value for all names, in two cases: if no name supports the option, or if it is
+     * written between names and so seems to apply to only one.
+     */
     private void warnIfMisleading(Option option) {
         Given given = settings.line.last(option);
         if (given == null || option == Options.ELEMENT || isDefault(option)) {

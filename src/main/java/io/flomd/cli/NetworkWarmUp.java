@@ -5,7 +5,8 @@ import java.net.InetAddress;
 import java.net.Socket;
 
 /**
- * Loads the JDK's network classes in the background while the main thread parses the options. The two tasks take about the same time.
+ * Loads the JDK's network classes in the background while the main thread parses the options. The two tasks take about
+ * the same time.
  */
 final class NetworkWarmUp extends Thread {
     private NetworkWarmUp() {

@@ -49,7 +49,10 @@ abstract sealed class Option {
     enum Syntax {
         /** The value is attached, or is the next word. */
         REQUIRED,
-        /** The value is optional. It is either attached to the option or given as the next word. A next word that begins with a dash is not taken as the value. */
+        /**
+         * The value is optional. It is either attached to the option or given as the next word. A next word that begins
+         * with a dash is not taken as the value.
+         */
         OPTIONAL,
         /** The value is optional and must be attached, because the next word may be the command. */
         OPTIONAL_ATTACHED

@@ -20,7 +20,9 @@ enum OptionGroup {
     }
 
     /**
-     * Returns the actions that use the options of this group by default. An empty list means that all actions accept these options. That is needed because aliases and wrapper scripts often pass the server's address and the TLS files to every invocation.
+     * Returns the actions that use the options of this group by default. An empty list means that all actions accept
+     * these options. That is needed because aliases and wrapper scripts often pass the server's address and the TLS
+     * files to every invocation.
      */
     List<Action> actions() {
         if (this == LOCK || this == WAIT || this == LEASE) {

@@ -54,7 +54,10 @@ final class OptionHints {
         };
     }
 
-    /** Returns the options whose names are most similar to the typed name. If no name is similar, returns the options whose names contain the typed name. */
+    /**
+     * Returns the options whose names are most similar to the typed name. If no name is similar, returns the options
+     * whose names contain the typed name.
+     */
     private static List<String> similarTo(String typed) {
         String name = typed.toLowerCase(Locale.ROOT);
         List<String> closest = new ArrayList<>();
@@ -76,7 +79,10 @@ final class OptionHints {
         return closest.isEmpty() ? containing : closest;
     }
 
-    /** Returns the edit distance between two words: the number of insertions, deletions, substitutions and swaps of adjacent letters that turn one into the other. */
+    /**
+     * Returns the edit distance between two words: the number of insertions, deletions, substitutions and swaps of
+     * adjacent letters that turn one into the other.
+     */
     private static int distance(String from, String to) {
         int[][] steps = new int[from.length() + 1][to.length() + 1];
         for (int i = 0; i <= from.length(); i++) {
@@ -140,7 +146,10 @@ final class OptionHints {
         };
     }
 
-    /** Returns the warning for a time without a unit. flom reads such a time as milliseconds, but people often mean seconds. */
+    /**
+     * Returns the warning for a time without a unit. flom reads such a time as milliseconds, but people often mean
+     * seconds.
+     */
     static String forBareTime(String spelling, long millis) {
         return "flom: warning: a number without a unit is milliseconds, so " + spelling + " is " + millis + "ms. Write "
                 + millis + "s for seconds, or " + millis + "ms to silence this warning";

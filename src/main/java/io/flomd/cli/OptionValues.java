@@ -162,7 +162,10 @@ final class OptionValues extends SettingValues {
         return line.texts(option);
     }
 
-    /** Creates the error for an invalid value of this option. The message is that of the original FLoM command, followed by the allowed values. */
+    /**
+     * Creates the error for an invalid value of this option. The message is that of the original FLoM command, followed
+     * by the allowed values.
+     */
     @Override
     CommandFailure invalid(Option option, String allowed) {
         if (option == Options.RESOURCE_NAME) {

@@ -17,10 +17,12 @@ final class OuterCommand {
     private OuterCommand() {}
 
     /**
-     * Returns {@code mark} if the outer command is waiting for this {@code flom} to exit, and null if the two run concurrently.
+     * Returns {@code mark} if the outer command is waiting for this {@code flom} to exit, and null if the two run
+     * concurrently.
      *
-     * <p>The two run concurrently if a process between them in the process tree has exited, or has since started another child. A pipeline
-     * counts as one child. Only Linux exposes this; on other systems the outer command is assumed to wait.
+     * <p>The two run concurrently if a process between them in the process tree has exited, or has since started
+     * another child. A pipeline counts as one child. Only Linux exposes this; on other systems the outer command is
+     * assumed to wait.
      *
      * @param flom the id of the process that users see as this {@code flom}
      */

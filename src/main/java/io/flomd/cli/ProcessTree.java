@@ -50,7 +50,10 @@ final class ProcessTree {
         return flom + "." + Long.toHexString(System.nanoTime());
     }
 
-    /** Whether the last mark in {@code mark}, a value of {@code MARK_VARIABLE}, was created by the flom process with this id. */
+    /**
+     * Whether the last mark in {@code mark}, a value of {@code MARK_VARIABLE}, was created by the flom process with
+     * this id.
+     */
     static boolean isMarkOf(String mark, String flom) {
         return mark.startsWith(flom + ".", mark.lastIndexOf(TaskName.SEPARATOR) + 1);
     }
@@ -74,7 +77,10 @@ final class ProcessTree {
         members.add(process);
     }
 
-    /** Adds the command. Its {@code ProcessHandle} is looked up only when it is needed, because the first such lookup in a JVM takes longer than acquiring a lock. */
+    /**
+     * Adds the command. Its {@code ProcessHandle} is looked up only when it is needed, because the first such lookup in
+     * a JVM takes longer than acquiring a lock.
+     */
     synchronized void add(StartedCommand started) {
         command = started;
     }
@@ -96,7 +102,8 @@ final class ProcessTree {
     }
 
     /**
-     * Returns the processes that should receive a signal now. With {@code --kill-mode=mixed}, only the command itself receives signals until it has exited.
+     * Returns the processes that should receive a signal now. With {@code --kill-mode=mixed}, only the command itself
+     * receives signals until it has exited.
      */
     private synchronized List<ProcessHandle> recipients(List<ProcessHandle> alive) {
         boolean isOnlyRoot = termination.mode() == KillMode.MIXED && root != null && alive.contains(root);
@@ -108,14 +115,18 @@ final class ProcessTree {
         return stat == null ? null : stat[GROUP];
     }
 
-    /** Returns the process group of a process if that group is in the foreground of the process's terminal. Otherwise returns null. */
+    /**
+     * Returns the process group of a process if that group is in the foreground of the process's terminal. Otherwise
+     * returns null.
+     */
     static @Nullable String foregroundGroup(long pid) {
         String[] stat = stat(pid);
         return stat != null && stat[GROUP].equals(stat[FOREGROUND_GROUP]) ? stat[GROUP] : null;
     }
 
     /**
-     * Terminates the command's processes. Each one gets TERM as soon as it becomes a {@linkplain #recipients recipient}, and all that remain after the grace period get KILL.
+     * Terminates the command's processes. Each one gets TERM as soon as it becomes a {@linkplain #recipients
+     * recipient}, and all that remain after the grace period get KILL.
      *
      * @return whether all members have exited
      */
@@ -124,8 +135,8 @@ final class ProcessTree {
     }
 
     /**
-     * Waits for the command's remaining processes after a signal has made the command exit, and kills them after the grace period.
-     * With {@code --kill-mode=mixed} they have not received that signal, so they get TERM first.
+     * Waits for the command's remaining processes after a signal has made the command exit, and kills them after the
+     * grace period. With {@code --kill-mode=mixed} they have not received that signal, so they get TERM first.
      *
      * @return whether all members have exited
      */
@@ -139,7 +150,10 @@ final class ProcessTree {
         return signalUntilEnd("KILL", KILL_LIMIT_MILLIS);
     }
 
-    /** Waits until all of the command's processes have exited, and returns false after the timeout. If {@code name} is not null, each process is sent that signal once. */
+    /**
+     * Waits until all of the command's processes have exited, and returns false after the timeout. If {@code name} is
+     * not null, each process is sent that signal once.
+     */
     private boolean signalUntilEnd(@Nullable String name, long limitMillis) {
         Set<ProcessHandle> signalled = new HashSet<>();
         List<ProcessHandle> alive = signalOthers(name, signalled);
@@ -163,7 +177,10 @@ final class ProcessTree {
         return alive;
     }
 
-    /** Searches for new processes of the command, and returns all that are running. The command's own process comes first. */
+    /**
+     * Searches for new processes of the command, and returns all that are running. The command's own process comes
+     * first.
+     */
     private synchronized List<ProcessHandle> search() {
         if (command != null) {
             command.handle().ifPresent(this::add);

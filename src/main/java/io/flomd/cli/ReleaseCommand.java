@@ -15,7 +15,8 @@ record ReleaseCommand(ServiceHttp http, CommandLine line, Output output) {
     private static final String NO_CHANGES = ":no-changes";
 
     /**
-     * Revokes the lock, and prints what was released and who holds the lock now. The output is plain sentences on a terminal, and JSON otherwise.
+     * Revokes the lock, and prints what was released and who holds the lock now. The output is plain sentences on a
+     * terminal, and JSON otherwise.
      */
     int run() throws CommandFailure {
         String reason = line.text(Options.REASON);

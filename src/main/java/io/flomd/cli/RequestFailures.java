@@ -36,7 +36,8 @@ record RequestFailures(CommandSettings settings) {
     }
 
     /**
-     * Whether the request failed because another client holds the lock. If a request may wait, a busy lock makes it time out. A refusal of such a request therefore has another cause, such as a limit.
+     * Whether the request failed because another client holds the lock. If a request may wait, a busy lock makes it
+     * time out. A refusal of such a request therefore has another cause, such as a limit.
      */
     private boolean isBusy(LockNotAcquiredException e) {
         return e.reason() == Reason.TIMEOUT || (e.reason() == Reason.BUSY && settings.resourceTimeoutMillis == 0);

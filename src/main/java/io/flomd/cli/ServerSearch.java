@@ -87,8 +87,8 @@ final class ServerSearch {
     }
 
     /**
-     * Whether flom may start a server. Starting one is useless for {@code --extend} and {@code --release-key}, because a new
-     * server would not know the lock.
+     * Whether flom may start a server. Starting one is useless for {@code --extend} and {@code --release-key}, because
+     * a new server would not know the lock.
      */
     private boolean mayStartServer() {
         return settings.daemonLifespanMillis != 0 && settings.action.acquiresLock();

@@ -59,7 +59,8 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
     private static final int CONNECT_INTERVAL_MILLIS = 50;
 
     /**
-     * Starts a server and connects the client to it. If another flom command is already starting the server, this method only connects.
+     * Starts a server and connects the client to it. If another flom command is already starting the server, this
+     * method only connects.
      *
      * @throws FlomException if no server can be started
      */
@@ -177,7 +178,10 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
         }
     }
 
-    /** Waits until a starting server has written its HTTP port to the file. The server accepts lock requests before it writes the port, so the file may still be empty. */
+    /**
+     * Waits until a starting server has written its HTTP port to the file. The server accepts lock requests before it
+     * writes the port, so the file may still be empty.
+     */
     private static String awaitPort(Path file) throws IOException {
         long createdMillis = Files.getLastModifiedTime(file).toMillis();
         String port = Files.readString(file).strip();

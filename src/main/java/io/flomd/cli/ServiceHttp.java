@@ -115,7 +115,8 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
     }
 
     /**
-     * Returns the message for a name that has no holders. If a name that differs only by a leading slash is in use, the message suggests that name.
+     * Returns the message for a name that has no holders. If a name that differs only by a leading slash is in use, the
+     * message suggests that name.
      */
     String explainUnused(String name) throws CommandFailure {
         String other = name.startsWith("/") ? name.substring(1) : "/" + name;
@@ -150,7 +151,10 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
         return operator.service() + "/#token=" + HttpCall.encode(String.valueOf(operator.token()));
     }
 
-    /** Sends the request to the first node that accepts a connection. After the request has been sent to one node, it is never repeated on another. */
+    /**
+     * Sends the request to the first node that accepts a connection. After the request has been sent to one node, it is
+     * never repeated on another.
+     */
     private Answer ask(String method, String path, String type, boolean asOperator) throws CommandFailure {
         String given = givenToken();
         StringBuilder unreachable = new StringBuilder();

@@ -14,7 +14,8 @@ record ServiceUrl(String text) {
     private static final int MAX_PORT = 65_535;
 
     /**
-     * Returns the URL without user, password, query, fragment and trailing slash. The fragment is removed because links to the console carry the operator token there.
+     * Returns the URL without user, password, query, fragment and trailing slash. The fragment is removed because links
+     * to the console carry the operator token there.
      */
     @Override
     public String toString() {
@@ -76,7 +77,10 @@ record ServiceUrl(String text) {
                 : "Basic " + Base64.getEncoder().encodeToString(user.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns why the service could not be reached. The text contains no part of the address, because the address may contain secrets. */
+    /**
+     * Returns why the service could not be reached. The text contains no part of the address, because the address may
+     * contain secrets.
+     */
     static String reason(IOException failure) {
         return failure instanceof UnknownHostException ? "its host is unknown" : String.valueOf(failure.getMessage());
     }

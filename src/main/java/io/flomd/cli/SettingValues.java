@@ -30,7 +30,8 @@ abstract class SettingValues {
     abstract boolean has(Option option);
 
     /**
-     * Returns the option's value as written. The result is null if the option is missing, or if a configuration file gives it an empty value.
+     * Returns the option's value as written. The result is null if the option is missing, or if a configuration file
+     * gives it an empty value.
      */
     abstract @Nullable String text(Option option) throws CommandFailure;
 

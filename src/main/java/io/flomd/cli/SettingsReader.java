@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * file, the file of {@code -c}, and the command line.
  */
 record SettingsReader(CommandSettings settings, CommandContext context) {
-    /** The environment variable with the key of a reservation. If the reservation covers a requested name, flom locks that name as a child of the reservation. */
+    /**
+     * The environment variable with the key of a reservation. If the reservation covers a requested name, flom locks
+     * that name as a child of the reservation.
+     */
     static final String UNDER_VARIABLE = "FLOM_UNDER";
 
     CommandSettings read() throws CommandFailure {
@@ -46,7 +49,8 @@ record SettingsReader(CommandSettings settings, CommandContext context) {
     /**
      * Reads a default configuration file, and returns false if it does not exist.
      *
-     * <p>An unreadable file is an error, because flom might otherwise lock on the wrong server. A directory in place of the file is also an error. Container engines create one if the file to mount is missing.
+     * <p>An unreadable file is an error, because flom might otherwise lock on the wrong server. A directory in place of
+     * the file is also an error. Container engines create one if the file to mount is missing.
      */
     private boolean applyIfPresent(Path file) throws CommandFailure {
         boolean isPresent = Files.exists(file);

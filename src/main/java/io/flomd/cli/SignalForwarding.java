@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Forwards signals from flom to its command, except those that the user wants ignored. Signals that arrive before the
  * command has started are forwarded when it starts.
  *
- * <p>Normally the launcher script receives the signals. Without a script the JVM receives them, but it can handle fewer kinds of signal.
+ * <p>Normally the launcher script receives the signals. Without a script the JVM receives them, but it can handle fewer
+ * kinds of signal.
  *
  * <p>A signal that was sent to the whole process group has already reached the command, and must not be delivered
  * twice. The script detects this case with its <em>guard</em>, a helper process that only such signals reach.
@@ -135,7 +136,10 @@ final class SignalForwarding implements ProcessSignals.Receiver {
         return when != null && when - sinceNanos > 0;
     }
 
-    /** Waits briefly to learn whether the launcher script's guard process received the same signal, which means that the whole process group did. Then forwards the signal to the processes that have not received it. */
+    /**
+     * Waits briefly to learn whether the launcher script's guard process received the same signal, which means that the
+     * whole process group did. Then forwards the signal to the processes that have not received it.
+     */
     private final class Decision extends UrgentThread {
         private final String name;
         private final ProcessTree tree;
@@ -160,7 +164,8 @@ final class SignalForwarding implements ProcessSignals.Receiver {
     }
 
     /**
-     * Forwards a signal. For Ctrl-C, the terminal's foreground process group is skipped, because it has already received the signal. Many programs abort without cleaning up if they are interrupted twice.
+     * Forwards a signal. For Ctrl-C, the terminal's foreground process group is skipped, because it has already
+     * received the signal. Many programs abort without cleaning up if they are interrupted twice.
      */
     private void send(String name, ProcessTree tree) {
         tree.signal(name, SENT_BY_TERMINAL.contains(name) ? ProcessTree.foregroundGroup(flom) : null);

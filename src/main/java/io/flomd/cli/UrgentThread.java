@@ -1,6 +1,9 @@
 package io.flomd.cli;
 
-/** A thread whose work must be done even if the thread cannot be started, for example because the command has used up the user's process limit. */
+/**
+ * A thread whose work must be done even if the thread cannot be started, for example because the command has used up
+ * the user's process limit.
+ */
 class UrgentThread extends Thread {
     UrgentThread(String name) {
         super(name);

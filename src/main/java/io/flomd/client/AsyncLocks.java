@@ -52,7 +52,10 @@ final class AsyncLocks {
         return lock;
     }
 
-    /** Acquires the lock on a new thread. Cancelling the future interrupts that thread, so the thread must not be shared with other work. */
+    /**
+     * Acquires the lock on a new thread. Cancelling the future interrupts that thread, so the thread must not be shared
+     * with other work.
+     */
     private static void completeOnThread(LockFuture lock, Callable<HeldLock> acquire) {
         Thread thread = DaemonThread.create("flom-async", () -> complete(lock, acquire));
         thread.start();
@@ -112,7 +115,8 @@ final class AsyncLocks {
     }
 
     /**
-     * Releases the lock, or rolls it back if the work failed. Returns the exception of the work if there is one, and otherwise the exception of the release. Returns null if both succeeded.
+     * Releases the lock, or rolls it back if the work failed. Returns the exception of the work if there is one, and
+     * otherwise the exception of the release. Returns null if both succeeded.
      */
     private static @Nullable Throwable release(HeldLock lock, @Nullable Throwable failure) {
         try {

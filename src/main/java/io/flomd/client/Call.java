@@ -37,7 +37,10 @@ record Call(
         return task != null;
     }
 
-    /** Returns the task name that the server uses to detect deadlocks, or null if the request should be sent without one. */
+    /**
+     * Returns the task name that the server uses to detect deadlocks, or null if the request should be sent without
+     * one.
+     */
     @Nullable
     String taskOf(LockRequest request, ClientSettings settings) {
         if (settings.task() != null || !settings.tokenWanted()) {

@@ -293,9 +293,9 @@ public record ClientSettings(
         }
 
         /**
-         * Sets the timeout per server, which is used if several servers are known. It applies separately to connecting, to the TLS handshake and
-         * to the first answer. After a timeout the client fails over to another server, and from then on tries the
-         * unresponsive one last. The default is 3 seconds.
+         * Sets the timeout per server, which is used if several servers are known. It applies separately to connecting,
+         * to the TLS handshake and to the first answer. After a timeout the client fails over to another server, and
+         * from then on tries the unresponsive one last. The default is 3 seconds.
          */
         public Builder nodeTimeout(Duration limit) {
             nodeTimeout = limit;
@@ -303,9 +303,9 @@ public record ClientSettings(
         }
 
         /**
-         * Sets the overall timeout of a request that does not wait for a busy lock, including the time to connect.
-         * When the timeout expires, the call throws a {@link FlomException}, because the client does not know whether the lock is busy.
-         * If {@link #answerTimeout} is shorter, it applies instead. The default is 5 seconds.
+         * Sets the overall timeout of a request that does not wait for a busy lock, including the time to connect. When
+         * the timeout expires, the call throws a {@link FlomException}, because the client does not know whether the
+         * lock is busy. If {@link #answerTimeout} is shorter, it applies instead. The default is 5 seconds.
          */
         public Builder tryTimeout(Duration limit) {
             tryTimeout = limit;
@@ -314,7 +314,8 @@ public record ClientSettings(
 
         /**
          * Sets how long a queued request keeps trying to reconnect after its server has failed, either to another
-         * server or to the same one. The request's own timeout still applies. With zero, the request fails as soon as its server fails. The default is 2 minutes.
+         * server or to the same one. The request's own timeout still applies. With zero, the request fails as soon as
+         * its server fails. The default is 2 minutes.
          */
         public Builder reconnectTimeout(Duration limit) {
             reconnectTimeout = limit;
@@ -385,8 +386,8 @@ public record ClientSettings(
         }
 
         /**
-         * Declares that all requests of this client come from one task, and that the task is blocked whenever one of these requests waits.
-         * This lets the server detect deadlocks. If each thread is a task of its own, use
+         * Declares that all requests of this client come from one task, and that the task is blocked whenever one of
+         * these requests waits. This lets the server detect deadlocks. If each thread is a task of its own, use
          * {@link LockRequest#ownedByThread} instead.
          *
          * @param name a name that is unique among all clients, or null (the default) for no task
@@ -397,7 +398,8 @@ public record ClientSettings(
         }
 
         /**
-         * Disables fencing tokens, the program name and the task. Requests are then identical to those of the original FLoM client, and connections are not reused.
+         * Disables fencing tokens, the program name and the task. Requests are then identical to those of the original
+         * FLoM client, and connections are not reused.
          */
         public Builder withoutTokens() {
             tokenWanted = false;

@@ -7,7 +7,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens a connection on a separate thread. Name resolution, discovery and connecting cannot be interrupted, so a separate thread is the only way for the caller to stop waiting after an interrupt, after a timeout, or when the client is closed.
+ * Opens a connection on a separate thread. Name resolution, discovery and connecting cannot be interrupted, so a
+ * separate thread is the only way for the caller to stop waiting after an interrupt, after a timeout, or when the
+ * client is closed.
  */
 final class ConnectAttempt {
     private final Set<String> avoided;

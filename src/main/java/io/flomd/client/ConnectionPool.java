@@ -37,7 +37,11 @@ import org.jspecify.annotations.Nullable;
  * must tolerate unknown connections. Thread-safe.
  */
 final class ConnectionPool {
-    /** A request for a longer name gets its own connection. Such a request might exceed {@code flom.server.max-message-bytes}, and the server would then close the connection and release all locks on it. */
+    /**
+     * A request for a longer name gets its own connection. Such a request might exceed
+     * {@code flom.server.max-message-bytes}, and the server would then close the connection and release all locks on
+     * it.
+     */
     private static final int MAX_SHARED_NAME_BYTES = 500;
 
     private final int maxIdle;
@@ -106,7 +110,11 @@ final class ConnectionPool {
                 && !overlaps(names, request.resource());
     }
 
-    /** Whether the request can be withdrawn only by closing its connection. This is true of requests that the server may refuse after a wait. If the client sent an unlock message to withdraw such a request while the refusal was already on its way, the server would close the connection and release all locks on it. */
+    /**
+     * Whether the request can be withdrawn only by closing its connection. This is true of requests that the server may
+     * refuse after a wait. If the client sent an unlock message to withdraw such a request while the refusal was
+     * already on its way, the server would close the connection and release all locks on it.
+     */
     private static boolean needsOwnConnection(LockRequest request) {
         ResourceType type = request.resource().type();
         return request.mayWait()
@@ -135,8 +143,8 @@ final class ConnectionPool {
     }
 
     /**
-     * Adds a new connection as idle. The pool keeps one idle connection even if {@code maxIdle} is 0. Returns false if the pool has enough
-     * idle connections or is closed.
+     * Adds a new connection as idle. The pool keeps one idle connection even if {@code maxIdle} is 0. Returns false if
+     * the pool has enough idle connections or is closed.
      */
     synchronized boolean addIdle(Connection connection) {
         if (idle() >= Math.max(1, maxIdle) || !begin(connection, null)) {
@@ -150,8 +158,8 @@ final class ConnectionPool {
     }
 
     /**
-     * Registers a new connection and reserves it for a request for this name. If the name is null, no resource is recorded. Returns false if the pool
-     * is closed.
+     * Registers a new connection and reserves it for a request for this name. If the name is null, no resource is
+     * recorded. Returns false if the pool is closed.
      */
     synchronized boolean begin(Connection connection, @Nullable ResourceName name) {
         if (closed) {

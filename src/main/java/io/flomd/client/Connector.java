@@ -27,7 +27,10 @@ final class Connector {
     private final @Nullable TlsHandshake tls;
     /** The server that discovery found last. Discovery is repeated only if this server is unreachable. */
     private volatile Discovery.@Nullable Found found;
-    /** The cluster node and the address to which the client last connected successfully. The next connection tries them first. */
+    /**
+     * The cluster node and the address to which the client last connected successfully. The next connection tries them
+     * first.
+     */
     private volatile int lastNode;
 
     private volatile String lastAddress = "";
@@ -167,7 +170,10 @@ final class Connector {
         return transport;
     }
 
-    /** Returns the connect timeout for one address. The available time is divided so that the remaining addresses can be tried too. The TLS handshake gets a separate timeout of the same length. */
+    /**
+     * Returns the connect timeout for one address. The available time is divided so that the remaining addresses can be
+     * tried too. The TLS handshake gets a separate timeout of the same length.
+     */
     private Duration connectLimit(ConnectAttempt connectAttempt, int left) {
         Duration limit = settings.connectTimeout();
         if (left <= 1) {

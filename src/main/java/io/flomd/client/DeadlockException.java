@@ -5,7 +5,8 @@ import io.flomd.wire.ReturnCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown if a request would wait forever, either because the requesting thread already holds the lock or because the request would complete a deadlock cycle. The message names the other clients in the cycle.
+ * Thrown if a request would wait forever, either because the requesting thread already holds the lock or because the
+ * request would complete a deadlock cycle. The message names the other clients in the cycle.
  *
  * <p>Release the locks that you hold, so that the other clients can proceed, and then retry.
  */

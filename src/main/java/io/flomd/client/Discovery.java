@@ -68,7 +68,10 @@ public final class Discovery {
         return find(new ConnectAttempt());
     }
 
-    /** Like {@link #find()}, but ignores servers that {@code connectAttempt} must avoid, and stops if the attempt is abandoned. */
+    /**
+     * Like {@link #find()}, but ignores servers that {@code connectAttempt} must avoid, and stops if the attempt is
+     * abandoned.
+     */
     @Nullable
     Found find(ConnectAttempt connectAttempt) {
         InetSocketAddress group = HostResolver.resolve(target.host(), target.port(), networkInterface)[0];
@@ -159,8 +162,8 @@ public final class Discovery {
     }
 
     /**
-     * Whether every address of the discovered server is one that {@code connectAttempt} must avoid. Names are resolved first, because one server can be
-     * written in several ways.
+     * Whether every address of the discovered server is one that {@code connectAttempt} must avoid. Names are resolved
+     * first, because one server can be written in several ways.
      */
     private static boolean isAvoided(Found place, ConnectAttempt connectAttempt) {
         try {

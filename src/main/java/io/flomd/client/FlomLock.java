@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>An instance is only a view. All views of one name from the same client represent the same lock, so a thread can
- * lock one and unlock another. The two locks of a {@link FlomReadWriteLock} are an exception: unlocking the read lock does not unlock the write lock, and vice versa.
+ * lock one and unlock another. The two locks of a {@link FlomReadWriteLock} are an exception: unlocking the read lock
+ * does not unlock the write lock, and vice versa.
  *
  * <p>The lock is reentrant. A thread that holds it can lock it again in the same or a weaker mode, and the last
  * {@link #unlock()} releases it. Asking for a stronger mode, such as writing while reading, throws an
@@ -38,7 +39,10 @@ public final class FlomLock implements Lock {
     private final LockRequest request;
     private final ThreadLocal<Map<ResourceName, ThreadHold>> holds;
 
-    /** Whether this is the read lock or the write lock of a {@link FlomReadWriteLock}. Such a lock cannot be unlocked through the other lock of the pair. */
+    /**
+     * Whether this is the read lock or the write lock of a {@link FlomReadWriteLock}. Such a lock cannot be unlocked
+     * through the other lock of the pair.
+     */
     private final boolean isSide;
 
     /**
@@ -187,7 +191,10 @@ public final class FlomLock implements Lock {
         }
     }
 
-    /** Returns the current thread's hold on this lock, even if the lock is lost. Throws if the thread has not locked this lock. */
+    /**
+     * Returns the current thread's hold on this lock, even if the lock is lost. Throws if the thread has not locked
+     * this lock.
+     */
     private ThreadHold lockedHold() {
         ThreadHold hold = holds.get().get(request.resource());
         if (hold == null || (isSide && !hold.hasCall(request.mode()))) {
@@ -199,7 +206,8 @@ public final class FlomLock implements Lock {
 
     /**
      * Returns whether the current thread holds the lock in this view's mode or a stronger one, and the lock is not
-     * known to be lost. For a {@link FlomReadWriteLock}, the read lock and the write lock are counted separately: each counts as held only if the thread has locked it.
+     * known to be lost. For a {@link FlomReadWriteLock}, the read lock and the write lock are counted separately: each
+     * counts as held only if the thread has locked it.
      */
     public boolean isHeld() {
         ThreadHold hold = current();

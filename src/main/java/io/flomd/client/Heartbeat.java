@@ -7,7 +7,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends heartbeats to flomd on connections that hold or await a lock. TCP keepalive is not enough, because proxies close idle connections despite it, and because the kernel still answers keepalive probes when the server process hangs.
+ * Sends heartbeats to flomd on connections that hold or await a lock. TCP keepalive is not enough, because proxies
+ * close idle connections despite it, and because the kernel still answers keepalive probes when the server process
+ * hangs.
  *
  * <p>Each client has one heartbeat thread, which runs only while there are such connections. Thread-safe.
  */

@@ -47,9 +47,15 @@ public final class HeldLock implements AutoCloseable {
 
     private final HolderState state = new HolderState();
     private volatile LockMode mode;
-    /** Whether the application rolled back one part of this lock before it released the other parts. If so, the release of the whole lock is sent as a rollback. */
+    /**
+     * Whether the application rolled back one part of this lock before it released the other parts. If so, the release
+     * of the whole lock is sent as a rollback.
+     */
     private volatile boolean isPartRolledBack;
-    /** Whether the lock has a minimum hold time. Until that time has passed, the server blocks other clients even if the lock is released. */
+    /**
+     * Whether the lock has a minimum hold time. Until that time has passed, the server blocks other clients even if the
+     * lock is released.
+     */
     private volatile boolean isKept;
     /** True while {@link SeveralLocks} is acquiring further locks and has not returned this one to the application. */
     volatile boolean isProvisional;
@@ -203,7 +209,10 @@ public final class HeldLock implements AutoCloseable {
         return false;
     }
 
-    /** Asks the handle whether the lock is lost, and records the loss even if the background threads have not reported it yet. Both {@link #isHeld} and the release call this method, so that they agree on whether the lock was lost. */
+    /**
+     * Asks the handle whether the lock is lost, and records the loss even if the background threads have not reported
+     * it yet. Both {@link #isHeld} and the release call this method, so that they agree on whether the lock was lost.
+     */
     private void updateLoss() {
         LockLoss noticed = handle.noticedLoss();
         if (noticed != null) {
@@ -263,10 +272,12 @@ public final class HeldLock implements AutoCloseable {
 
     /**
      * Keeps other clients from acquiring the lock for at least this time from now, even if it is released or this
-     * process exits. Use this instead of {@link LockRequest#keepFor} if a job does not know the time of its next run until it is running.
+     * process exits. Use this instead of {@link LockRequest#keepFor} if a job does not know the time of its next run
+     * until it is running.
      *
-     * <p>The call never shortens an earlier minimum hold time. If the lock's maximum hold time would expire before the given time, it is extended. If the server refuses the time, nothing changes, and {@link #release} throws an exception with the
-     * reason.
+     * <p>The call never shortens an earlier minimum hold time. If the lock's maximum hold time would expire before the
+     * given time, it is extended. If the server refuses the time, nothing changes, and {@link #release} throws an
+     * exception with the reason.
      *
      * @throws LockLostException if the lock is already lost
      * @throws IllegalStateException if the lock was released, or the client has no
@@ -285,7 +296,8 @@ public final class HeldLock implements AutoCloseable {
      * writer becomes a reader with {@link LockMode#PR}. The lock keeps its fencing token and its hold times. If it
      * consists of several locks, all those that have modes are changed.
      *
-     * <p>The call waits up to {@link ClientSettings#tryTimeout} for the server. If no answer arrives in that time, the client treats the lock as downgraded.
+     * <p>The call waits up to {@link ClientSettings#tryTimeout} for the server. If no answer arrives in that time, the
+     * client treats the lock as downgraded.
      *
      * @throws IllegalArgumentException if the resource has no modes, or the new mode is not weaker than or equal to the
      *     current one
@@ -333,8 +345,8 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Releases the lock without committing the value of a transactional sequence, so that the next client gets the same value. For
-     * other resources this is the same as {@link #release}.
+     * Releases the lock without committing the value of a transactional sequence, so that the next client gets the same
+     * value. For other resources this is the same as {@link #release}.
      *
      * @return whether the resource is transactional
      * @throws LockLostException if the lock was lost before this call
@@ -382,7 +394,8 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Called when the application releases one part. If it is the last part, this method releases the whole lock. Otherwise it downgrades the part to mode NL if possible, which makes the part available to other clients.
+     * Called when the application releases one part. If it is the last part, this method releases the whole lock.
+     * Otherwise it downgrades the part to mode NL if possible, which makes the part available to other clients.
      */
     void onPartReleased(ResourceName name, boolean rollback) {
         if (rollback) {

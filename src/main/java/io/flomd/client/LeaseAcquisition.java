@@ -31,7 +31,10 @@ final class LeaseAcquisition {
     final ClientSettings settings;
     /** The deadline for a server's first answer, or null if there is none. Repeating the request does not reset it. */
     private final @Nullable Long answerDeadlineNanos;
-    /** The outcome of the request. The caller invokes the supplier, which returns the grant or throws the failure. An exception is therefore created with the caller's stack trace. */
+    /**
+     * The outcome of the request. The caller invokes the supplier, which returns the grant or throws the failure. An
+     * exception is therefore created with the caller's stack trace.
+     */
     private final CompletableFuture<Supplier<Grant>> decision = new CompletableFuture<>();
 
     private final ChangeSignal changes = new ChangeSignal();
@@ -99,7 +102,10 @@ final class LeaseAcquisition {
         latest = next;
     }
 
-    /** Records that no server is available for the request, and sets the deadline for finding one if it is not set yet. Returns false if that deadline has passed. */
+    /**
+     * Records that no server is available for the request, and sets the deadline for finding one if it is not set yet.
+     * Returns false if that deadline has passed.
+     */
     synchronized boolean onOutage(Duration searchTime) {
         if (searchUntilNanos == null) {
             searchUntilNanos = System.nanoTime() + Times.nanos(searchTime);
@@ -152,7 +158,10 @@ final class LeaseAcquisition {
         return deadline != null && System.nanoTime() - deadline >= 0;
     }
 
-    /** Schedules a retry of the request. If the request has timed out, or no server is expected to accept it, fails the request instead. */
+    /**
+     * Schedules a retry of the request. If the request has timed out, or no server is expected to accept it, fails the
+     * request instead.
+     */
     private void retry(LeaseLockHandle ended) {
         boolean isSearching = onOutage(settings.reconnectTimeout());
         boolean isRefused = ended.answer() != null && !ended.wasQueued();
@@ -213,7 +222,9 @@ final class LeaseAcquisition {
         return decision.join().get();
     }
 
-    /** Returns the future outcome without blocking. The supplier in the future returns the grant or throws the failure. */
+    /**
+     * Returns the future outcome without blocking. The supplier in the future returns the grant or throws the failure.
+     */
     CompletableFuture<Supplier<Grant>> decision() {
         watchDeadline();
         return decision;

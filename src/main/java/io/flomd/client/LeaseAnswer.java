@@ -10,13 +10,15 @@ enum LeaseAnswer {
     WAITING,
     /** The server rejected a maximum or minimum hold time in the message, and changed nothing. */
     BAD_VALUE,
-    /** The server already has a request with this number, but with different locks or modes. The server changed nothing. */
+    /**
+     * The server already has a request with this number, but with different locks or modes. The server changed nothing.
+     */
     OTHER_REQUEST,
     /** The server is shutting down, and another server may accept the request. */
     RETIRED,
     /**
-     * A granted compound request has lost one of its locks, or its parent lock. The server keeps the
-     * remaining locks until the client releases them.
+     * A granted compound request has lost one of its locks, or its parent lock. The server keeps the remaining locks
+     * until the client releases them.
      */
     PART_LOST,
     /** Like {@link #PART_LOST}, but the return code shows that the request had not been granted yet. */

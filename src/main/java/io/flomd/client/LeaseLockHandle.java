@@ -35,7 +35,10 @@ final class LeaseLockHandle implements LockHandle {
      * but may close the connection after a longer one.
      */
     private static final int MAX_SAFE_BYTES = 1_023;
-    /** A request that is longer than {@link #MAX_SAFE_BYTES} fails after this many connections have closed without answering it. */
+    /**
+     * A request that is longer than {@link #MAX_SAFE_BYTES} fails after this many connections have closed without
+     * answering it.
+     */
     private static final int MAX_UNANSWERED_SENDS = 3;
 
     final long number;
@@ -47,13 +50,22 @@ final class LeaseLockHandle implements LockHandle {
     @GuardedBy("this")
     private final LeaseLockMachine machine;
 
-    /** Completes with true if the server accepts the latest extension, and otherwise with false. Null if the lock was never extended. */
+    /**
+     * Completes with true if the server accepts the latest extension, and otherwise with false. Null if the lock was
+     * never extended.
+     */
     @GuardedBy("this")
     private @Nullable CompletableFuture<Boolean> extension;
-    /** Completes with true if the server accepts the latest downgrade, and otherwise with false. Null if the lock was never downgraded. */
+    /**
+     * Completes with true if the server accepts the latest downgrade, and otherwise with false. Null if the lock was
+     * never downgraded.
+     */
     @GuardedBy("this")
     private @Nullable CompletableFuture<Boolean> downgrade;
-    /** The exception for a maximum or minimum hold time that the server refused, or null. It is saved here until it can be thrown to the application. */
+    /**
+     * The exception for a maximum or minimum hold time that the server refused, or null. It is saved here until it can
+     * be thrown to the application.
+     */
     @GuardedBy("this")
     private @Nullable FlomException refusedTime;
 
@@ -143,7 +155,8 @@ final class LeaseLockHandle implements LockHandle {
     }
 
     /**
-     * Handles a disconnect. If the request seems too long for the server, this method fails it, because the server would close each new connection of the lease on which the request is resent.
+     * Handles a disconnect. If the request seems too long for the server, this method fails it, because the server
+     * would close each new connection of the lease on which the request is resent.
      */
     void onDisconnected() {
         synchronized (this) {
@@ -265,7 +278,8 @@ final class LeaseLockHandle implements LockHandle {
     }
 
     /**
-     * If the lock is lost, notifies the holder and then wakes the threads that wait for an extension or a downgrade. The holder is notified first, so that those threads see the loss when they wake up.
+     * If the lock is lost, notifies the holder and then wakes the threads that wait for an extension or a downgrade.
+     * The holder is notified first, so that those threads see the loss when they wake up.
      */
     private void reportLoss() {
         HeldLock lock;

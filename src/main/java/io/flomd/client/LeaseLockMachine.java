@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
  * send next.
  *
  * <p>Messages state what the client wants rather than what has changed, so they can be repeated after a reconnect. The
- * server replies to each message in order, and also sends unsolicited notifications. A reply describes the state at the time when the server received the client's message, so each reply is interpreted together with the message that it answers.
+ * server replies to each message in order, and also sends unsolicited notifications. A reply describes the state at the
+ * time when the server received the client's message, so each reply is interpreted together with the message that it
+ * answers.
  *
  * <p>The class has no clock, threads or sockets. All times are in {@link System#nanoTime()}. Not thread-safe.
  */
@@ -31,7 +33,10 @@ final class LeaseLockMachine {
         HELD,
         /** A compound request has lost one of its locks. The server keeps the others until the holder releases them. */
         LOST,
-        /** The application has released the lock, but the client delays the release message until a server has confirmed the minimum hold time. */
+        /**
+         * The application has released the lock, but the client delays the release message until a server has confirmed
+         * the minimum hold time.
+         */
         KEEPING,
         /** The client has released the lock or withdrawn the request, but no server has confirmed that. */
         RELEASING,
@@ -272,7 +277,10 @@ final class LeaseLockMachine {
         };
     }
 
-    /** Returns the next state after the server has replied to {@code asked} without confirming it. If {@code asked} was the release, the request is finished. Otherwise the release still has to be sent. */
+    /**
+     * Returns the next state after the server has replied to {@code asked} without confirming it. If {@code asked} was
+     * the release, the request is finished. Otherwise the release still has to be sent.
+     */
     private State afterUnconfirmedMessage(Message asked, Set<Effect> effects) {
         if (asked.verb == Verb.RELEASE) {
             return State.ENDED;
@@ -312,8 +320,8 @@ final class LeaseLockMachine {
     }
 
     /**
-     * If the rejected message was a downgrade, reverts to the modes that a server last confirmed and returns true. A server
-     * reports a refused downgrade as {@link LeaseAnswer#OTHER_REQUEST}.
+     * If the rejected message was a downgrade, reverts to the modes that a server last confirmed and returns true. A
+     * server reports a refused downgrade as {@link LeaseAnswer#OTHER_REQUEST}.
      */
     @SuppressWarnings("ReferenceEquality") // each downgrade creates a new LockRequest instance
     private boolean refuseMode(@Nullable Message asked, Set<Effect> effects) {
@@ -337,7 +345,10 @@ final class LeaseLockMachine {
         effects.add(Effect.TIME_REFUSED);
     }
 
-    /** Handles a disconnect by discarding the messages that still await replies. Returns whether the initial lock request was one of them. */
+    /**
+     * Handles a disconnect by discarding the messages that still await replies. Returns whether the initial lock
+     * request was one of them.
+     */
     boolean onDisconnected() {
         boolean wasUnanswered = state == State.SENT && !unanswered.isEmpty();
         unanswered.clear();
@@ -367,7 +378,9 @@ final class LeaseLockMachine {
     }
 
     /**
-     * Releases the lock if its maximum hold time has passed. The client must send a release, because the server may have extended the lock without its reply having arrived yet. Returns whether the caller must send the next message.
+     * Releases the lock if its maximum hold time has passed. The client must send a release, because the server may
+     * have extended the lock without its reply having arrived yet. Returns whether the caller must send the next
+     * message.
      */
     boolean onTime(long nowNanos) {
         return endNanos() != NO_EXPIRY && nowNanos - endNanos >= 0 && release();
@@ -377,7 +390,10 @@ final class LeaseLockMachine {
         return state.isGranted() ? endNanos : NO_EXPIRY;
     }
 
-    /** Discards the lock's expiry time. Returns whether the caller must send the next message to get the expiry time from the server again. */
+    /**
+     * Discards the lock's expiry time. Returns whether the caller must send the next message to get the expiry time
+     * from the server again.
+     */
     boolean forgetExpiry() {
         endNanos = NO_EXPIRY;
         return state.isGranted() && request.holdMillis() > 0;
@@ -405,7 +421,10 @@ final class LeaseLockMachine {
         wanted = wanted.withMode(names, mode);
     }
 
-    /** Records that the application has asked for a longer hold time. Returns {@code knownNanos} or the moment {@code time} from now, whichever is later. */
+    /**
+     * Records that the application has asked for a longer hold time. Returns {@code knownNanos} or the moment
+     * {@code time} from now, whichever is later.
+     */
     private long later(@Nullable Long knownNanos, Duration time, long nowNanos) {
         timeAskedNanos = nowNanos;
         long endOfTime = nowNanos + Times.nanos(time);

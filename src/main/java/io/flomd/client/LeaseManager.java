@@ -93,7 +93,8 @@ final class LeaseManager {
     }
 
     /**
-     * Remembers a lease that this client has abandoned, so that it is revoked on the next connection. Until the lease is revoked or expires, its locks block other clients.
+     * Remembers a lease that this client has abandoned, so that it is revoked on the next connection. Until the lease
+     * is revoked or expires, its locks block other clients.
      */
     synchronized void abandon(String secret) {
         abandoned.add(secret);
@@ -110,7 +111,11 @@ final class LeaseManager {
         abandoned.remove(secret);
     }
 
-    /** Revokes the lease, or detaches this client from it. If {@code time} is zero, the lease is revoked, and this method waits up to {@link ClientSettings#closeTimeout} for the server's confirmation. Otherwise the server keeps the lease and the given locks for that time, and this method waits up to {@link ClientSettings#answerTimeout}. */
+    /**
+     * Revokes the lease, or detaches this client from it. If {@code time} is zero, the lease is revoked, and this
+     * method waits up to {@link ClientSettings#closeTimeout} for the server's confirmation. Otherwise the server keeps
+     * the lease and the given locks for that time, and this method waits up to {@link ClientSettings#answerTimeout}.
+     */
     void end(Duration time, Set<LockHandle> locks) {
         LeaseRenewer present;
         synchronized (this) {

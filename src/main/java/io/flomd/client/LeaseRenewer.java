@@ -12,14 +12,18 @@ import org.jspecify.annotations.Nullable;
  * Keeps one lease alive, using two threads.
  *
  * <p>The renewer thread connects to a server, renews the lease about three times per time to live, and fails over to
- * another server if a renewal is not confirmed. That thread may block on the network, so a separate expiry thread is responsible for promptly reporting that the lease or a lock has expired.
+ * another server if a renewal is not confirmed. That thread may block on the network, so a separate expiry thread is
+ * responsible for promptly reporting that the lease or a lock has expired.
  */
 final class LeaseRenewer {
     private static final int RENEWALS_IN_TTL = 3;
     /** Renewal intervals vary randomly by up to this fraction, so that many clients do not renew at the same time. */
     private static final double JITTER = 0.1;
 
-    /** Return codes that mean that the server refuses the lease permanently. After such a refusal, waiting requests fail immediately. */
+    /**
+     * Return codes that mean that the server refuses the lease permanently. After such a refusal, waiting requests fail
+     * immediately.
+     */
     private static final Set<ReturnCode> REFUSALS =
             Set.of(ReturnCode.PROTOCOL_LEVEL_MISMATCH, ReturnCode.CONTAINER_FULL, ReturnCode.INVALID_OPTION);
 
@@ -127,7 +131,10 @@ final class LeaseRenewer {
         return !lease.isOver() && !manager.isClosing();
     }
 
-    /** Whether a closing client still needs a server, either to deliver releases or to set how long the lease stays valid after the client has closed. */
+    /**
+     * Whether a closing client still needs a server, either to deliver releases or to set how long the lease stays
+     * valid after the client has closed.
+     */
     private boolean hasFinalMessage() {
         return !lease.isOver() && !finished && (manager.detachMillis() > 0 || lease.hasUnconfirmedReleases());
     }
@@ -213,7 +220,10 @@ final class LeaseRenewer {
         }
     }
 
-    /** Returns how long to wait for the answer to a renewal. This is at most half of the lease's remaining time, so that there is time left to fail over. */
+    /**
+     * Returns how long to wait for the answer to a renewal. This is at most half of the lease's remaining time, so that
+     * there is time left to fail over.
+     */
     private Duration limit(Connection connection) {
         long limitNanos = Math.min(Times.nanos(rpc.limit(connection)), lease.validNanos() / 2);
         return Duration.ofNanos(Math.max(limitNanos, Times.nanos(RequestFailover.FIRST_ANSWER_FLOOR)));
@@ -262,15 +272,18 @@ final class LeaseRenewer {
                 deadlineNanos);
     }
 
-    /** Whether to renew the lease ahead of schedule to check that the server is alive. This is needed if the server has left a request unanswered, or if this host has slept. */
+    /**
+     * Whether to renew the lease ahead of schedule to check that the server is alive. This is needed if the server has
+     * left a request unanswered, or if this host has slept.
+     */
     private boolean needsEarlyRenewal(long nowNanos, long lastRenewalNanos) {
         boolean mayHang = nowNanos - lastRenewalNanos >= nodeNanos && lease.isUnansweredSince(nowNanos - nodeNanos);
         return mayHang || !isConfirmed();
     }
 
     /**
-     * Renews the lease. If this host has slept, this method also refreshes the expiry times of the locks. Returns false if
-     * the server does not confirm the renewal.
+     * Renews the lease. If this host has slept, this method also refreshes the expiry times of the locks. Returns false
+     * if the server does not confirm the renewal.
      */
     private boolean renewAll(Connection connection) {
         long beginNanos = System.nanoTime();
@@ -298,7 +311,8 @@ final class LeaseRenewer {
     }
 
     /**
-     * Sends the final message, which revokes the lease or detaches it from the client. The server processes messages in order, so when it confirms this message, it has also processed all earlier releases.
+     * Sends the final message, which revokes the lease or detaches it from the client. The server processes messages in
+     * order, so when it confirms this message, it has also processed all earlier releases.
      */
     private void finish(Connection connection) {
         long newTtl = manager.detachMillis();

@@ -88,7 +88,8 @@ record LeaseRpc(ClientSettings settings, UnresponsiveServers unresponsive) {
     }
 
     /**
-     * Whether the reply shows that the lease exists. Check this before sending a time to live, because sending one for a lease that does not exist would open a new lease.
+     * Whether the reply shows that the lease exists. Check this before sending a time to live, because sending one for
+     * a lease that does not exist would open a new lease.
      */
     private static boolean isOpen(LeaseReplyAttributes present) {
         if (!isOver(present)
@@ -114,7 +115,10 @@ record LeaseRpc(ClientSettings settings, UnresponsiveServers unresponsive) {
         return attributes.reason() == null ? attributes.state() : attributes.reason();
     }
 
-    /** Returns a request without side effects that shows whether the server supports leases. Only a server that supports them includes a lease state in its answer. */
+    /**
+     * Returns a request without side effects that shows whether the server supports leases. Only a server that supports
+     * them includes a lease state in its answer.
+     */
     static FlomMessage.LockRequest probe(ClientSettings settings) {
         LeaseRequestAttributes unknown =
                 LeaseRequestAttributes.ofLease(UUID.randomUUID().toString(), null);

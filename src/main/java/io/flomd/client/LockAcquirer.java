@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Closing a connection withdraws its request but also releases its locks. On a shared connection, a request is
  *       therefore withdrawn with an unlock message.
- *   <li>A refusal may apply to this request, to this connection or to the whole server ({@link Refusals.Scope}). Only a refusal of the request itself is final. Old servers do not report the scope, so the client infers it.
+ *   <li>A refusal may apply to this request, to this connection or to the whole server ({@link Refusals.Scope}). Only a
+ *       refusal of the request itself is final. Old servers do not report the scope, so the client infers it.
  *   <li>A server may fail after granting a lock and before answering. The retry then finds the lock held by this very
  *       client, and must wait until the cluster has released it instead of reporting it as busy.
  * </ul>
@@ -31,7 +32,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. The monitor guards only the sets of pending operations, which {@link #close} aborts.
  */
 final class LockAcquirer {
-    /** How long to wait after a refusal to see whether the server closes the connection, which shows that it is shutting down. */
+    /**
+     * How long to wait after a refusal to see whether the server closes the connection, which shows that it is shutting
+     * down.
+     */
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(3);
 
     record Grant(LockHandle handle, FlomMessage.LockAnswer answer) {}
@@ -98,7 +102,10 @@ final class LockAcquirer {
         }
     }
 
-    /** Whether the request needs a connection of its own. This is true of requests for several locks or for child locks, which must not be released when an unrelated lock on the same connection is lost. */
+    /**
+     * Whether the request needs a connection of its own. This is true of requests for several locks or for child locks,
+     * which must not be released when an unrelated lock on the same connection is lost.
+     */
     private static boolean isDedicated(LockRequest request, Call call) {
         return request.isCompound() || call.isForSeveralLocks();
     }
@@ -279,7 +286,10 @@ final class LockAcquirer {
         return isClosedByServer || pool.refused(connection, request.resource());
     }
 
-    /** Infers whether a refusal applies to the request, the connection or the whole server. This is needed for servers that do not report the scope, such as flomd 0.2. */
+    /**
+     * Infers whether a refusal applies to the request, the connection or the whole server. This is needed for servers
+     * that do not report the scope, such as flomd 0.2.
+     */
     private static Scope inferScope(Connection connection, boolean isShared, RequestFailover failover) {
         if (!failover.isQueued()) {
             return isShared ? Scope.CONNECTION : Scope.REQUEST;
@@ -299,7 +309,10 @@ final class LockAcquirer {
         }
     }
 
-    /** Withdraws a request that may still be granted. Returns whether the caller must close the connection to complete the withdrawal. */
+    /**
+     * Withdraws a request that may still be granted. Returns whether the caller must close the connection to complete
+     * the withdrawal.
+     */
     private boolean withdraw(Connection connection, LockRequest request) {
         if (!pool.isShared(connection)) {
             return true;

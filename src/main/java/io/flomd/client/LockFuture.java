@@ -63,7 +63,10 @@ final class LockFuture extends CompletableFuture<HeldLock> {
         }
     }
 
-    /** Releases a lock that the application never received. The lock is rolled back, so that the value of a transactional sequence can be reused. */
+    /**
+     * Releases a lock that the application never received. The lock is rolled back, so that the value of a
+     * transactional sequence can be reused.
+     */
     static void releaseUnused(HeldLock lock) {
         try {
             lock.rollback();
@@ -147,14 +150,20 @@ final class LockFuture extends CompletableFuture<HeldLock> {
         }
     }
 
-    /** Counts each new dependent stage as a possible receiver of the lock. A stage without a {@link Receiver}, such as a copy, is never removed from the count, because it may pass the lock on at any time. */
+    /**
+     * Counts each new dependent stage as a possible receiver of the lock. A stage without a {@link Receiver}, such as a
+     * copy, is never removed from the count, because it may pass the lock on at any time.
+     */
     @Override
     public synchronized <U> CompletableFuture<U> newIncompleteFuture() {
         receivers++;
         return new CompletableFuture<>();
     }
 
-    /** Counts the caller as a possible receiver of the lock. Another future calls this method when it is combined with this one, and may then receive the lock. */
+    /**
+     * Counts the caller as a possible receiver of the lock. Another future calls this method when it is combined with
+     * this one, and may then receive the lock.
+     */
     @Override
     public synchronized CompletableFuture<HeldLock> toCompletableFuture() {
         receivers++;
@@ -182,7 +191,8 @@ final class LockFuture extends CompletableFuture<HeldLock> {
     }
 
     /**
-     * Uses the client's own timer, because the JDK's implementation adds a dependent stage, and this class would count that stage as a possible receiver of the lock.
+     * Uses the client's own timer, because the JDK's implementation adds a dependent stage, and this class would count
+     * that stage as a possible receiver of the lock.
      */
     @Override
     public CompletableFuture<HeldLock> orTimeout(long timeout, TimeUnit unit) {

@@ -21,7 +21,10 @@ interface LockHandle {
      */
     boolean isConfirmedSince(long momentNanos);
 
-    /** Returns how the lock was lost, or null if no loss is known. This method may return a loss before {@link #watch} has reported it. */
+    /**
+     * Returns how the lock was lost, or null if no loss is known. This method may return a loss before {@link #watch}
+     * has reported it.
+     */
     @Nullable
     LockLoss noticedLoss();
 
@@ -57,8 +60,8 @@ interface LockHandle {
     void watch(HeldLock lock);
 
     /**
-     * Releases any locks that the server still holds for this handle, without throwing. Used if the lock is partly lost or cannot be handed
-     * to the application.
+     * Releases any locks that the server still holds for this handle, without throwing. Used if the lock is partly lost
+     * or cannot be handed to the application.
      */
     void drop();
 }

@@ -229,8 +229,9 @@ public final class LockRequest {
     }
 
     /**
-     * Returns a copy that takes part in deadlock detection. The copy declares that only the requesting thread will release the lock, so the server knows that the lock stays held while that thread waits for another lock. If such waits form a cycle, the most
-     * recent request fails with a {@link DeadlockException}.
+     * Returns a copy that takes part in deadlock detection. The copy declares that only the requesting thread will
+     * release the lock, so the server knows that the lock stays held while that thread waits for another lock. If such
+     * waits form a cycle, the most recent request fails with a {@link DeadlockException}.
      */
     public LockRequest ownedByThread() {
         return with(new RequestTerms(waitLimitMillis(), holdMillis(), keepMillis(), true));
@@ -368,8 +369,9 @@ public final class LockRequest {
     /**
      * Returns a request that acquires this lock and the given ones together: either all of them or none.
      *
-     * <p>Each lock keeps its own mode, quantity and element. The timeout, hold times, owner, group and reason apply to all locks. The combined request has the highest priority of the individual requests. Set the timeout, hold times and owner on the combined request, as in
-     * {@code a.and(b).notWaiting()}.
+     * <p>Each lock keeps its own mode, quantity and element. The timeout, hold times, owner, group and reason apply to
+     * all locks. The combined request has the highest priority of the individual requests. Set the timeout, hold times
+     * and owner on the combined request, as in {@code a.and(b).notWaiting()}.
      *
      * @throws IllegalArgumentException if one lock includes another, if the groups differ, or if one of the given
      *     requests has its own timeout, hold time or owner
@@ -478,7 +480,8 @@ public final class LockRequest {
     }
 
     /**
-     * Returns one request for each lock, in the order of acquisition. Only the last request has the maximum and minimum hold times, because these times start when all locks have been granted.
+     * Returns one request for each lock, in the order of acquisition. Only the last request has the maximum and minimum
+     * hold times, because these times start when all locks have been granted.
      */
     public List<LockRequest> parts() {
         if (others.isEmpty()) {
@@ -500,7 +503,8 @@ public final class LockRequest {
     }
 
     /**
-     * Whether this is a compound request: it has several locks, or refers to held locks. Compound requests need flomd 1.0.0 or later (table level 4).
+     * Whether this is a compound request: it has several locks, or refers to held locks. Compound requests need flomd
+     * 1.0.0 or later (table level 4).
      */
     boolean isCompound() {
         return !others.isEmpty() || lock.under() != null || !options.beside().isEmpty();
@@ -546,19 +550,25 @@ public final class LockRequest {
     }
 
     /**
-     * Whether the request uses an option that the original FLoM server does not know. The fields are compared one by one, because the first call of a record's {@code equals} is slow: it would take a fifth of the run time of the {@code flom} command.
+     * Whether the request uses an option that the original FLoM server does not know. The fields are compared one by
+     * one, because the first call of a record's {@code equals} is slow: it would take a fifth of the run time of the
+     * {@code flom} command.
      */
     boolean hasOptions() {
         return priority() != 0 || group() != null || reason() != null || hasOptionsOfLocks();
     }
 
-    /** Whether the request needs more than a name, a mode and a quantity to describe its locks. This is true if it names an element, asks for several elements of a set, or is a compound request. */
+    /**
+     * Whether the request needs more than a name, a mode and a quantity to describe its locks. This is true if it names
+     * an element, asks for several elements of a set, or is a compound request.
+     */
     boolean hasOptionsOfLocks() {
         return element() != null || (quantity() > 1 && resource().type() == ResourceType.SET) || isCompound();
     }
 
     /**
-     * Returns the options to send. If the request has no options, the result is null, so that servers other than flomd accept the request.
+     * Returns the options to send. If the request has no options, the result is null, so that servers other than flomd
+     * accept the request.
      *
      * @param startNanos when the call started; the server uses this to find the newest request of a group
      */

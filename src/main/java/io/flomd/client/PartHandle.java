@@ -7,7 +7,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The handle of one part of a compound lock. The server can release such a lock only as a whole. If the application releases a part early, the part is therefore downgraded to mode NL. If its resource has no modes, it stays locked until the last part is released.
+ * The handle of one part of a compound lock. The server can release such a lock only as a whole. If the application
+ * releases a part early, the part is therefore downgraded to mode NL. If its resource has no modes, it stays locked
+ * until the last part is released.
  */
 record PartHandle(HeldLock whole, LockHandle ofWhole, ResourceName name) implements LockHandle {
     @Override

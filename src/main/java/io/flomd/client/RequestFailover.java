@@ -41,8 +41,8 @@ final class RequestFailover {
     private final Set<String> skipped = new LinkedHashSet<>();
     final Call call;
     /**
-     * The time at which the request started to wait for a first answer, or null if it is not waiting for one. For a request
-     * that does not wait for the lock, the wait includes the time to connect.
+     * The time at which the request started to wait for a first answer, or null if it is not waiting for one. For a
+     * request that does not wait for the lock, the wait includes the time to connect.
      */
     private @Nullable Long askedNanos;
     /** The deadline for finding another server, or null if no search is in progress. */
@@ -176,7 +176,8 @@ final class RequestFailover {
     }
 
     /**
-     * Whether the lock seems busy only because a failed server granted it to this very request without answering. In that case, even a request that does not wait for busy locks is retried until its answer timeout expires.
+     * Whether the lock seems busy only because a failed server granted it to this very request without answering. In
+     * that case, even a request that does not wait for busy locks is retried until its answer timeout expires.
      */
     boolean isBlockedByOwnGrant(LockNotAcquiredException refusal) {
         String holder = refusal.holder();
@@ -187,7 +188,10 @@ final class RequestFailover {
                 && isOwnName(holder);
     }
 
-    /** Whether the description of the holder matches this request. The server's description consists of the holder's process, which may be truncated, followed by the reason in the holder's request. */
+    /**
+     * Whether the description of the holder matches this request. The server's description consists of the holder's
+     * process, which may be truncated, followed by the reason in the holder's request.
+     */
     private boolean isOwnName(String holder) {
         String reason = request.reason();
         String end = reason == null

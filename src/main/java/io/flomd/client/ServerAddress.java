@@ -34,7 +34,8 @@ public sealed interface ServerAddress {
     }
 
     /**
-     * The nodes of one cluster. The client uses any node that is ready, starting with the node that it used most recently.
+     * The nodes of one cluster. The client uses any node that is ready, starting with the node that it used most
+     * recently.
      *
      * @param nodes at least one node
      */

@@ -21,12 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 record SeveralLocks(List<HeldLock> locks) implements LockHandle {
     /**
-     * How many attempts may fail with a deadlock before it is reported. The number is limited because retrying does not help if other locks that the caller holds cause the deadlock.
+     * How many attempts may fail with a deadlock before it is reported. The number is limited because retrying does not
+     * help if other locks that the caller holds cause the deadlock.
      */
     static final int MAX_DEADLOCKS = 10;
 
     /**
-     * The maximum number of locks in one compound request. It must equal the server's limit. The value is repeated here because the server's constant is not part of the client library.
+     * The maximum number of locks in one compound request. It must equal the server's limit. The value is repeated here
+     * because the server's constant is not part of the client library.
      */
     static final int MAX_PARTS = 16;
     /**

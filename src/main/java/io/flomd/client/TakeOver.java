@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Implements {@link FlomClient#takeOver}. The request starts over HTTP, because only the HTTP API authenticates
- * operators. The client then sends the request again, with the same request number, on the connection of its lease. That lets the server notify the client if the lock is lost.
+ * operators. The client then sends the request again, with the same request number, on the connection of its lease.
+ * That lets the server notify the client if the lock is lost.
  */
 record TakeOver(
         URI service, @Nullable String token, @Nullable SSLContext tls, LeaseManager manager) {

@@ -14,7 +14,8 @@ import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A TCP connection with keepalive, and optionally with TLS. It uses a plain socket, because an interrupt would close a {@code SocketChannel}, which would release the connection's locks.
+ * A TCP connection with keepalive, and optionally with TLS. It uses a plain socket, because an interrupt would close a
+ * {@code SocketChannel}, which would release the connection's locks.
  *
  * @param stream the socket that carries the messages: either {@code socket} itself or a TLS socket on top of it
  */
@@ -24,12 +25,14 @@ record TcpTransport(
         String server,
         @Nullable PeerNames peer) implements Transport {
     /**
-     * The name of the thread group of virtual threads (JEP 444). Virtual threads are detected by this name, because the library is compiled for Java 17, which has no {@code Thread.isVirtual()}.
+     * The name of the thread group of virtual threads (JEP 444). Virtual threads are detected by this name, because the
+     * library is compiled for Java 17, which has no {@code Thread.isVirtual()}.
      */
     private static final String VIRTUAL = "VirtualThreads";
 
     /**
-     * Holds the pool of platform threads that write on behalf of virtual threads. It is a separate class so that the pool is created only when it is needed.
+     * Holds the pool of platform threads that write on behalf of virtual threads. It is a separate class so that the
+     * pool is created only when it is needed.
      */
     private static final class Writers {
         private static final Executor ALL =

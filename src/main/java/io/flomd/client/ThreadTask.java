@@ -36,9 +36,9 @@ final class ThreadTask {
     }
 
     /**
-     * Returns the counter of locks that the current thread has lost. The counter is part of the task name, so the thread becomes
-     * a new task after each loss. The server may still consider the lost lock held, and would otherwise report false
-     * deadlocks.
+     * Returns the counter of locks that the current thread has lost. The counter is part of the task name, so the
+     * thread becomes a new task after each loss. The server may still consider the lost lock held, and would otherwise
+     * report false deadlocks.
      */
     static AtomicInteger losses() {
         return LOSSES.get();

@@ -76,7 +76,8 @@ final class TlsHandshake {
     }
 
     /**
-     * Loads the files. If they cannot be used, for example while they are being replaced, returns the certificates and key that were last loaded successfully.
+     * Loads the files. If they cannot be used, for example while they are being replaced, returns the certificates and
+     * key that were last loaded successfully.
      */
     private TlsIdentity identity() {
         try {

@@ -6,12 +6,18 @@ import org.jspecify.annotations.Nullable;
 
 /** The administrative view of a cluster: its state, and operations that change its members. Thread-safe. */
 public interface ClusterAdmin {
-    /** How long a membership change waits, either for a new node that does not respond or for a departing node to drain its clients. */
+    /**
+     * How long a membership change waits, either for a new node that does not respond or for a departing node to drain
+     * its clients.
+     */
     Duration CHANGE_LIMIT = Duration.ofMinutes(10);
 
     LogStatus status();
 
-    /** Returns a message for users that explains why this node is not taking part in its cluster. Returns null if the node is taking part. */
+    /**
+     * Returns a message for users that explains why this node is not taking part in its cluster. Returns null if the
+     * node is taking part.
+     */
     @Nullable
     String problem();
 

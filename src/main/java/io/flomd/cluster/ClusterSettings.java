@@ -18,7 +18,8 @@ import java.time.Duration;
  *     becomes the leader
  * @param maxLevel the highest table level that this node allows
  * @param checkInterval the interval between consistency checks; 0 disables them
- * @param release the flomd release that this process runs. If this node raises the table level, nodes that do not support the new level show this release in their error messages
+ * @param release the flomd release that this process runs. If this node raises the table level, nodes that do not
+ *     support the new level show this release in their error messages
  */
 public record ClusterSettings(
         String node,
@@ -30,14 +31,23 @@ public record ClusterSettings(
         int maxLevel,
         Duration checkInterval,
         String release) {
-    /** The lease time must span at least this many heartbeat intervals, so that a node keeps its lease even if some heartbeats are lost. */
+    /**
+     * The lease time must span at least this many heartbeat intervals, so that a node keeps its lease even if some
+     * heartbeats are lost.
+     */
     public static final int RENEWALS_IN_LEASE = 10;
-    /** The lease time must span at least this many election timeouts, so that clients keep their locks while a new leader is elected. */
+    /**
+     * The lease time must span at least this many election timeouts, so that clients keep their locks while a new
+     * leader is elected.
+     */
     public static final int ELECTIONS_IN_LEASE = 4;
 
     public static final int MAX_NAME_LENGTH = 63;
 
-    /** @throws IllegalArgumentException if the name is empty or too long, or if the lease time is too short for the heartbeat interval */
+    /**
+     * @throws IllegalArgumentException if the name is empty or too long, or if the lease time is too short for the
+     *     heartbeat interval
+     */
     public ClusterSettings {
         String name = MemberIds.nameOf(node);
         if (name.isEmpty() || name.length() > MAX_NAME_LENGTH) {
@@ -65,7 +75,10 @@ public record ClusterSettings(
         }
     }
 
-    /** Returns a copy of these settings with the given member id. The id is set afterwards because it is not known until the data directory has been opened. */
+    /**
+     * Returns a copy of these settings with the given member id. The id is set afterwards because it is not known until
+     * the data directory has been opened.
+     */
     public ClusterSettings ofMember(String id) {
         return new ClusterSettings(id, lease, renewInterval, limits, zone, setsZone, maxLevel, checkInterval, release);
     }
@@ -73,7 +86,8 @@ public record ClusterSettings(
     /**
      * Returns the settings that this node writes into the first entry of its term.
      *
-     * @param tableZone the table's current time zone. If no zone is configured, the table keeps this one. The host's zone is not used, because timestamps must not change when a host in another zone becomes the leader
+     * @param tableZone the table's current time zone. If no zone is configured, the table keeps this one. The host's
+     *     zone is not used, because timestamps must not change when a host in another zone becomes the leader
      */
     TermStart termStart(TableZone tableZone) {
         return new TermStart(leaseMicros(), new LockCommand.Configure(0, 0, limits, setsZone ? zone : tableZone));

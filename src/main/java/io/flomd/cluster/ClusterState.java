@@ -38,9 +38,15 @@ import org.jspecify.annotations.Nullable;
 final class ClusterState {
     private static final String TITLE = "flomd cluster";
     private static final int VERSION = 2;
-    /** The previous version of the snapshot format, which this release reads but never writes. It does not contain {@link #levelRelease} or the record of which nodes were removed. */
+    /**
+     * The previous version of the snapshot format, which this release reads but never writes. It does not contain
+     * {@link #levelRelease} or the record of which nodes were removed.
+     */
     private static final int VERSION_1 = 1;
-    /** The table level at which a new cluster starts. Every release that can join a cluster supports this level. The leader raises the level once all members have announced that they support a higher one. */
+    /**
+     * The table level at which a new cluster starts. Every release that can join a cluster supports this level. The
+     * leader raises the level once all members have announced that they support a higher one.
+     */
     private static final int BOOTSTRAP_LEVEL = 2;
 
     private static final int LEASES_LEVEL = 2;
@@ -52,7 +58,10 @@ final class ClusterState {
     private LockTable locks = new LockTable(BOOTSTRAP_LEVEL, LockLimits.INITIAL, TableZone.UTC, 1);
     /** The release of the leader that last raised the table level, or an empty string if it was never raised. */
     private String levelRelease = "";
-    /** The settings to apply after the leader has sent its copy of the lock table to all nodes. Null if the nodes are not waiting for such a copy. */
+    /**
+     * The settings to apply after the leader has sent its copy of the lock table to all nodes. Null if the nodes are
+     * not waiting for such a copy.
+     */
     private LockCommand.@Nullable Configure settingsWhenShared;
 
     private final List<byte[]> shared = new ArrayList<>();
@@ -127,7 +136,8 @@ final class ClusterState {
         out.writeLong(0);
         out.writeText(TITLE);
         out.writeInt(VERSION);
-        // Every snapshot version must store the table level and the release at this position. An older release that cannot read the rest of the snapshot uses these two fields in its error message.
+        // Every snapshot version must store the table level and the release at this position. An older release that
+        // cannot read the rest of the snapshot uses these two fields in its error message.
         out.writeInt(locks.level());
         out.writeText(levelRelease);
         out.writeLong(term);
@@ -141,7 +151,8 @@ final class ClusterState {
     }
 
     /**
-     * Applies the next entry. If the entry was created in an earlier term than the one in which the log accepted it, it is ignored, because its times do not come from the current leader's clocks.
+     * Applies the next entry. If the entry was created in an earlier term than the one in which the log accepted it, it
+     * is ignored, because its times do not come from the current leader's clocks.
      *
      * @param logTerm the term in which the log accepted the entry
      * @return whether the entry contained any operation other than client commands
@@ -165,17 +176,22 @@ final class ClusterState {
         return EntryOperations.read(in, new OperationHandler(head.wallMicros(), previousTerm)) || start != null;
     }
 
-    /** Begins a leader's term. The membership lease of every node is renewed for a full lease time, because the nodes could not renew their leases during the unknown time without a leader. */
+    /**
+     * Begins a leader's term. The membership lease of every node is renewed for a full lease time, because the nodes
+     * could not renew their leases during the unknown time without a leader.
+     */
     private void begin(Head head, TermStart start) {
         if (term == 0) {
             LockCommand.Configure settings = start.settings();
             int level = head.version() == EntryCodec.VERSION_1 ? LockTable.FIRST_LEVEL : BOOTSTRAP_LEVEL;
-            // Start the fencing tokens at the current time. If this cluster replaces one whose data was lost, the new tokens are then still greater than the old ones.
+            // Start the fencing tokens at the current time. If this cluster replaces one whose data was lost, the new
+            // tokens are then still greater than the old ones.
             locks = new LockTable(level, settings.limits(), settings.zone(), head.wallMicros());
         }
         term = head.term();
         termZeroMicros = monotonicMicros - head.elapsedMicros();
-        // The new leader may use a different lease time. Nodes that have not seen this entry yet still rely on the previous one, so renew the leases for the longer of the two times.
+        // The new leader may use a different lease time. Nodes that have not seen this entry yet still rely on the
+        // previous one, so renew the leases for the longer of the two times.
         long graceMicros = Math.max(leaseMicros, start.leaseMicros());
         leaseMicros = start.leaseMicros();
         nodes.forEach(node -> node.extendLease(monotonicMicros + graceMicros));
@@ -195,7 +211,8 @@ final class ClusterState {
     }
 
     /**
-     * Advances the table's time. After an election, client leases cannot expire for a grace period, so that every client has a chance to reconnect. The grace period is as long as a node's membership lease.
+     * Advances the table's time. After an election, client leases cannot expire for a grace period, so that every
+     * client has a chance to reconnect. The grace period is as long as a node's membership lease.
      *
      * @param elapsedMicros how long the leader has been in office
      */
@@ -207,7 +224,8 @@ final class ClusterState {
     }
 
     /**
-     * Returns the wall clock time of the table's next deadline. The leader must write an entry at that time, because the table processes deadlines only when it applies an entry.
+     * Returns the wall clock time of the table's next deadline. The leader must write an entry at that time, because
+     * the table processes deadlines only when it applies an entry.
      *
      * @param elapsedMicros how long this node has been the leader; negative if it is not the leader
      */
@@ -225,7 +243,10 @@ final class ClusterState {
         return originNode;
     }
 
-    /** Whether the nodes are still waiting for the leader to send its copy of the lock table. The table is frozen during that wait. */
+    /**
+     * Whether the nodes are still waiting for the leader to send its copy of the lock table. The table is frozen during
+     * that wait.
+     */
     boolean isUnshared() {
         return settingsWhenShared != null;
     }
@@ -306,7 +327,8 @@ final class ClusterState {
         @Override
         public void onOpenNode(String id, long epoch, long process, long sentMicros, int level) {
             KnownNode node = node(id);
-            // Accept the request only if it asks for the epoch after the node's current one. Starting an epoch closes the node's sessions, so a late or duplicate request would close sessions that are in use.
+            // Accept the request only if it asks for the epoch after the node's current one. Starting an epoch closes
+            // the node's sessions, so a late or duplicate request would close sessions that are in use.
             if (epoch != (node == null ? 0 : node.epoch) + 1
                     || isUnshared()
                     || !removal(id).isEmpty()) {
@@ -388,7 +410,8 @@ final class ClusterState {
 
         @Override
         public void onRecover(long lastTerm) {
-            // Every leader of a recovered cluster writes this operation at the start of its term. Apply it only for the first leader after the recovery.
+            // Every leader of a recovered cluster writes this operation at the start of its term. Apply it only for the
+            // first leader after the recovery.
             if (previousTerm <= lastTerm && !isUnshared()) {
                 apply(new LockCommand.Recover(wallMicros));
             }
@@ -415,7 +438,8 @@ final class ClusterState {
                 node = add(id);
             }
             if (node.open && !why.isEmpty()) {
-                // If the node's membership lease is still valid, ignore the request to bar the node, because its clients may still rely on their locks.
+                // If the node's membership lease is still valid, ignore the request to bar the node, because its
+                // clients may still rely on their locks.
                 if (node.leaseEndMicros > monotonicMicros || isUnshared()) {
                     return;
                 }

@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Submits this node's commands to the replicated log. A follower sends them to the leader in messages. The leader writes
- * the commands of all nodes to the log in entries. Only one message or entry is in flight at a time, and new commands
- * are batched in the meantime, because a round trip costs much more than an additional command.
+ * Submits this node's commands to the replicated log. A follower sends them to the leader in messages. The leader
+ * writes the commands of all nodes to the log in entries. Only one message or entry is in flight at a time, and new
+ * commands are batched in the meantime, because a round trip costs much more than an additional command.
  *
  * <p>Only one thread sends at a time. Other threads leave their work to that thread, which preserves the order without
  * blocking them. Thread-safe: this object's monitor guards all fields.
@@ -109,7 +109,10 @@ final class CommandReplicator {
         run();
     }
 
-    /** Called when a new leader's first entry is applied. Any message that was sent to the previous leader has been applied or lost by then, so all pending commands are sent again. */
+    /**
+     * Called when a new leader's first entry is applied. Any message that was sent to the previous leader has been
+     * applied or lost by then, so all pending commands are sent again.
+     */
     synchronized void onTermStarted(long term) {
         batcher.onTermStarted(term);
         pending.markAllUnsent();
@@ -121,7 +124,8 @@ final class CommandReplicator {
     }
 
     /**
-     * Resends the commands whose delivery has failed or timed out, and sends the commands that were held back for batching. Must be called periodically.
+     * Resends the commands whose delivery has failed or timed out, and sends the commands that were held back for
+     * batching. Must be called periodically.
      *
      * @param expirations the operations that expire nodes whose lease has run out
      */
@@ -168,7 +172,10 @@ final class CommandReplicator {
         return true;
     }
 
-    /** Called when sending a message or an entry has finished. On success, the leader has received the message, or the entry has been applied. On failure, the outcome is unknown. */
+    /**
+     * Called when sending a message or an entry has finished. On success, the leader has received the message, or the
+     * entry has been applied. On failure, the outcome is unknown.
+     */
     private void onSent(long number, boolean isSuccess) {
         synchronized (this) {
             if (number != inFlight) {
@@ -192,7 +199,10 @@ final class CommandReplicator {
         return batcher.isLeader();
     }
 
-    /** Returns how long this node has been the leader. If it is not the leader, or the first entry of its term has not been applied yet, the result is negative. */
+    /**
+     * Returns how long this node has been the leader. If it is not the leader, or the first entry of its term has not
+     * been applied yet, the result is negative.
+     */
     synchronized long elapsedMicros() {
         return batcher.isStarted() ? batcher.elapsedMicros(clock.monotonicMicros()) : Long.MIN_VALUE / 2;
     }
@@ -209,7 +219,10 @@ final class CommandReplicator {
         enqueue(message, isUrgent);
     }
 
-    /** Adds operations that the leader itself creates to the next entry. The operations may be lost, so the caller must check later whether they took effect. */
+    /**
+     * Adds operations that the leader itself creates to the next entry. The operations may be lost, so the caller must
+     * check later whether they took effect.
+     */
     void propose(Consumer<SnapshotWriter> operations) {
         SnapshotWriter message = new SnapshotWriter();
         operations.accept(message);

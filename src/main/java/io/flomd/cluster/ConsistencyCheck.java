@@ -17,7 +17,10 @@ final class ConsistencyCheck {
     private final String node;
     /** The number of the current check, or 0 before the first one. */
     private long number;
-    /** The fingerprint of the live lock table at the log entry that started the current check. It is combined with the digest that is computed from the {@link SnapshotReplica}. */
+    /**
+     * The fingerprint of the live lock table at the log entry that started the current check. It is combined with the
+     * digest that is computed from the {@link SnapshotReplica}.
+     */
     private long fingerprint;
 
     private boolean hasFingerprint;
@@ -61,7 +64,8 @@ final class ConsistencyCheck {
      * Records a node's digest.
      *
      * @param members the ids of the current members; digests of other nodes are ignored
-     * @return the reason to stop this node if a majority agrees on a digest that differs from this node's, and null otherwise
+     * @return the reason to stop this node if a majority agrees on a digest that differs from this node's, and null
+     *     otherwise
      */
     @Nullable
     String add(String from, long check, long digest, Set<String> members) {

@@ -55,7 +55,10 @@ final class EntryBatcher {
         return monotonicMicros - zeroMicros;
     }
 
-    /** Called when the first entry of a term is applied. If this node is the leader of that term, it may now write further entries. */
+    /**
+     * Called when the first entry of a term is applied. If this node is the leader of that term, it may now write
+     * further entries.
+     */
     void onTermStarted(long startedTerm) {
         started = isLeader && term == startedTerm;
     }
@@ -77,7 +80,10 @@ final class EntryBatcher {
         expirations = operations;
     }
 
-    /** Whether this node is the leader and has something to write apart from its own commands: the first entry of its term, queued messages, or expirations. */
+    /**
+     * Whether this node is the leader and has something to write apart from its own commands: the first entry of its
+     * term, queued messages, or expirations.
+     */
     boolean isWaiting() {
         return isLeader && (!started || !messages.isEmpty() || expirations.length > 0);
     }
@@ -96,7 +102,8 @@ final class EntryBatcher {
                 waitingBytes -= message.length;
                 out.append(message);
             }
-            // Write the expirations after the messages. If one of the messages contains a node's heartbeat, that heartbeat is applied first, and the node is not expired.
+            // Write the expirations after the messages. If one of the messages contains a node's heartbeat, that
+            // heartbeat is applied first, and the node is not expired.
             out.append(expirations);
             expirations = NOTHING;
             if (own.hasUnsent()) {

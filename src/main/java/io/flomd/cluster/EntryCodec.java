@@ -7,7 +7,8 @@ import io.flomd.table.SnapshotWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The binary format of a log entry: a {@link Head} followed by {@link EntryOperations}. Once a version of the format is released, its fields never change. New content is added by defining new kinds of operations.
+ * The binary format of a log entry: a {@link Head} followed by {@link EntryOperations}. Once a version of the format is
+ * released, its fields never change. New content is added by defining new kinds of operations.
  */
 final class EntryCodec {
     /** Version that this release writes. */

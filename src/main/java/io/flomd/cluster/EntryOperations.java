@@ -20,7 +20,10 @@ final class EntryOperations {
     private static final int DIGEST = 8;
     private static final int BAR_NODE = 9;
 
-    /** Unlike other new operations, this one does not require a minimum table level. It occurs only in a recovered cluster, and releases that do not know it cannot join such a cluster. */
+    /**
+     * Unlike other new operations, this one does not require a minimum table level. It occurs only in a recovered
+     * cluster, and releases that do not know it cannot join such a cluster.
+     */
     private static final int RECOVER = 10;
 
     private EntryOperations() {}
@@ -51,7 +54,8 @@ final class EntryOperations {
         }
 
         /**
-         * Adds a segment of the leader's lock table. After the last segment, every node replaces its own table with the leader's.
+         * Adds a segment of the leader's lock table. After the last segment, every node replaces its own table with the
+         * leader's.
          *
          * @param number number of the segment, from 0
          */

@@ -3,7 +3,10 @@ package io.flomd.cluster;
 import io.flomd.table.SnapshotReader;
 import io.flomd.table.SnapshotWriter;
 
-/** The replicated record of a member that serves or has served clients. A node that was replaced has had several member ids, and each id has its own record. */
+/**
+ * The replicated record of a member that serves or has served clients. A node that was replaced has had several member
+ * ids, and each id has its own record.
+ */
 final class KnownNode {
     /** See {@link MemberIds}. */
     final String id;
@@ -38,7 +41,10 @@ final class KnownNode {
         this.number = number;
     }
 
-    /** Extends the lease to the given time. If the lease already ends later, it stays unchanged, because the node may be relying on that later end. */
+    /**
+     * Extends the lease to the given time. If the lease already ends later, it stays unchanged, because the node may be
+     * relying on that later end.
+     */
     void extendLease(long endMicros) {
         leaseEndMicros = Math.max(leaseEndMicros, endMicros);
     }

@@ -10,7 +10,10 @@ import java.util.List;
  */
 final class LeaderMaintenance {
     private static final byte[] NOTHING = {};
-    /** The number of low bits in the id of a consistency check that hold the time since the leader was elected. 40 bits are enough for about 13 days in microseconds. */
+    /**
+     * The number of low bits in the id of a consistency check that hold the time since the leader was elected. 40 bits
+     * are enough for about 13 days in microseconds.
+     */
     private static final int ELAPSED_BITS = 40;
 
     private final ClusterSettings settings;
@@ -22,7 +25,10 @@ final class LeaderMaintenance {
     private byte[] segment = NOTHING;
 
     private int number;
-    /** Whether {@link #segment} had already been proposed at the previous periodic check and has still not been applied. If so, the proposal may have been lost. */
+    /**
+     * Whether {@link #segment} had already been proposed at the previous periodic check and has still not been applied.
+     * If so, the proposal may have been lost.
+     */
     private boolean isLate;
 
     private long checkedMicros;
@@ -48,14 +54,16 @@ final class LeaderMaintenance {
         }
         if (!table.isUnshared()) {
             if (hasNodeOperations && mayRaiseLevel(table)) {
-                // Raise the table level now instead of at the next periodic check, so that the level is raised before the clients of a new node get their first locks.
+                // Raise the table level now instead of at the next periodic check, so that the level is raised before
+                // the clients of a new node get their first locks.
                 raiseLevel(table);
             }
             return;
         }
         if (sharingTerm != table.term()) {
             sharingTerm = table.term();
-            // The table is frozen until all its segments have been sent to the other nodes, so this iterator stays valid.
+            // The table is frozen until all its segments have been sent to the other nodes, so this iterator stays
+            // valid.
             segments = table.locks().segments();
             number = -1;
         }
@@ -107,7 +115,10 @@ final class LeaderMaintenance {
         replicator.propose(out -> EntryOperations.writeRaiseLevel(out, next, settings.release()));
     }
 
-    /** Whether every member supports the table level. For a member that is down, the level that it announced last is used. */
+    /**
+     * Whether every member supports the table level. For a member that is down, the level that it announced last is
+     * used.
+     */
     private boolean allSupport(ClusterState table, int level) {
         List<LogStatus.Member> members = log.status().members();
         return !members.isEmpty()

@@ -22,13 +22,16 @@ record LingerPolicy(ReentrantLock tableLock, Predicate<ResourceName> isAwaited, 
     /** Whether sending this command may be delayed. The command must already be among the pending commands. */
     boolean mayDelay(LockCommand command) {
         if (command instanceof LockCommand.Acquire acquire) {
-            // If other clients are already waiting for the resource, this request has to queue behind them, so a delay costs it nothing. The other waiters are granted sooner if this request does not need a log entry of its own.
+            // If other clients are already waiting for the resource, this request has to queue behind them, so a delay
+            // costs it nothing. The other waiters are granted sooner if this request does not need a log entry of its
+            // own.
             return acquire.request().mayWait()
                     && acquire.request().mode() == LockMode.EX
                     && acquire.resource().type() == ResourceType.SIMPLE
                     && delayIf(acquire.resource(), true);
         } else if (command instanceof LockCommand.Release release) {
-            // If no client is waiting for the resource, the release can be delayed. If the releasing client then locks again immediately, both commands share one log entry.
+            // If no client is waiting for the resource, the release can be delayed. If the releasing client then locks
+            // again immediately, both commands share one log entry.
             return delayIf(release.resource(), false);
         }
         // No client waits for the result of an Identify command.
@@ -36,7 +39,8 @@ record LingerPolicy(ReentrantLock tableLock, Predicate<ResourceName> isAwaited, 
     }
 
     private boolean delayIf(ResourceName resource, boolean ifAwaited) {
-        // If tableLock is held, another thread is applying a log entry. More entries will follow anyway, so delaying the command gains nothing.
+        // If tableLock is held, another thread is applying a log entry. More entries will follow anyway, so delaying
+        // the command gains nothing.
         if (!tableLock.tryLock()) {
             return false;
         }

@@ -39,7 +39,8 @@ public record LogStatus(
      * @param address the host and port on which the member listens for other nodes
      * @param votes whether the member counts towards a majority
      * @param answers whether the member is responding to the leader, or null if that is unknown
-     * @param entriesBehind the number of committed entries that the member has not received, or null if that is unknown. For the local node, it is the number of committed entries that have not been applied
+     * @param entriesBehind the number of committed entries that the member has not received, or null if that is
+     *     unknown. For the local node, it is the number of committed entries that have not been applied
      */
     public record Member(
             String id,

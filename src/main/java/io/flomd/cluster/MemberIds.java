@@ -7,7 +7,8 @@ import java.util.HexFormat;
  * random number, as in {@code n3@5f0c6c527f0a4a52}. A node whose directory is emptied keeps its name but becomes a new
  * member.
  *
- * <p>If a member joined under release 0.4 or earlier, its id is just the node's name. It keeps that id until it is replaced.
+ * <p>If a member joined under release 0.4 or earlier, its id is just the node's name. It keeps that id until it is
+ * replaced.
  */
 public final class MemberIds {
 

@@ -25,9 +25,15 @@ import java.util.Deque;
  * <p>Changes require the engine's lock. Any thread may read.
  */
 final class MembershipLease {
-    /** The lease time is divided into this many equal parts. The node stops serving clients when the last part begins, which leaves that part as a safety margin. */
+    /**
+     * The lease time is divided into this many equal parts. The node stops serving clients when the last part begins,
+     * which leaves that part as a safety margin.
+     */
     private static final int PARTS = 5;
-    /** Determines how long a suspend or how large a clock jump is tolerated: at most the lease time divided by this number. */
+    /**
+     * Determines how long a suspend or how large a clock jump is tolerated: at most the lease time divided by this
+     * number.
+     */
     private static final int SUSPEND_TOLERANCE_DIVISOR = 50;
 
     private static final Confirmation NONE = new Confirmation(Long.MIN_VALUE / 2, 0, 0, Long.MIN_VALUE / 2);
@@ -40,19 +46,29 @@ final class MembershipLease {
 
     private record Heartbeat(long sentMicros, long wallOffsetMicros) {}
 
-    /** @param pausedUntilMicros the time at which the lease expires if it is {@linkplain #pause paused}; a paused lease does not count as confirmed */
+    /**
+     * @param pausedUntilMicros the time at which the lease expires if it is {@linkplain #pause paused}; a paused lease
+     *     does not count as confirmed
+     */
     private record Confirmation(long endMicros, long wallOffsetMicros, long toleranceMicros, long pausedUntilMicros) {}
 
     MembershipLease(SlewingClock clock) {
         this.clock = clock;
     }
 
-    /** Ends the lease. If a heartbeat that was sent earlier is applied later, that heartbeat can still start a new lease. */
+    /**
+     * Ends the lease. If a heartbeat that was sent earlier is applied later, that heartbeat can still start a new
+     * lease.
+     */
     void reset() {
         confirmation = NONE;
     }
 
-    /** Pauses the lease: it is no longer confirmed, but it does not expire until its usual duration has passed again. During the pause, the node accepts requests but delivers no effects until a new heartbeat is applied. This method may be called only while no client of this node holds a lock. */
+    /**
+     * Pauses the lease: it is no longer confirmed, but it does not expire until its usual duration has passed again.
+     * During the pause, the node accepts requests but delivers no effects until a new heartbeat is applied. This method
+     * may be called only while no client of this node holds a lock.
+     */
     void pause(long leaseMicros) {
         heartbeats.clear();
         confirmation = new Confirmation(NONE.endMicros, 0, 0, clock.monotonicMicros() + usablePart(leaseMicros));

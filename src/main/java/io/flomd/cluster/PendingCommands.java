@@ -15,7 +15,10 @@ final class PendingCommands {
     static final int MAX_COMMANDS = 65_536;
     /** The total size of the pending commands at which the queue is full. */
     static final int MAX_BYTES = 16 * 1024 * 1024;
-    /** The maximum length of an encoded command. It is this large because the names in a command can be as long as a whole protocol message. */
+    /**
+     * The maximum length of an encoded command. It is this large because the names in a command can be as long as a
+     * whole protocol message.
+     */
     static final int MAX_COMMAND_BYTES = 64 * 1024;
     /** The maximum number of commands in one message, so that the commands of several nodes fit into one entry. */
     static final int MAX_COMMANDS_PER_MESSAGE = 1_024;
@@ -29,7 +32,10 @@ final class PendingCommands {
     private long epoch;
     private long applied;
     private long bytes;
-    /** The time from which a stall is measured. It is updated whenever a command is applied, and whenever a command is sent while no other command is outstanding. */
+    /**
+     * The time from which a stall is measured. It is updated whenever a command is applied, and whenever a command is
+     * sent while no other command is outstanding.
+     */
     private long progressMicros;
 
     void begin(int nodeNumber, long newEpoch) {

@@ -8,7 +8,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Decides when an idle cluster stops sending node heartbeats. Stopping them is worthwhile because each heartbeat causes a write to every node's disk.
+ * Decides when an idle cluster stops sending node heartbeats. Stopping them is worthwhile because each heartbeat causes
+ * a write to every node's disk.
  *
  * <p>Heartbeats protect locks. When the table has had no holders, waiters, leases or commands for the length of a node
  * lease, there is nothing to protect. A node then becomes <em>quiescent</em>: it stops its heartbeats, and stays ready
@@ -21,10 +22,16 @@ import java.util.Map;
  * <p>The caller must hold the engine's lock, except for {@link #isQuiescent()}.
  */
 final class Quiescence {
-    /** The minimum table level at which nodes may stop their heartbeats. At a lower level, the leader might run an earlier release, which would expire such nodes. */
+    /**
+     * The minimum table level at which nodes may stop their heartbeats. At a lower level, the leader might run an
+     * earlier release, which would expire such nodes.
+     */
     private static final int LEVEL = 4;
 
-    /** An idle node still sends one heartbeat in this many lease periods. That heartbeat reveals faults that Raft's own heartbeats do not, such as a log that accepts no entries. */
+    /**
+     * An idle node still sends one heartbeat in this many lease periods. That heartbeat reveals faults that Raft's own
+     * heartbeats do not, such as a log that accepts no entries.
+     */
     static final int LEASES_PER_PROBE = 12;
 
     private final String ownId;
@@ -49,12 +56,18 @@ final class Quiescence {
         return isQuiescent;
     }
 
-    /** Records that there was a command or a new term. The idle time that must pass before heartbeats stop starts again from zero. */
+    /**
+     * Records that there was a command or a new term. The idle time that must pass before heartbeats stop starts again
+     * from zero.
+     */
     void onActivity() {
         hadActivity = true;
     }
 
-    /** Ends the quiescent (idle) state if there has been activity. Returns true if the state has ended, in which case the caller must send a heartbeat. */
+    /**
+     * Ends the quiescent (idle) state if there has been activity. Returns true if the state has ended, in which case
+     * the caller must send a heartbeat.
+     */
     boolean wakeIfActive() {
         if (!isQuiescent || !hadActivity) {
             return false;
@@ -72,7 +85,8 @@ final class Quiescence {
     void update(LockTable table, boolean isNodeIdle, long nowMicros, long leaseMicros, long renewMicros) {
         LogStatus status = table.level() >= LEVEL && isUnused(table.counts()) ? log.status() : null;
         if (status != null && status.role() == LogStatus.Role.LEADER) {
-            // Exempt the nodes from expiry for slightly less than a lease time. If a node takes a lock and then dies, it is then expired no later than if it had been sending heartbeats.
+            // Exempt the nodes from expiry for slightly less than a lease time. If a node takes a lock and then dies,
+            // it is then expired no later than if it had been sending heartbeats.
             exemptResponsiveNodes(status, nowMicros + leaseMicros - 2 * renewMicros);
         }
         if (hadActivity || !isNodeIdle || status == null || status.leader() == null) {

@@ -32,7 +32,8 @@ public interface ReplicatedLog extends AutoCloseable {
     CompletionStage<Void> sendToLeader(byte[] message);
 
     /**
-     * Makes the leader send the commit index to the other nodes at once. Without this call, they learn the commit index with the next entry or heartbeat.
+     * Makes the leader send the commit index to the other nodes at once. Without this call, they learn the commit index
+     * with the next entry or heartbeat.
      */
     default void reportCommit() {
         // Does nothing by default, which is correct for implementations that always send the commit index promptly.
@@ -40,7 +41,10 @@ public interface ReplicatedLog extends AutoCloseable {
 
     LogStatus status();
 
-    /** Returns the last term before the cluster was recovered from a single node's disk, or 0 if it was never recovered. Entries that were committed before the recovery may be missing from the log. */
+    /**
+     * Returns the last term before the cluster was recovered from a single node's disk, or 0 if it was never recovered.
+     * Entries that were committed before the recovery may be missing from the log.
+     */
     default long recoveredTerm() {
         return 0;
     }

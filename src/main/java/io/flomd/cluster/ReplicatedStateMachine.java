@@ -40,7 +40,9 @@ public interface ReplicatedStateMachine {
     String removal(String id);
 
     /**
-     * Permanently forbids a member to serve clients. If clients of that member may still rely on their locks, the request is ignored. This method works only on the leader and does not block. It may fail silently, so call {@link #removal} to check the result.
+     * Permanently forbids a member to serve clients. If clients of that member may still rely on their locks, the
+     * request is ignored. This method works only on the leader and does not block. It may fail silently, so call
+     * {@link #removal} to check the result.
      *
      * @param why who is removing the node and why; truncated to 255 characters
      */
@@ -52,7 +54,10 @@ public interface ReplicatedStateMachine {
      */
     long nowMicros();
 
-    /** Reports that the clocks of a majority of the members agree with {@code micros}. The caller must have just obtained that value from {@link #nowMicros}. */
+    /**
+     * Reports that the clocks of a majority of the members agree with {@code micros}. The caller must have just
+     * obtained that value from {@link #nowMicros}.
+     */
     void confirmTime(long micros);
 
     /**
@@ -60,6 +65,9 @@ public interface ReplicatedStateMachine {
      */
     void onLeader(boolean leads, long term);
 
-    /** Receives a message that was sent to the leader. This node may have lost leadership since the message was accepted. Must not block. */
+    /**
+     * Receives a message that was sent to the leader. This node may have lost leadership since the message was
+     * accepted. Must not block.
+     */
     void onMessage(byte[] message);
 }

@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotReplica {
     /** When the queued entries reach this total size, a background task starts to apply them. */
     static final long LAZY_BYTES = 256 * 1024;
-    /** When the queued entries exceed this total size, a snapshot that is in progress is aborted. The snapshot is retried later. */
+    /**
+     * When the queued entries exceed this total size, a snapshot that is in progress is aborted. The snapshot is
+     * retried later.
+     */
     static final long MAX_WAITING_BYTES = 64 * 1024 * 1024;
 
     private final Executor background;
@@ -174,7 +177,10 @@ final class SnapshotReplica {
         return begun;
     }
 
-    /** Makes all later snapshots fail. The log shuts down slightly after the engine. A snapshot taken in between would claim to include log entries that this copy never received. */
+    /**
+     * Makes all later snapshots fail. The log shuts down slightly after the engine. A snapshot taken in between would
+     * claim to include log entries that this copy never received.
+     */
     void stop() {
         isStopped = true;
     }
@@ -218,7 +224,8 @@ final class SnapshotReplica {
                 if (!segments.hasNext()) {
                     ended = true;
                     snapshot = null;
-                    // Resume applying the queued entries now, because one of those entries may start a consistency check.
+                    // Resume applying the queued entries now, because one of those entries may start a consistency
+                    // check.
                     catchUp();
                 }
                 return segment;

@@ -36,7 +36,8 @@ final class TableAge {
         if (!lease.isExpired() || silentMicros < 2 * renewMicros) {
             return 0;
         }
-        // After a restart, the node replays old entries, so an entry that was just applied may still be old. Therefore also consider when the leader created the entry.
+        // After a restart, the node replays old entries, so an entry that was just applied may still be old. Therefore
+        // also consider when the leader created the entry.
         return entry.wallMicros == 0 ? silentMicros : Math.max(silentMicros, clock.nowMicros() - entry.wallMicros);
     }
 }

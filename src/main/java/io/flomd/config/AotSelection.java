@@ -20,14 +20,21 @@ import org.springframework.core.env.Environment;
  * Starts the service from the bean definitions that the build generated with Spring AOT, if the configuration allows
  * it.
  *
- * <p>The generated definitions save the evaluation of Spring Boot's auto-configuration, but the conditions of that auto-configuration were evaluated at build time, with the built-in settings. A setting such as {@code management.server.port} would silently have no effect. The generated definitions are therefore used only if every Spring setting either has its built-in value or is known to be read at run time. With any other
- * setting, the service starts in the regular way. No bean of flomd depends on a condition, so the {@code flom.*} settings may have any value.
+ * <p>The generated definitions save the evaluation of Spring Boot's auto-configuration, but the conditions of that
+ * auto-configuration were evaluated at build time, with the built-in settings. A setting such as
+ * {@code management.server.port} would silently have no effect. The generated definitions are therefore used only if
+ * every Spring setting either has its built-in value or is known to be read at run time. With any other setting, the
+ * service starts in the regular way. No bean of flomd depends on a condition, so the {@code flom.*} settings may have
+ * any value.
  */
 public final class AotSelection implements ApplicationListener<ApplicationEnvironmentPreparedEvent> {
     /** Prefixes of the settings that can affect the conditions of Spring's auto-configuration. */
     private static final List<ConfigurationPropertyName> OF_SPRING = names("spring", "server", "management");
 
-    /** Settings that do not affect any condition of Spring's auto-configuration. Each name also covers all settings nested below it. */
+    /**
+     * Settings that do not affect any condition of Spring's auto-configuration. Each name also covers all settings
+     * nested below it.
+     */
     private static final List<ConfigurationPropertyName> READ_AT_RUN_TIME = names(
             "server.address",
             "server.port",
@@ -41,7 +48,10 @@ public final class AotSelection implements ApplicationListener<ApplicationEnviro
     /** Part of the name that Spring Boot gives to the built-in {@code application.yml}. */
     private static final String BUILT_IN = "class path resource [application.yml]";
 
-    /** Whether this JVM was started with {@code -jar}. Only then is the class path known to be the same as at build time. */
+    /**
+     * Whether this JVM was started with {@code -jar}. Only then is the class path known to be the same as at build
+     * time.
+     */
     public static boolean hasClassPathOfBuild() {
         String jar = System.getProperty("java.class.path", "");
         return jar.endsWith(".jar") && (System.getProperty("sun.java.command", "") + " ").startsWith(jar + " ");

@@ -22,7 +22,10 @@ import org.springframework.core.env.PropertyResolver;
  * 30 milliseconds, which is rarely what the user meant.
  */
 final class BoundValues implements ApplicationContextInitializer<ConfigurableApplicationContext> {
-    /** Whitespace is not stripped from the cluster secret. Earlier releases keep that whitespace, and the secret must be identical on nodes of all releases. */
+    /**
+     * Whitespace is not stripped from the cluster secret. Earlier releases keep that whitespace, and the secret must be
+     * identical on nodes of all releases.
+     */
     private static final ConfigurationPropertyName SECRET = ConfigurationPropertyName.of("flom.cluster.secret");
 
     private static final Pattern NUMBER = Pattern.compile("\\s*[+-]?[0-9]+\\s*");

@@ -130,7 +130,8 @@ final class ClusterNode implements AutoCloseable {
     }
 
     /**
-     * Returns how many bytes of log may accumulate between snapshots. The result is capped at a fraction of the heap, because a restarted node may hold up to three times this amount in memory.
+     * Returns how many bytes of log may accumulate between snapshots. The result is capped at a fraction of the heap,
+     * because a restarted node may hold up to three times this amount in memory.
      */
     static long snapshotBytes(long configured, long heapBytes) {
         return Math.min(configured, heapBytes / LOGS_IN_HEAP);

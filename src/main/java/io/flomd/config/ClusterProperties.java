@@ -177,7 +177,10 @@ public record ClusterProperties(
         return !secret.isEmpty() || !bundle.isEmpty();
     }
 
-    /** Whether the host is a loopback address. The whole name must match, because a name such as {@code 127.0.0.1.example.com} can resolve to any address. */
+    /**
+     * Whether the host is a loopback address. The whole name must match, because a name such as
+     * {@code 127.0.0.1.example.com} can resolve to any address.
+     */
     private static boolean isLoopback(String host) {
         return host.matches("127\\.[0-9.]+") || host.equals("localhost") || host.equals("::1");
     }

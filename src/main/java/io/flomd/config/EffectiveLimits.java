@@ -48,7 +48,8 @@ record EffectiveLimits(
     private static final int MIN_CONNECTIONS = 64;
     private static final long MIN_ANSWER_BYTES = 256 << 10;
 
-    // Upper bounds for the automatic limits. They exist to limit latency, not memory: closing a session with more locks, or a queue with more waiters, would block all other clients for too long.
+    // Upper bounds for the automatic limits. They exist to limit latency, not memory: closing a session with more
+    // locks, or a queue with more waiters, would block all other clients for too long.
     private static final int MAX_WAITERS = 200_000;
     private static final int MAX_LOCKS = 10_000;
     private static final int MAX_TIMESTAMP_ELEMENTS = 100_000;
@@ -162,7 +163,8 @@ record EffectiveLimits(
     /**
      * Divides the process's file descriptors between lock clients and HTTP clients. Each connection uses one.
      *
-     * @param forLocks the number of descriptors for lock clients, or {@link Long#MAX_VALUE} if the system reports no limit
+     * @param forLocks the number of descriptors for lock clients, or {@link Long#MAX_VALUE} if the system reports no
+     *     limit
      * @param forHttp the number for ordinary HTTP connections
      * @param forPolls the number for HTTP connections that long-poll a lease
      */
@@ -182,7 +184,10 @@ record EffectiveLimits(
                     : new FileDescriptorBudget(Long.MAX_VALUE, http.maxHttpConnections(), leases.maxPolls());
         }
 
-        /** Divides the remaining file descriptors among the kinds of clients. {@code left} is the number of descriptors that the process can still open. */
+        /**
+         * Divides the remaining file descriptors among the kinds of clients. {@code left} is the number of descriptors
+         * that the process can still open.
+         */
         static FileDescriptorBudget share(long left, FlomProperties.Http http, FlomProperties.Lease leases) {
             long forClients = left - RESERVED;
             int forHttp = part(forClients, HTTP_PERCENT, http.maxHttpConnections());

@@ -35,7 +35,8 @@ import org.springframework.core.env.PropertySource;
  * application.yml. It maps FLoM's keys to flomd's settings, and parses the values as FLoM does.
  *
  * <p>The built-in defaults are themselves an application.yml that lists every setting, and users often copy that file.
- * Such a copy would override every value in flom.conf. Therefore, if a file lists every setting, only those of its values that differ from the defaults override flom.conf.
+ * Such a copy would override every value in flom.conf. Therefore, if a file lists every setting, only those of its
+ * values that differ from the defaults override flom.conf.
  */
 final class FlomConfSource implements EnvironmentPostProcessor, Ordered {
     /** Maps each server key of flom.conf to its flomd setting, in the order in which FLoM prints the keys. */
@@ -79,7 +80,8 @@ final class FlomConfSource implements EnvironmentPostProcessor, Ordered {
     public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
         String file = text(environment, FlomKey.CONFIG_FILE.name().toString());
         if (!file.isEmpty()) {
-            // If TLS is configured in Spring's settings, it does not matter whether the TLS keys in flom.conf are incomplete.
+            // If TLS is configured in Spring's settings, it does not matter whether the TLS keys in flom.conf are
+            // incomplete.
             boolean hasTls = !text(environment, "flom.tls.bundle").isEmpty()
                     || !text(environment, "flom.tls.certificate").isEmpty();
             insert(environment.getPropertySources(), read(file, hasTls));
@@ -190,7 +192,10 @@ final class FlomConfSource implements EnvironmentPostProcessor, Ordered {
         }
     }
 
-    /** Whether the file enables TLS. As in FLoM, TLS is enabled if the file names the certificate, the private key and the CA certificate. */
+    /**
+     * Whether the file enables TLS. As in FLoM, TLS is enabled if the file names the certificate, the private key and
+     * the CA certificate.
+     */
     private static boolean demandsTls(FlomConf conf) {
         return TLS_FILES.stream().allMatch(key -> conf.text(key) != null);
     }

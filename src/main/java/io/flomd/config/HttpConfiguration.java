@@ -112,7 +112,10 @@ class HttpConfiguration {
                 .build();
     }
 
-    /** Creates the scheduler for lock listings. It has a single thread, so that listings leave a processor free for lock clients. */
+    /**
+     * Creates the scheduler for lock listings. It has a single thread, so that listings leave a processor free for lock
+     * clients.
+     */
     @Bean(destroyMethod = "dispose")
     Scheduler listingScheduler() {
         return Schedulers.fromExecutorService(new ThrottledExecutor("flomd-listing"), "flomd-listing");
@@ -204,7 +207,10 @@ class HttpConfiguration {
                 System::nanoTime);
     }
 
-    /** Creates the scheduler for the API. It is separate from the scheduler for lock listings, so that a long listing cannot delay API requests. */
+    /**
+     * Creates the scheduler for the API. It is separate from the scheduler for lock listings, so that a long listing
+     * cannot delay API requests.
+     */
     @Bean(destroyMethod = "dispose")
     Scheduler apiScheduler() {
         return Schedulers.fromExecutorService(new ThrottledExecutor("flomd-api"), "flomd-api");

@@ -72,7 +72,10 @@ final class HttpShutdown implements SmartLifecycle, NettyServerCustomizer {
         channels.forEach(HttpShutdown::disconnect);
     }
 
-    /** Closes a single channel. Channels are closed one by one because closing the whole channel group would add listeners to event loops that are already stopping. */
+    /**
+     * Closes a single channel. Channels are closed one by one because closing the whole channel group would add
+     * listeners to event loops that are already stopping.
+     */
     @SuppressWarnings("FutureReturnValueIgnored")
     private static void disconnect(Channel channel) {
         channel.close();
@@ -83,7 +86,10 @@ final class HttpShutdown implements SmartLifecycle, NettyServerCustomizer {
         return running;
     }
 
-    /** Returns a lifecycle phase in which Spring stops this bean after the lock listener, so that the HTTP shutdown timeout starts only then. */
+    /**
+     * Returns a lifecycle phase in which Spring stops this bean after the lock listener, so that the HTTP shutdown
+     * timeout starts only then.
+     */
     @Override
     public int getPhase() {
         return WebServerApplicationContext.GRACEFUL_SHUTDOWN_PHASE + 1;

@@ -52,7 +52,9 @@ final class IneffectiveSettingsCheck implements ApplicationContextInitializer<Co
     }
 
     /**
-     * Rejects unknown keys. Unlike Spring's own check, this method also examines environment variables that start with a section name, such as {@code FLOM_DAEMON_}. Other {@code FLOM_} variables belong to the client or to other programs.
+     * Rejects unknown keys. Unlike Spring's own check, this method also examines environment variables that start with
+     * a section name, such as {@code FLOM_DAEMON_}. Other {@code FLOM_} variables belong to the client or to other
+     * programs.
      */
     private static void refuseUnknown(ConfigurableEnvironment environment) {
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
@@ -115,7 +117,8 @@ final class IneffectiveSettingsCheck implements ApplicationContextInitializer<Co
     private static boolean isVariable(String name, FlomKey key) {
         String upper = name.toUpperCase(Locale.ROOT);
         String withoutDashes = key.name().toString().replace("-", "").replace('.', '_');
-        // A key has two spellings as a variable: with its dashes replaced by underscores, or with its dashes omitted. Spring accepts a trailing underscore after a list index only in the second spelling.
+        // A key has two spellings as a variable: with its dashes replaced by underscores, or with its dashes omitted.
+        // Spring accepts a trailing underscore after a list index only in the second spelling.
         return upper.matches(upperCase(key.name()) + (key.isList() ? "(_[0-9]+)?" : ""))
                 || upper.matches(withoutDashes.toUpperCase(Locale.ROOT) + (key.isList() ? "(_[0-9]+_?)?" : ""));
     }
@@ -147,7 +150,8 @@ final class IneffectiveSettingsCheck implements ApplicationContextInitializer<Co
     }
 
     /**
-     * Rejects a placeholder that cannot be resolved. Spring would keep the placeholder as literal text. The text <code>${NAME}</code> could then end up as an easily guessed token, or as a name in an access rule.
+     * Rejects a placeholder that cannot be resolved. Spring would keep the placeholder as literal text. The text <code>
+     * ${NAME}</code> could then end up as an easily guessed token, or as a name in an access rule.
      */
     private static void refuseUnresolvedPlaceholder(
             ConfigurableEnvironment environment, ConfigurationProperty property) {

@@ -118,7 +118,10 @@ class ListenerConfiguration {
                 engine::isIdle, () -> drain.begin("nobody uses it (flom.daemon.lifespan)"), fatalErrors);
     }
 
-    /** Creates the drain. When draining ends, the application is closed on a new thread, because the calling thread may belong to one of the components that are being stopped. */
+    /**
+     * Creates the drain. When draining ends, the application is closed on a new thread, because the calling thread may
+     * belong to one of the components that are being stopped.
+     */
     @Bean
     Drain drain(FlomServer server, ServerProperties properties, Meters meters, ConfigurableApplicationContext context) {
         Drain drain = new Drain(
@@ -212,7 +215,9 @@ class ListenerConfiguration {
 
     /**
      * Lets a server that was started by {@code flom} grant locks before its HTTP server is set up. This is safe because
-     * {@code flom} supplies the whole configuration, including a free HTTP port. A server that was started in any other way accepts clients only after its startup has succeeded. Otherwise, a failure later in the startup would make its first clients lose their locks.
+     * {@code flom} supplies the whole configuration, including a free HTTP port. A server that was started in any other
+     * way accepts clients only after its startup has succeeded. Otherwise, a failure later in the startup would make
+     * its first clients lose their locks.
      */
     @Bean
     InitializingBean earlyListening(FlomServer server, @Nullable DiscoveryResponder discovery) {
@@ -240,7 +245,10 @@ class ListenerConfiguration {
 
     /** Logs and counts denied requests, by rule. Thread-safe. */
     private static final class AccessReport implements AccessControl.Listener {
-        /** The rule name that logs and meters show for requests that are denied by the setting {@code flom.server.shutdown-from}. */
+        /**
+         * The rule name that logs and meters show for requests that are denied by the setting
+         * {@code flom.server.shutdown-from}.
+         */
         static final String SHUTDOWN_FROM = "shutdown-from";
 
         private static final Logger LOG = LoggerFactory.getLogger(AccessReport.class);

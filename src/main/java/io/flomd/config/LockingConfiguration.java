@@ -91,7 +91,8 @@ class LockingConfiguration {
     }
 
     /**
-     * Starts the deadlock detector. The engine is passed here instead of to the detector's constructor, because the engine itself needs the detector as one of its observers.
+     * Starts the deadlock detector. The engine is passed here instead of to the detector's constructor, because the
+     * engine itself needs the detector as one of its observers.
      */
     @Bean
     DeadlockReports deadlockReports(DeadlockDetector detector, LockEngine engine, Meters meters, Journal journal) {
@@ -113,7 +114,10 @@ class LockingConfiguration {
         private final CountDownLatch failed = new CountDownLatch(1);
         private final CountDownLatch logged = new CountDownLatch(1);
 
-        /** Starts the watchdog thread in advance, because a process that has run out of memory can no longer create threads. */
+        /**
+         * Starts the watchdog thread in advance, because a process that has run out of memory can no longer create
+         * threads.
+         */
         HaltOnFatalError(BoundedLogging log) {
             this.log = log;
             Thread watchdog = new Thread(this::haltIfLoggingBlocks, "flom-fatal-error");

@@ -14,7 +14,9 @@ import java.util.function.LongSupplier;
 /**
  * Returns memory to the operating system when the service becomes idle after its start or after a burst of load.
  *
- * <p>The JVM shrinks its heap only in a full garbage collection, and an idle service never triggers such a collection. This class requests one after each busy period. A full collection pauses the process, so this class postpones it until the lock table is small. {@code -XX:+DisableExplicitGC} disables these collections.
+ * <p>The JVM shrinks its heap only in a full garbage collection, and an idle service never triggers such a collection.
+ * This class requests one after each busy period. A full collection pauses the process, so this class postpones it
+ * until the lock table is small. {@code -XX:+DisableExplicitGC} disables these collections.
  */
 final class MemoryRelease implements AutoCloseable {
     static final Duration INTERVAL = Duration.ofSeconds(10);
@@ -25,7 +27,10 @@ final class MemoryRelease implements AutoCloseable {
     /** Number of consecutive idle intervals before a collection. */
     static final int IDLE_INTERVALS = 2;
 
-    /** A garbage collection is requested only if the lock table is at most this large. Such a table has about 5,000 locks and lengthens the collection's pause by only a few milliseconds. */
+    /**
+     * A garbage collection is requested only if the lock table is at most this large. Such a table has about 5,000
+     * locks and lengthens the collection's pause by only a few milliseconds.
+     */
     static final long MAX_TABLE_BYTES = 4 << 20;
 
     private static final String MIN_FREE = "MinHeapFreeRatio";
@@ -57,7 +62,10 @@ final class MemoryRelease implements AutoCloseable {
         return release;
     }
 
-    /** Runs a full garbage collection that shrinks the heap. The JVM normally keeps a reserve of free heap, which makes collections rare under load. This method lowers that reserve to almost nothing for the one collection. */
+    /**
+     * Runs a full garbage collection that shrinks the heap. The JVM normally keeps a reserve of free heap, which makes
+     * collections rare under load. This method lowers that reserve to almost nothing for the one collection.
+     */
     private static void collectAndShrink() {
         HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         String min = jvm.getVMOption(MIN_FREE).getValue();
@@ -83,7 +91,8 @@ final class MemoryRelease implements AutoCloseable {
             isDue = false;
             collection.run();
         }
-        // Read the processor time again, so that the time spent in the garbage collection does not make the next interval count as busy.
+        // Read the processor time again, so that the time spent in the garbage collection does not make the next
+        // interval count as busy.
         lastProcessorNanos = processorNanos.getAsLong();
     }
 

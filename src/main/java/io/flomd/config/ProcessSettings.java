@@ -7,7 +7,10 @@ import org.slf4j.LoggerFactory;
 
 /** JVM-wide settings that must be applied before the server starts. */
 public final class ProcessSettings {
-    /** The property that sets the DNS cache time. The JVM reads it as a security property. gRPC has its own DNS cache and reads it as a system property. */
+    /**
+     * The property that sets the DNS cache time. The JVM reads it as a security property. gRPC has its own DNS cache
+     * and reads it as a system property.
+     */
     private static final String DNS_TTL = "networkaddress.cache.ttl";
 
     private static final String DNS_NEGATIVE_TTL = "networkaddress.cache.negative.ttl";
@@ -48,7 +51,10 @@ public final class ProcessSettings {
         System.exit(0);
     }
 
-    /** Whether the {@code flom} command started this server. That command sets the property {@code portfile} to the file from which it reads the server's HTTP port. */
+    /**
+     * Whether the {@code flom} command started this server. That command sets the property {@code portfile} to the file
+     * from which it reads the server's HTTP port.
+     */
     public static boolean isStartedByFlom() {
         return System.getProperty("portfile") != null;
     }

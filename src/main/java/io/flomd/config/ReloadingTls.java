@@ -59,7 +59,10 @@ final class ReloadingTls<T> implements AutoCloseable {
     private final SafeCounter replaced;
     private final SafeCounter failed;
     private final ScheduledExecutorService watch;
-    /** A fingerprint of the certificate files or SSL bundle at the last check. It is updated even if the certificate was unusable. */
+    /**
+     * A fingerprint of the certificate files or SSL bundle at the last check. It is updated even if the certificate was
+     * unusable.
+     */
     private Object lastContent;
 
     private volatile Identity identity;
@@ -193,7 +196,8 @@ final class ReloadingTls<T> implements AutoCloseable {
     }
 
     /**
-     * Reloads the certificate if it has changed. This method must not throw, because an exception would cancel all later checks.
+     * Reloads the certificate if it has changed. This method must not throw, because an exception would cancel all
+     * later checks.
      */
     private synchronized void check() {
         try {

@@ -16,7 +16,8 @@ final class Secrets {
     }
 
     /**
-     * Returns the value of an unknown key as it should appear in an error message. The value is hidden if the key looks like a secret, or if the key may be a misspelling of a secret setting.
+     * Returns the value of an unknown key as it should appear in an error message. The value is hidden if the key looks
+     * like a secret, or if the key may be a misspelling of a secret setting.
      */
     static String shownOfUnknown(String key, Collection<String> allowed, @Nullable Object value) {
         boolean mayBeSecret = SECRET.matcher(key).find() || allowed.stream().anyMatch(Secrets::isSecret);

@@ -31,7 +31,8 @@ final class SettingsFile extends ByteArrayResource {
      * @param encoding the encoding that the user specified, or null to detect UTF-8 or UTF-16
      * @param mayBeLatin1 whether to read lines that are not valid UTF-8 as Latin-1, because a file that was edited on
      *     several systems can mix both
-     * @throws StartException if the file cannot be decoded or is a directory. Container engines create a directory if a file that should be mounted is missing
+     * @throws StartException if the file cannot be decoded or is a directory. Container engines create a directory if a
+     *     file that should be mounted is missing
      */
     static SettingsFile read(Resource saved, @Nullable Charset encoding, boolean mayBeLatin1) throws IOException {
         if (saved.isFile() && saved.getFile().isDirectory()) {

@@ -32,7 +32,8 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.env.Environment;
 
 /**
- * Reports the status of the service to systemd, if systemd requests it. If systemd does not, the bean methods return null. They cannot be conditional beans, because {@link AotSelection} requires a fixed set of beans.
+ * Reports the status of the service to systemd, if systemd requests it. If systemd does not, the bean methods return
+ * null. They cannot be conditional beans, because {@link AotSelection} requires a fixed set of beans.
  */
 @Configuration(proxyBeanMethods = false)
 class SystemdConfiguration {
@@ -85,8 +86,8 @@ class SystemdConfiguration {
     /** Reports start, state and shutdown to systemd, for a unit with {@code Type=notify}. Thread-safe. */
     static final class SystemdReports {
         /**
-         * The maximum time that a node waits for the other nodes before it tells systemd that it has started. The wait is limited
-         * because an administrator may first have to add the node to the cluster.
+         * The maximum time that a node waits for the other nodes before it tells systemd that it has started. The wait
+         * is limited because an administrator may first have to add the node to the cluster.
          */
         static final Duration MAX_START = Duration.ofMinutes(1);
 
@@ -169,7 +170,10 @@ class SystemdConfiguration {
         private final String path;
         private final Channel channel;
 
-        /** @param path the value of {@code NOTIFY_SOCKET}; a leading {@code @} denotes an abstract socket, whose real name starts with a NUL byte */
+        /**
+         * @param path the value of {@code NOTIFY_SOCKET}; a leading {@code @} denotes an abstract socket, whose real
+         *     name starts with a NUL byte
+         */
         NotifySocket(String path) {
             this.path = path;
             ChannelFuture connected = new Bootstrap()
@@ -177,7 +181,8 @@ class SystemdConfiguration {
                     .channel(EpollDomainDatagramChannel.class)
                     .handler(new ChannelInboundHandlerAdapter())
                     .connect(new DomainSocketAddress(path.replaceFirst("^@", "\0")))
-                    // Wait for the connection, because a message sent before then would be lost. The wait is short, because a datagram socket connects immediately.
+                    // Wait for the connection, because a message sent before then would be lost. The wait is short,
+                    // because a datagram socket connects immediately.
                     .awaitUninterruptibly();
             channel = connected.channel();
             connected.addListener(this::check);
@@ -199,7 +204,10 @@ class SystemdConfiguration {
             }
         }
 
-        /** Repeats the task until this socket is closed. The task is repeated even after it has failed, because systemd kills a service that never reports its start. */
+        /**
+         * Repeats the task until this socket is closed. The task is repeated even after it has failed, because systemd
+         * kills a service that never reports its start.
+         */
         void repeat(Runnable task, Duration pause) {
             Runnable guarded = () -> {
                 try {

@@ -71,7 +71,10 @@ enum TextRule {
     private static final Pattern PORT = Pattern.compile("(?<=[^:]):(\\d{1,5})$");
     private static final int MAX_PORT = 65_535;
     private static final Pattern COMMENT = Pattern.compile("\\s#\\s");
-    /** The maximum length of a DNS name. This limit also keeps discovery replies, which contain a host name, within the 1,024 bytes that clients read. */
+    /**
+     * The maximum length of a DNS name. This limit also keeps discovery replies, which contain a host name, within the
+     * 1,024 bytes that clients read.
+     */
     private static final int MAX_HOST = 253;
 
     private static final Pattern HOST_NAME = Pattern.compile("[A-Za-z0-9_]([A-Za-z0-9_.-]{0,252})");

@@ -96,7 +96,8 @@ final class YamlFileLoader extends YamlPropertySourceLoader {
     }
 
     /**
-     * Restores the original text of a document's values. This method also rejects a document in which YAML finds no keys, such as the text {@code key=value} or {@code key:value}. Spring would silently ignore such a document.
+     * Restores the original text of a document's values. This method also rejects a document in which YAML finds no
+     * keys, such as the text {@code key=value} or {@code key:value}. Spring would silently ignore such a document.
      */
     private static OriginTrackedMapPropertySource asWritten(
             SettingsFile file, OriginTrackedMapPropertySource document, Map<Location, String> texts) {
@@ -113,7 +114,10 @@ final class YamlFileLoader extends YamlPropertySourceLoader {
         return new OriginTrackedMapPropertySource(document.getName(), values, document.isImmutable());
     }
 
-    /** Returns the value as it was written in the file. If the setting is a number or a boolean and YAML has parsed it correctly, returns the parsed value instead. */
+    /**
+     * Returns the value as it was written in the file. If the setting is a number or a boolean and YAML has parsed it
+     * correctly, returns the parsed value instead.
+     */
     private static OriginTrackedValue asWritten(String key, OriginTrackedValue read, @Nullable String text) {
         ConfigurationPropertyName name = ConfigurationPropertyName.adapt(key, '.');
         boolean isOurs = FlomKey.ROOT.isAncestorOf(name) || Secrets.isSecret(key);

@@ -10,8 +10,8 @@ import java.util.Map;
  * that address. An idle source may get one second's worth of replies at once; after that, replies are evenly spaced.
  * Allowing a new burst every second instead would delay the threads that serve locks.
  *
- * <p>Only sources that got a reply in the last second are remembered. Their number is at most twice {@code
- * repliesPerSecond}. Not thread-safe.
+ * <p>Only sources that got a reply in the last second are remembered. Their number is at most twice
+ * {@code repliesPerSecond}. Not thread-safe.
  */
 final class ReplyLimiter {
     private final int repliesPerSecondPerSource;

@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the engine from a dedicated thread when a deadline is reached. The timer reads the engine's clock repeatedly, because that clock may run faster or
- * slower than the JDK's timers. Thread-safe.
+ * Calls the engine from a dedicated thread when a deadline is reached. The timer reads the engine's clock repeatedly,
+ * because that clock may run faster or slower than the JDK's timers. Thread-safe.
  */
 public final class DeadlineTimer implements EngineTimer {
     /** Maximum time between two readings of the clock, which may jump. */
@@ -30,7 +30,8 @@ public final class DeadlineTimer implements EngineTimer {
             try {
                 due = wake(this);
             } catch (Throwable failure) {
-                // Reading the clock has failed, but call the engine anyway. The engine reads the same clock, so it will get the same failure and report it.
+                // Reading the clock has failed, but call the engine anyway. The engine reads the same clock, so it will
+                // get the same failure and report it.
                 due = true;
             }
             if (due) {
@@ -58,7 +59,8 @@ public final class DeadlineTimer implements EngineTimer {
 
     @Override
     public void set(long nextMicros) {
-        // Reschedule only if the new deadline is earlier. Calling the engine too early is harmless, whereas rescheduling for every lock would be slow.
+        // Reschedule only if the new deadline is earlier. Calling the engine too early is harmless, whereas
+        // rescheduling for every lock would be slow.
         if (nextMicros < deadlineMicros) {
             reschedule(nextMicros);
         }

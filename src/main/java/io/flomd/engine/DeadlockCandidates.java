@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeadlockCandidates {
     /**
-     * How long a deadlock must persist before it is broken. The delay is needed because a client may have cancelled a request that the table still lists as waiting.
+     * How long a deadlock must persist before it is broken. The delay is needed because a client may have cancelled a
+     * request that the table still lists as waiting.
      */
     static final Duration CONFIRM_TIME = Duration.ofMillis(40);
     /**
@@ -35,10 +36,14 @@ final class DeadlockCandidates {
     /** Interval between two checks of an {@linkplain Candidate#isUrgent urgent} request. */
     static final Duration INTERVAL = Duration.ofMillis(20);
     /**
-     * Interval between two checks of a request that is not urgent. After an attempt to break a deadlock, the detector also waits this long before it tries again.
+     * Interval between two checks of a request that is not urgent. After an attempt to break a deadlock, the detector
+     * also waits this long before it tries again.
      */
     static final Duration LONG_INTERVAL = Duration.ofMillis(500);
-    /** If more than this many requests are being tracked, a new request is tracked only if it is marked {@code isUrgent}. */
+    /**
+     * If more than this many requests are being tracked, a new request is tracked only if it is marked
+     * {@code isUrgent}.
+     */
     static final int MAX_POSSIBLE = 10_000;
 
     private static final int PAGE = 1_000;
@@ -108,7 +113,10 @@ final class DeadlockCandidates {
         return checkDueCandidates(nowNanos);
     }
 
-    /** Checks the tracked requests that are due, and stops tracking those that can no longer deadlock. Returns the nanoseconds until the next check is due. */
+    /**
+     * Checks the tracked requests that are due, and stops tracking those that can no longer deadlock. Returns the
+     * nanoseconds until the next check is due.
+     */
     private long checkDueCandidates(long nowNanos) {
         long next = nowNanos + Duration.ofDays(1).toNanos();
         for (Iterator<Map.Entry<WaitEvent, Candidate>> all =
@@ -184,7 +192,8 @@ final class DeadlockCandidates {
         if (ended != null && ended.deadlock != null) {
             listener.onEnded(ended.deadlock);
         }
-        // Check all candidates again now. Below table level 3, the command that breaks a deadlock may have refused a different request than the one it names.
+        // Check all candidates again now. Below table level 3, the command that breaks a deadlock may have refused a
+        // different request than the one it names.
         candidates.values().forEach(candidate -> candidate.dueNanos = Math.min(candidate.dueNanos, nowNanos));
     }
 }

@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects deadlocks and breaks them. A background thread checks each request a short time after it begins to wait. Most requests have been granted by then. Uncontended locks cause no work.
+ * Detects deadlocks and breaks them. A background thread checks each request a short time after it begins to wait. Most
+ * requests have been granted by then. Uncontended locks cause no work.
  */
 public final class DeadlockDetector implements EngineObserver, AutoCloseable {
     /** Maximum number of queued events. If the queue overflows, the next search checks all waiting requests. */
@@ -39,7 +40,10 @@ public final class DeadlockDetector implements EngineObserver, AutoCloseable {
     private @Nullable Thread thread;
 
     public enum Action {
-        /** If a deadlock is certain, the detector breaks it by refusing its newest request. If a deadlock is only possible, the detector just reports it. */
+        /**
+         * If a deadlock is certain, the detector breaks it by refusing its newest request. If a deadlock is only
+         * possible, the detector just reports it.
+         */
         END,
         REPORT,
         IGNORE
@@ -49,7 +53,10 @@ public final class DeadlockDetector implements EngineObserver, AutoCloseable {
         /** Called when the deadlock's latest request was refused. */
         void onEnded(Deadlock deadlock);
 
-        /** Called once for each deadlock that is reported but not broken. Either the deadlock is not certain, or the detector is configured not to break deadlocks. */
+        /**
+         * Called once for each deadlock that is reported but not broken. Either the deadlock is not certain, or the
+         * detector is configured not to break deadlocks.
+         */
         void onReported(Deadlock deadlock);
 
         /** Called when the search for a request's deadlock took too many steps. */
@@ -138,7 +145,8 @@ public final class DeadlockDetector implements EngineObserver, AutoCloseable {
     }
 
     /**
-     * Waits for an event, or until the next candidate is due. The pause lasts at least as long as the last search took, so that searches do not keep clients from using the lock table.
+     * Waits for an event, or until the next candidate is due. The pause lasts at least as long as the last search took,
+     * so that searches do not keep clients from using the lock table.
      */
     private void pause(long nanos, long workedNanos) {
         long begun = System.nanoTime();

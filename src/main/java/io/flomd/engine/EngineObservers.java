@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notifies observers, in order. If an observer throws an exception, it is not notified again, so that neither clients nor the other
- * observers are affected. The caller must hold the engine's lock.
+ * Notifies observers, in order. If an observer throws an exception, it is not notified again, so that neither clients
+ * nor the other observers are affected. The caller must hold the engine's lock.
  */
 public final class EngineObservers implements EngineObserver {
     private static final Logger LOG = LoggerFactory.getLogger(EngineObservers.class);

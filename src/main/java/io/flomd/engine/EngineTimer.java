@@ -1,7 +1,8 @@
 package io.flomd.engine;
 
 /**
- * Calls the engine when its earliest deadline is reached. The timer does not hold the engine's lock during that callback. In contrast, the engine holds its lock whenever it calls a method of the timer.
+ * Calls the engine when its earliest deadline is reached. The timer does not hold the engine's lock during that
+ * callback. In contrast, the engine holds its lock whenever it calls a method of the timer.
  */
 public interface EngineTimer extends AutoCloseable {
     /** Sets the callback; called once, before {@link #set}. */

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record LeaseBounds(Duration minTtl, Duration maxTtl, Duration maxHold) {
     /**
-     * Checks a minimum hold time. Returns null if it is allowed, and otherwise a description of the allowed values for use in an error message.
+     * Checks a minimum hold time. Returns null if it is allowed, and otherwise a description of the allowed values for
+     * use in an error message.
      *
      * @param holdMillis time after which the lock ends; 0 for never
      */

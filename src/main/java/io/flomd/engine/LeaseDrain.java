@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * nothing. The caller must hold the engine's lock.
  */
 final class LeaseDrain {
-    /** Maximum number of leases that one call of {@link #drainNext} handles. Other clients have to wait during that call. */
+    /**
+     * Maximum number of leases that one call of {@link #drainNext} handles. Other clients have to wait during that
+     * call.
+     */
     static final int MAX_AT_ONCE = 200;
 
     private final LockTable table;
@@ -50,7 +53,10 @@ final class LeaseDrain {
         completeIfNoLeases();
     }
 
-    /** Drains a lease again if the effects show that it has released a lock, has queued a new request or has just been opened. */
+    /**
+     * Drains a lease again if the effects show that it has released a lock, has queued a new request or has just been
+     * opened.
+     */
     void onApplied(List<LockEffect> effects) {
         for (LockEffect effect : effects) {
             LeaseKey key = changes(effect) ? table.leaseKey(effect.session()) : null;

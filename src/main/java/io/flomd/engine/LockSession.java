@@ -20,7 +20,10 @@ public interface LockSession {
      */
     void identify(@Nullable String peerId, @Nullable String process);
 
-    /** Returns the number that the next command of this session will get. If that command is a lock request, this is its request number. */
+    /**
+     * Returns the number that the next command of this session will get. If that command is a lock request, this is its
+     * request number.
+     */
     long nextNumber();
 
     /**
@@ -41,7 +44,9 @@ public interface LockSession {
     Validity validity();
 
     /**
-     * Drains the session because the server is shutting down: refuses its waiting requests, and closes the session if it holds no lock. The caller must call this method again after each release, and must not call {@link #acquire} afterwards.
+     * Drains the session because the server is shutting down: refuses its waiting requests, and closes the session if
+     * it holds no lock. The caller must call this method again after each release, and must not call {@link #acquire}
+     * afterwards.
      */
     void drain();
 

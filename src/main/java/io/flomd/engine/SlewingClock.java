@@ -8,8 +8,9 @@ import java.util.function.LongSupplier;
  * the wall clock by at most one part in {@link #SLEW_PARTS}. Timeouts therefore keep approximately their length when
  * the wall clock is set.
  *
- * <p>It jumps only if the wall clock is ahead by more than {@link #STEP} for {@link #CONFIRM_TIME}. That happens if the host was suspended or started with a wrong time, and slewing would then take days. In a cluster the other members must also confirm the new
- * time, because a jump cannot be undone. Thread-safe.
+ * <p>It jumps only if the wall clock is ahead by more than {@link #STEP} for {@link #CONFIRM_TIME}. That happens if the
+ * host was suspended or started with a wrong time, and slewing would then take days. In a cluster the other members
+ * must also confirm the new time, because a jump cannot be undone. Thread-safe.
  */
 public class SlewingClock implements EngineClock {
     /** The speed of this clock differs from that of the monotonic clock by at most {@code 1 / SLEW_PARTS}. */
@@ -21,12 +22,16 @@ public class SlewingClock implements EngineClock {
 
     private static final long STEP_MICROS = STEP.toMillis() * 1_000;
     /**
-     * Maximum difference between the wall clock and a time that the cluster has confirmed. The tolerance covers the network round trip of the confirmation.
+     * Maximum difference between the wall clock and a time that the cluster has confirmed. The tolerance covers the
+     * network round trip of the confirmation.
      */
     private static final long CONFIRMATION_MICROS = 5_000_000;
 
     private static final long MICRO_NANOS = 1_000;
-    /** Minimum time between two readings of the wall clock. Reading the wall clock on every call would double the cost of this clock. */
+    /**
+     * Minimum time between two readings of the wall clock. Reading the wall clock on every call would double the cost
+     * of this clock.
+     */
     private static final long READ_INTERVAL_NANOS = 1_000_000;
 
     private final EngineClock wall;
@@ -38,7 +43,10 @@ public class SlewingClock implements EngineClock {
 
     private long seenNanos;
     private long lastReadNanos;
-    /** How far this clock still lags behind the wall clock: the difference at the last reading, minus the correction applied since then. */
+    /**
+     * How far this clock still lags behind the wall clock: the difference at the last reading, minus the correction
+     * applied since then.
+     */
     private long behindNanos;
 
     private boolean farAhead;
@@ -127,7 +135,10 @@ public class SlewingClock implements EngineClock {
         }
     }
 
-    /** Advances the clock to the given time, unless it is already later. This keeps the clock from reporting a time earlier than one that clients have already seen. */
+    /**
+     * Advances the clock to the given time, unless it is already later. This keeps the clock from reporting a time
+     * earlier than one that clients have already seen.
+     */
     public synchronized void advanceTo(long laterMicros) {
         micros = Math.max(nowMicros(), laterMicros);
     }

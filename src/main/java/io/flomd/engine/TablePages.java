@@ -7,9 +7,9 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over all pages of a query: first the resources, and then the requests that wait for a resource to be created. Reads each page on demand,
- * so that other clients are served between pages. Changes made meanwhile may be missed. There is at least one page,
- * which may be empty.
+ * Iterates over all pages of a query: first the resources, and then the requests that wait for a resource to be
+ * created. Reads each page on demand, so that other clients are served between pages. Changes made meanwhile may be
+ * missed. There is at least one page, which may be empty.
  */
 public final class TablePages implements Iterator<LockPage> {
     private final LockEngine engine;

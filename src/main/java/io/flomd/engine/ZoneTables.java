@@ -50,7 +50,10 @@ public final class ZoneTables {
         return new TableZone(zone.getId(), periods);
     }
 
-    /** Adds the periods for a time span that has a single UTC offset. There is more than one period if the zone's abbreviation changes during the span. */
+    /**
+     * Adds the periods for a time span that has a single UTC offset. There is more than one period if the zone's
+     * abbreviation changes during the span.
+     */
     private static void addPeriods(
             long start,
             long end,
@@ -73,7 +76,10 @@ public final class ZoneTables {
         }
     }
 
-    /** Returns the zone's abbreviations for each UTC offset. The inner map is keyed by the epoch second from which each abbreviation applies. */
+    /**
+     * Returns the zone's abbreviations for each UTC offset. The inner map is keyed by the epoch second from which each
+     * abbreviation applies.
+     */
     private static Map<Integer, NavigableMap<Long, String>> names(String zone) {
         Map<Integer, NavigableMap<Long, String>> names = new HashMap<>();
         for (String line : lines()) {

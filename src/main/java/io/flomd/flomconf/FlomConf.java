@@ -73,7 +73,10 @@ public final class FlomConf {
         return parse(text, file.toString());
     }
 
-    /** Returns why a file cannot be read. A denied access needs its own text, because the exception's message then contains only the path. */
+    /**
+     * Returns why a file cannot be read. A denied access needs its own text, because the exception's message then
+     * contains only the path.
+     */
     static String cause(IOException e) {
         return e instanceof AccessDeniedException ? "Permission denied" : String.valueOf(e.getMessage());
     }

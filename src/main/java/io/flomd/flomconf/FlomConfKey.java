@@ -107,7 +107,8 @@ public enum FlomConfKey {
     }
 
     /**
-     * Whether this is one of FLoM's section names, ignoring case and surrounding spaces, so that slightly mistyped names match too.
+     * Whether this is one of FLoM's section names, ignoring case and surrounding spaces, so that slightly mistyped
+     * names match too.
      */
     public static boolean isSection(String section) {
         return Arrays.stream(ALL).anyMatch(key -> key.section.equalsIgnoreCase(section.strip()));
@@ -117,7 +118,8 @@ public enum FlomConfKey {
      * Checks that the TLS settings are complete, because a missing file would silently disable encryption.
      *
      * @param isExpected whether TLS is expected even if no file is given
-     * @return the key of the first missing file; null if all files are given, or if no file is given and TLS is not expected
+     * @return the key of the first missing file; null if all files are given, or if no file is given and TLS is not
+     *     expected
      */
     public static @Nullable FlomConfKey missingTlsFile(
             boolean isExpected,
@@ -173,7 +175,9 @@ public enum FlomConfKey {
             return allowed;
         }
 
-        /** Returns the number that FLoM would use if this number were configured. Check the result with {@link #allows}. */
+        /**
+         * Returns the number that FLoM would use if this number were configured. Check the result with {@link #allows}.
+         */
         public int adjusted(int written) {
             return switch (this) {
                 case SIGNED, NOT_NEGATIVE -> written;

@@ -4,7 +4,8 @@ import java.text.Normalizer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects trailing spaces and decomposed accents in a resource name. These characters are invisible, but they make the name refer to a different resource.
+ * Detects trailing spaces and decomposed accents in a resource name. These characters are invisible, but they make the
+ * name refer to a different resource.
  */
 public final class InvisibleCharacterCheck {
     private static final int FIRST_BEYOND_ASCII = 0x80;

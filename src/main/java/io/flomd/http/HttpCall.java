@@ -13,8 +13,8 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One HTTP request. It does not follow redirects, because the request's credentials must not reach another server. It uses
- * {@link HttpURLConnection}, which a JVM loads much faster than {@code java.net.http}.
+ * One HTTP request. It does not follow redirects, because the request's credentials must not reach another server. It
+ * uses {@link HttpURLConnection}, which a JVM loads much faster than {@code java.net.http}.
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */

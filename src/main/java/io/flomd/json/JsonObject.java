@@ -7,7 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An object that {@link JsonReader} has read. A member of an unexpected type counts as absent, so that responses from older and newer releases of the service can be read.
+ * An object that {@link JsonReader} has read. A member of an unexpected type counts as absent, so that responses from
+ * older and newer releases of the service can be read.
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */

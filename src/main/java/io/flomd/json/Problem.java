@@ -11,7 +11,10 @@ import java.io.IOException;
  * @param detail message for users, not escaped; empty if there is none
  */
 public record Problem(String type, String detail) {
-    /** Parses the body as a JSON problem (RFC 9457). If the body is plain text instead, the text becomes the message. An HTML body, such as a proxy's error page, is discarded. */
+    /**
+     * Parses the body as a JSON problem (RFC 9457). If the body is plain text instead, the text becomes the message. An
+     * HTML body, such as a proxy's error page, is discarded.
+     */
     public static Problem of(String body) {
         String text = body.strip();
         try {

@@ -57,8 +57,8 @@ record LeaseCall(LockEngine engine, EngineClock clock, ApiRequest request, Lease
     }
 
     /**
-     * Throws an {@link ApiProblem} if the server is draining and the lock request with this number is new. If {@code
-     * number} is 0, this method checks whether the lease is new instead.
+     * Throws an {@link ApiProblem} if the server is draining and the lock request with this number is new. If
+     * {@code number} is 0, this method checks whether the lease is new instead.
      */
     void checkNotDraining(long number) {
         if (engine.isRefusedWhileDraining(key, number)) {

@@ -70,7 +70,11 @@ public final class Certificates {
     }
 
     private static final class Trust extends NodeTrust {
-        /** The {@code authType} that the JDK passes when it checks a server certificate in TLS 1.3. This constant is also used for client certificates, because {@code checkServerTrusted} rejects the {@code authType} that the JDK passes for them. */
+        /**
+         * The {@code authType} that the JDK passes when it checks a server certificate in TLS 1.3. This constant is
+         * also used for client certificates, because {@code checkServerTrusted} rejects the {@code authType} that the
+         * JDK passes for them.
+         */
         private static final String SERVER_IN_TLS_1_3 = "UNKNOWN";
 
         private volatile X509TrustManager authority;

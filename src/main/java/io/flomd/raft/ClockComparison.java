@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of comparing this node's clock with the clocks of the other members. Its methods use that result to decide whether a node may be the leader. Immutable.
+ * The result of comparing this node's clock with the clocks of the other members. Its methods use that result to decide
+ * whether a node may be the leader. Immutable.
  *
  * @param members the number of members, including this node and those that did not respond
  * @param differences for each member id that responded, the microseconds by which its clock is ahead of this node's
@@ -42,7 +43,9 @@ record ClockComparison(int members, Map<String, Long> differences) {
     }
 
     /**
-     * Returns the members that should be the leader instead of this node, best candidate first. If no majority agrees on the time, members whose clock is behind are preferred. The lock table's time never moves backwards, so only a clock that is ahead does lasting harm.
+     * Returns the members that should be the leader instead of this node, best candidate first. If no majority agrees
+     * on the time, members whose clock is behind are preferred. The lock table's time never moves backwards, so only a
+     * clock that is ahead does lasting harm.
      */
     List<String> successors(Duration tolerance) {
         if (isOutlier(0, tolerance)) {
@@ -55,7 +58,10 @@ record ClockComparison(int members, Map<String, Long> differences) {
                 .toList();
     }
 
-    /** Whether the clocks of a majority of all members, including this node, differ from this node's clock by no more than the tolerance. */
+    /**
+     * Whether the clocks of a majority of all members, including this node, differ from this node's clock by no more
+     * than the tolerance.
+     */
     boolean agreesWithMajority(Duration tolerance) {
         long close = differences.values().stream()
                 .filter(difference -> Math.abs(difference) <= micros(tolerance))
@@ -64,7 +70,8 @@ record ClockComparison(int members, Map<String, Long> differences) {
     }
 
     /**
-     * Whether a member's clock is an outlier. That is the case if a majority of all clocks are ahead of it by more than the tolerance, or if a majority are behind it by more than the tolerance.
+     * Whether a member's clock is an outlier. That is the case if a majority of all clocks are ahead of it by more than
+     * the tolerance, or if a majority are behind it by more than the tolerance.
      *
      * @param ofMember the microseconds by which that member is ahead of this node
      */

@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
  * and the ids of all members. When all nodes have stored that proposal, the founder creates its log, and the others
  * then create theirs.
  *
- * <p>A node without a log that hears from an existing cluster records that fact and never takes part in a bootstrap. If a member learns that a recovery has replaced its cluster with a new one, the member considers itself permanently removed.
+ * <p>A node without a log that hears from an existing cluster records that fact and never takes part in a bootstrap. If
+ * a member learns that a recovery has replaced its cluster with a new one, the member considers itself permanently
+ * removed.
  *
  * <p>All methods are pure functions. The caller must store the returned record before other nodes can see it.
  */
@@ -72,7 +74,10 @@ final class ClusterBootstrap {
         return all.stream().allMatch(node -> Objects.equals(node.cluster(), own.cluster())) ? own.member() : own;
     }
 
-    /** Returns why this node cannot bootstrap a cluster with the nodes that have answered, or null if it can. This node must not have a log yet. */
+    /**
+     * Returns why this node cannot bootstrap a cluster with the nodes that have answered, or null if it can. This node
+     * must not have a log yet.
+     */
     static @Nullable String obstacle(NodeHandshake self, Collection<NodeHandshake> answers) {
         if (self.record().hasSeenCluster()
                 || answers.stream().anyMatch(answer -> answer.record().hasLog())) {

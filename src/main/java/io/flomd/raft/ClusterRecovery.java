@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>While the node checks that no other member is running, its log is kept in a staging folder. Ratis can then answer
  * handshakes without opening the log, so two survivors that start at the same time detect each other. The recovery is
- * committed when the new {@link NodeRecord} is stored. After a crash, {@link #moveLogBack} moves the log to the folder of the cluster that the stored record names.
+ * committed when the new {@link NodeRecord} is stored. After a crash, {@link #moveLogBack} moves the log to the folder
+ * of the cluster that the stored record names.
  *
  * <p>The request file is normally valid for one start only, so that a refused request cannot take effect later. If this
  * node is the only voter in its log, the file stays until the recovery succeeds, because an ordinary start would make

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 /**
  * The data directory of a node. It contains the {@link NodeRecord} (file {@code node}) and the Raft log with its
  * snapshots (folder {@code raft}). It is locked while it is open, so that two processes cannot act as the same member.
- * If a crash interrupted an operation on the directory, opening the directory completes that operation. Not thread-safe.
+ * If a crash interrupted an operation on the directory, opening the directory completes that operation. Not
+ * thread-safe.
  */
 final class DataDirectory implements AutoCloseable {
     private static final String LOCK = "lock";
@@ -67,7 +68,8 @@ final class DataDirectory implements AutoCloseable {
                         + "; empty the directory, start this node, and add it to the cluster again");
             }
             NodeRecord record = read(root, settings);
-            // During a recovery, the node name in the directory may differ from the configured one, so that any node's backup can be restored on any node. The recovery assigns a new member id.
+            // During a recovery, the node name in the directory may differ from the configured one, so that any node's
+            // backup can be restored on any node. The recovery assigns a new member id.
             if (!record.node().equals(settings.node()) && !isRecoveryRequested) {
                 throw new StartRefusedException("flom.cluster.data-directory = " + root + ": it is of the node "
                         + record.node() + ", and this is " + settings.node() + " (flom.cluster.node). To restore a"
@@ -91,7 +93,8 @@ final class DataDirectory implements AutoCloseable {
                 return file;
             }
         } catch (OverlappingFileLockException e) {
-            // This process has already locked the directory. Refuse to open it again, just as if another process held the lock.
+            // This process has already locked the directory. Refuse to open it again, just as if another process held
+            // the lock.
         }
         file.close();
         throw new StartRefusedException("flom.cluster.data-directory = " + root
@@ -144,7 +147,8 @@ final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Writes the member id to the node record if the directory is new or was created by an earlier release. With the id stored, nobody can turn a copy of the directory into another member by editing the node name.
+     * Writes the member id to the node record if the directory is new or was created by an earlier release. With the id
+     * stored, nobody can turn a copy of the directory into another member by editing the node name.
      */
     private void storeId() throws IOException {
         Path file = root.resolve(RECORD);
@@ -170,7 +174,8 @@ final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Stores the record durably. If the node is becoming a member, its empty log is created first. Therefore, if a record says that the node is a member but there is no log, files must have been lost.
+     * Stores the record durably. If the node is becoming a member, its empty log is created first. Therefore, if a
+     * record says that the node is a member but there is no log, files must have been lost.
      */
     void store(NodeRecord next) throws IOException {
         UUID cluster = next.cluster();

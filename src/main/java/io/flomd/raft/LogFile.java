@@ -96,7 +96,8 @@ record LogFile(Path path, long first, boolean isOpen, long end) {
                 byte part = content.get(at + i);
                 length |= (long) (part & 0x7F) << (NUMBER_BITS * i);
                 if (part == 0) {
-                    // A zero byte cannot be part of a valid length: records are never empty, and a longer varint never ends with a zero byte.
+                    // A zero byte cannot be part of a valid length: records are never empty, and a longer varint never
+                    // ends with a zero byte.
                     return UNKNOWN;
                 }
                 if (part > 0) {

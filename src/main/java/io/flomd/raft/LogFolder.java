@@ -40,8 +40,8 @@ record LogFolder(Path path) {
     }
 
     /**
-     * Checks that a member's log exists and is intact. If the log were missing, Ratis would silently create an empty one,
-     * and the node would forget its votes and the locks.
+     * Checks that a member's log exists and is intact. If the log were missing, Ratis would silently create an empty
+     * one, and the node would forget its votes and the locks.
      *
      * @throws StartRefusedException if the log is missing
      * @throws DamagedFileException if the log is damaged

@@ -53,7 +53,10 @@ final class LogRecovery {
         }
     }
 
-    /** Checks the file's header. Ratis syncs the header to disk before it writes the first record, so the header may be incomplete only if the file has no records. */
+    /**
+     * Checks the file's header. Ratis syncs the header to disk before it writes the first record, so the header may be
+     * incomplete only if the file has no records.
+     */
     private static void checkHeader(Path file, ByteBuffer content, int end, boolean mayBeTorn) throws IOException {
         byte[] found = new byte[Math.min(end, HEADER.length)];
         content.get(0, found);

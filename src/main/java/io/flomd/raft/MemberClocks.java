@@ -22,7 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares this node's clock with the clocks of the other members. The comparison runs periodically, and whenever this node wins an election.
+ * Compares this node's clock with the clocks of the other members. The comparison runs periodically, and whenever this
+ * node wins an election.
  *
  * <p>The lock table uses the leader's time, so a node with a wrong clock must not act as the leader. An elected node
  * therefore starts to lead only after {@link ClockComparison} has approved its clock; otherwise it transfers
@@ -146,7 +147,8 @@ final class MemberClocks implements AutoCloseable {
             return;
         }
         if (!hasMajority) {
-            // Too few members have reported their time. A majority has just elected this node and must be reachable, so wait for more responses, or ask again, instead of deciding without them.
+            // Too few members have reported their time. A majority has just elected this node and must be reachable, so
+            // wait for more responses, or ask again, instead of deciding without them.
             if (isComplete) {
                 scheduleRetry();
             }

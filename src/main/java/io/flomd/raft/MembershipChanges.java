@@ -109,8 +109,8 @@ final class MembershipChanges {
     }
 
     /**
-     * Makes the node at this address a voter. If the node is already a voter, commits its new address to the log instead. If a voter
-     * with the same name but another data directory exists, that voter is removed first.
+     * Makes the node at this address a voter. If the node is already a voter, commits its new address to the log
+     * instead. If a voter with the same name but another data directory exists, that voter is removed first.
      */
     private void add(RaftServer.Division division, NodeAddress added) throws IOException, RefusedChangeException {
         NodeHandshake own = membership.ownHandshake();
@@ -132,7 +132,8 @@ final class MembershipChanges {
     }
 
     /**
-     * Refuses to add a node that has been removed or is being removed. If the node's removal was interrupted, this method completes the removal first.
+     * Refuses to add a node that has been removed or is being removed. If the node's removal was interrupted, this
+     * method completes the removal first.
      *
      * @param voter the voter that has the node's member id, or null if there is none
      */
@@ -147,11 +148,13 @@ final class MembershipChanges {
         if (removal == null) {
             return;
         }
-        // In earlier releases, the member id was just the node name. A removed data directory can therefore have the same id as a healthy voter, and that voter must not be removed.
+        // In earlier releases, the member id was just the node name. A removed data directory can therefore have the
+        // same id as a healthy voter, and that voter must not be removed.
         boolean isVoterLeaving = found.record().state() == NodeRecord.State.MEMBER
                 || !machine.removal(id).isEmpty();
         if (voter != null && isVoterLeaving) {
-            // The voter has permanently stopped serving clients, so its interrupted removal cannot be undone. Complete the removal now.
+            // The voter has permanently stopped serving clients, so its interrupted removal cannot be undone. Complete
+            // the removal now.
             remove(division, voter, removal);
         }
         throw new RefusedChangeException(
@@ -167,7 +170,10 @@ final class MembershipChanges {
         }
     }
 
-    /** Asks the new node to create an empty log for this cluster, and checks that the node still has the expected member id. */
+    /**
+     * Asks the new node to create an empty log for this cluster, and checks that the node still has the expected member
+     * id.
+     */
     private void requestJoin(NodeAddress added, String id, NodeHandshake own) throws RefusedChangeException {
         // The timeout is long because the node's disk may be slow. The link's keepalive detects a dead node sooner.
         byte[] joined = links.to(added.address()).call(NodeMessages.JOIN, own.bytes(), ClusterAdmin.CHANGE_LIMIT);
@@ -207,8 +213,8 @@ final class MembershipChanges {
     }
 
     /**
-     * Refuses to add a node if this node may bootstrap a cluster and its settings list no other member. If this node later lost its disk, it could
-     * bootstrap a second cluster without consulting the other members.
+     * Refuses to add a node if this node may bootstrap a cluster and its settings list no other member. If this node
+     * later lost its disk, it could bootstrap a second cluster without consulting the other members.
      */
     private static void checkGrowth(NodeHandshake own) throws RefusedChangeException {
         if (own.bootstrap() && own.settings().size() == 1) {
@@ -244,8 +250,9 @@ final class MembershipChanges {
     }
 
     /**
-     * Waits until the new node has caught up and become a voter. If the new node stops responding, this node steps down as the leader. Stepping down is the only way to cancel a change in Ratis, which would otherwise refuse further changes for
-     * minutes.
+     * Waits until the new node has caught up and become a voter. If the new node stops responding, this node steps down
+     * as the leader. Stepping down is the only way to cancel a change in Ratis, which would otherwise refuse further
+     * changes for minutes.
      */
     private void awaitVote(RaftServer.Division division, String id, NodeAddress added, CompletableFuture<Void> change)
             throws IOException, RefusedChangeException {
@@ -301,7 +308,8 @@ final class MembershipChanges {
             if (membership.leaving().isEmpty()) {
                 throw new RefusedChangeException(name + " leads; have another node lead first");
             }
-            // This node was elected leader after its own removal had been interrupted. Transfer leadership, so that the next leader can complete the removal.
+            // This node was elected leader after its own removal had been interrupted. Transfer leadership, so that the
+            // next leader can complete the removal.
             transferLeadership(ids(quorum.await(division, remaining, 1)));
             throw new RefusedChangeException(NOT_LEADING);
         }
@@ -319,7 +327,8 @@ final class MembershipChanges {
             throw new RefusedChangeException(problem);
         }
         if (quorum.await(division, List.of(next), 1).isEmpty()) {
-            // The successor is not responding, so do not attempt the transfer. If the transfer request fails immediately, Ratis 3.3.0 refuses all entries until another node is elected.
+            // The successor is not responding, so do not attempt the transfer. If the transfer request fails
+            // immediately, Ratis 3.3.0 refuses all entries until another node is elected.
             throw new RefusedChangeException(nameOf(next) + " does not follow the leader");
         }
         node.transfer(division, next.getId(), TRANSFER_TIMEOUT.toMillis());

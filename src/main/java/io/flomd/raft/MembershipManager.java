@@ -112,7 +112,10 @@ final class MembershipManager {
         return ownHandshake();
     }
 
-    /** Records that a cluster already exists. This method is called when another node sends a request to a member id that this node had with an earlier data directory. */
+    /**
+     * Records that a cluster already exists. This method is called when another node sends a request to a member id
+     * that this node had with an earlier data directory.
+     */
     synchronized void onPredecessorCalled() {
         if (!record().hasLog()) {
             update(own -> own.record().withClusterSeen());
@@ -138,7 +141,10 @@ final class MembershipManager {
         return ownHandshake();
     }
 
-    /** Records that the leader has started to remove this node. Returns false if this node is not a member. In that case, the request was meant for an earlier member with the same name. */
+    /**
+     * Records that the leader has started to remove this node. Returns false if this node is not a member. In that
+     * case, the request was meant for an earlier member with the same name.
+     */
     boolean onRemovalStarted(String why) {
         boolean isMember = record().state() == State.MEMBER;
         if (isMember) {
@@ -152,7 +158,10 @@ final class MembershipManager {
         return leaving.isEmpty() ? machine.removal(record().id()) : leaving;
     }
 
-    /** Returns the addresses to try if a member does not respond at the address that the log has for it. These are the address that the member reported in a handshake, and its address in this node's settings. */
+    /**
+     * Returns the addresses to try if a member does not respond at the address that the log has for it. These are the
+     * address that the member reported in a handshake, and its address in this node's settings.
+     */
     List<String> otherAddresses(String id) {
         return Stream.concat(
                         Stream.ofNullable(reportedAddresses.get(id)),

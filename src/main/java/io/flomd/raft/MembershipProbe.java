@@ -21,7 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exchanges handshakes with the other nodes at startup, and whenever this node is not a voter or knows no leader. A node with an empty data directory uses the responses to bootstrap a cluster, or to learn that one already exists. A member uses them to learn whether it has been removed.
+ * Exchanges handshakes with the other nodes at startup, and whenever this node is not a voter or knows no leader. A
+ * node with an empty data directory uses the responses to bootstrap a cluster, or to learn that one already exists. A
+ * member uses them to learn whether it has been removed.
  *
  * <p>Once a cluster exists, safety does not depend on these handshakes: Raft ignores a removed member whether or not
  * that member knows of its removal. Thread-safe.
@@ -33,10 +35,17 @@ final class MembershipProbe {
     private static final Duration BOOTSTRAP_PAUSE = Duration.ofMillis(100);
     private static final Duration MEMBER_PAUSE = Duration.ofMillis(250);
 
-    /** How long a node waits before it bootstraps a cluster if its settings list no other node. Such a node cannot ask anyone whether a cluster already exists. However, if it belonged to a cluster before it lost its disk, the other members will contact it within this time, provided that they can reach it. */
+    /**
+     * How long a node waits before it bootstraps a cluster if its settings list no other node. Such a node cannot ask
+     * anyone whether a cluster already exists. However, if it belonged to a cluster before it lost its disk, the other
+     * members will contact it within this time, provided that they can reach it.
+     */
     private static final Duration SOLE_FOUNDER_WAIT = Duration.ofSeconds(3);
 
-    /** How long this node waits, after Ratis has closed the log, for another member to confirm that this node was removed. If no confirmation arrives, the closed log is treated as a fatal error. */
+    /**
+     * How long this node waits, after Ratis has closed the log, for another member to confirm that this node was
+     * removed. If no confirmation arrives, the closed log is treated as a fatal error.
+     */
     private static final Duration REMOVAL_NOTICE_TIMEOUT = Duration.ofSeconds(30);
 
     private static final String EARLIER =
@@ -83,8 +92,9 @@ final class MembershipProbe {
     }
 
     /**
-     * Whether this node has tried a handshake with every other node since it started. Until then, this node must not act as the leader. Otherwise, nodes that an operator believed lost could return and grant locks before they learn that
-     * the cluster was recovered without them.
+     * Whether this node has tried a handshake with every other node since it started. Until then, this node must not
+     * act as the leader. Otherwise, nodes that an operator believed lost could return and grant locks before they learn
+     * that the cluster was recovered without them.
      */
     boolean isFirstRoundDone() {
         return isFirstRoundDone;
@@ -133,7 +143,8 @@ final class MembershipProbe {
                 }
             } while (!links.awaitClose(membership.record().hasLog() ? MEMBER_PAUSE : BOOTSTRAP_PAUSE));
         } catch (RuntimeException e) {
-            // Calls to other nodes are expected to fail during a shutdown, so report the failure only if this node is not shutting down.
+            // Calls to other nodes are expected to fail during a shutdown, so report the failure only if this node is
+            // not shutting down.
             if (!links.awaitClose(Duration.ZERO)) {
                 fatalErrors.onFatalError("the calls to other nodes", e);
             }
@@ -174,7 +185,8 @@ final class MembershipProbe {
     }
 
     /**
-     * Takes the next step in bootstrapping a cluster or in upgrading a log, if the responses of the other nodes allow it.
+     * Takes the next step in bootstrapping a cluster or in upgrading a log, if the responses of the other nodes allow
+     * it.
      *
      * @param hasIncompatibleNode whether a node still runs a release before 0.3
      */
@@ -216,7 +228,9 @@ final class MembershipProbe {
     private void checkForRemoval(String address, NodeHandshake other) {
         NodeHandshake own = membership.ownHandshake();
         String id = own.record().id();
-        // If this node's member id is just its name, an earlier data directory may have had the same id. A member whose configuration is older than this node's might then report the removal of that earlier directory, so do not ask such a member.
+        // If this node's member id is just its name, an earlier data directory may have had the same id. A member whose
+        // configuration is older than this node's might then report the removal of that earlier directory, so do not
+        // ask such a member.
         boolean mayMeanPredecessor = MemberIds.isBareName(id) && other.configuration() < own.configuration();
         if (own.record().state() == State.MEMBER && other.isMemberWith(own.record()) && !mayMeanPredecessor) {
             String why = Utf8.decode(links.to(address).call(NodeMessages.REMOVAL, Utf8.encode(id), ANSWER_TIMEOUT));

@@ -23,7 +23,10 @@ record NodeHandshake(
         long configuration,
         String leaving) {
 
-    /** The value of {@link #configuration} if the sender runs a release before 1.0.0. Those releases do not send this field, and do not support member ids. */
+    /**
+     * The value of {@link #configuration} if the sender runs a release before 1.0.0. Those releases do not send this
+     * field, and do not support member ids.
+     */
     private static final long NOT_SENT = Long.MAX_VALUE;
 
     /**

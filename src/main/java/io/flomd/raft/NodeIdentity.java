@@ -12,7 +12,10 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 /** The TLS credentials for connections between nodes: this node's key, and the trust manager that checks its peers. */
 public record NodeIdentity(X509ExtendedKeyManager keys, X509ExtendedTrustManager trust) {
     private static final String PROTOCOL = "TLSv1.3";
-    /** The lifetime of cached TLS sessions. It is short so that a peer cannot keep resuming a session after its certificate has expired or been replaced. */
+    /**
+     * The lifetime of cached TLS sessions. It is short so that a peer cannot keep resuming a session after its
+     * certificate has expired or been replaced.
+     */
     private static final int SESSION_SECONDS = 1;
 
     GrpcTlsConfig forRatis() {

@@ -37,14 +37,21 @@ final class NodeLink implements AutoCloseable {
      */
     private static final Duration KEEPALIVE_PERMITTED = Duration.ofSeconds(1);
 
-    /** How long the link waits for the response to a keepalive. If the operating system supports it, the same timeout applies to the TCP acknowledgement of sent data. */
+    /**
+     * How long the link waits for the response to a keepalive. If the operating system supports it, the same timeout
+     * applies to the TCP acknowledgement of sent data.
+     */
     private static final Duration KEEPALIVE_TIMEOUT = Duration.ofSeconds(2);
 
-    /** The timeout for opening a connection. It is short because a host that has disappeared never responds, and the next attempt may resolve its name to a new address. */
+    /**
+     * The timeout for opening a connection. It is short because a host that has disappeared never responds, and the
+     * next attempt may resolve its name to a new address.
+     */
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
     /**
-     * Makes gRPC retry idempotent calls once if the connection breaks. The retry is needed after the other node has restarted, because the connection to its previous process may still appear to be open.
+     * Makes gRPC retry idempotent calls once if the connection breaks. The retry is needed after the other node has
+     * restarted, because the connection to its previous process may still appear to be open.
      */
     private static final Map<String, ?> RETRY_POLICY = retryOnce(List.of(NodeMessages.HANDSHAKE, NodeMessages.REMOVAL));
 
@@ -152,7 +159,10 @@ final class NodeLink implements AutoCloseable {
         return CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Returns the channel. If the channel has failed, it is first replaced with a new one. Otherwise gRPC would back off for up to two minutes and fail all calls during that time, even if the node were reachable again. */
+    /**
+     * Returns the channel. If the channel has failed, it is first replaced with a new one. Otherwise gRPC would back
+     * off for up to two minutes and fail all calls during that time, even if the node were reachable again.
+     */
     private synchronized ManagedChannel channel() {
         ConnectivityState state = channel.getState(false);
         // Also check hasFailed, because the channel's state changes only shortly after a call has failed.
@@ -168,7 +178,10 @@ final class NodeLink implements AutoCloseable {
         hasFailed = true;
     }
 
-    /** Returns the innermost cause of a failed call, because gRPC's own message says only where the call failed, not why. */
+    /**
+     * Returns the innermost cause of a failed call, because gRPC's own message says only where the call failed, not
+     * why.
+     */
     static String reason(Throwable failure) {
         if (Status.fromThrowable(failure).getCode() == Code.DEADLINE_EXCEEDED) {
             return "the call timed out";

@@ -27,7 +27,8 @@ final class NodeLinks implements AutoCloseable {
     }
 
     /**
-     * Waits for the given time, or until these links are closed or the thread is interrupted. Retry loops call this method to pause between attempts.
+     * Waits for the given time, or until these links are closed or the thread is interrupted. Retry loops call this
+     * method to pause between attempts.
      *
      * @return true if the wait was cut short, in which case the caller should stop
      */

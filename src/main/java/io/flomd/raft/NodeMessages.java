@@ -9,7 +9,10 @@ import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor.MethodType;
 
 /** The gRPC methods that nodes call on each other. They share the port and the TLS settings of Ratis. */
 final class NodeMessages {
-    /** The name of the gRPC service. Releases before 0.3 use a different name, so nodes of those releases and current nodes cannot call each other. */
+    /**
+     * The name of the gRPC service. Releases before 0.3 use a different name, so nodes of those releases and current
+     * nodes cannot call each other.
+     */
     static final String SERVICE = "flomd.Members";
 
     private static final MethodDescriptor.Marshaller<byte[]> BYTES = new Bytes();

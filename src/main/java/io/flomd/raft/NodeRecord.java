@@ -34,10 +34,16 @@ record NodeRecord(
         Lineage lineage,
         String removal) {
 
-    /** The current file format. Earlier releases refuse this format, which is intended: they would wrongly use the node name as the member id. */
+    /**
+     * The current file format. Earlier releases refuse this format, which is intended: they would wrongly use the node
+     * name as the member id.
+     */
     private static final String FORMAT = "3";
 
-    /** The format in which records are sent in handshakes. A member that joined under an earlier release also stores its record in this format, so that the member can be rolled back to that release. */
+    /**
+     * The format in which records are sent in handshakes. A member that joined under an earlier release also stores its
+     * record in this format, so that the member can be rolled back to that release.
+     */
     private static final String FORMAT_2 = "2";
 
     /** The file format of releases before 0.3. It is read but never written. */
@@ -101,7 +107,8 @@ record NodeRecord(
     }
 
     /**
-     * Returns the Raft group id for a cluster. Releases before 0.3 derive a different id, so nodes of those releases and current nodes reject each other's Raft messages.
+     * Returns the Raft group id for a cluster. Releases before 0.3 derive a different id, so nodes of those releases
+     * and current nodes reject each other's Raft messages.
      */
     static UUID logOf(UUID cluster) {
         return UUID.nameUUIDFromBytes(Utf8.encode(cluster + "/" + FORMAT_2));

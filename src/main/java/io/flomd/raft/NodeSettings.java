@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * The settings of this node's Raft log.
  *
  * @param node the name of this node, which must be one of the members
- * @param members the nodes that bootstrap the cluster. Once the cluster exists, the list only provides additional addresses at which to look for members
+ * @param members the nodes that bootstrap the cluster. Once the cluster exists, the list only provides additional
+ *     addresses at which to look for members
  * @param directory the directory for this node's log and snapshots
  * @param bootstrap whether this node may form a new cluster while its directory is empty
  * @param listenHost the host or address on which to listen for other nodes; null for all addresses of this host

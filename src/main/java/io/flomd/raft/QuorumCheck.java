@@ -23,8 +23,8 @@ record QuorumCheck(Followers followers, NodeLinks links, Duration timeout) {
 
     /**
      * Checks that a majority of the remaining voters and a majority of the current voters are active, because both must
-     * commit the removal. The fact that this node is the leader does not prove that a majority is active: in Ratis 3.3.0, a leader without a majority stays in
-     * office as long as any follower acknowledges new entries.
+     * commit the removal. The fact that this node is the leader does not prove that a majority is active: in Ratis
+     * 3.3.0, a leader without a majority stays in office as long as any follower acknowledges new entries.
      */
     void requireMajority(RaftServer.Division leader, String removed, List<RaftPeer> remaining)
             throws RefusedChangeException {
@@ -35,7 +35,8 @@ record QuorumCheck(Followers followers, NodeLinks links, Duration timeout) {
         }
         absent = missingForMajority(leader, List.copyOf(leader.getRaftConf().getCurrentPeers()));
         if (!absent.isEmpty()) {
-            // A majority of the current voters is not active, so the cluster can commit neither this removal nor any other change.
+            // A majority of the current voters is not active, so the cluster can commit neither this removal nor any
+            // other change.
             throw new RefusedChangeException(
                     removed + " stays: the cluster has no majority, because " + describe(absent, "start"));
         }

@@ -49,7 +49,11 @@ import org.jspecify.annotations.Nullable;
  * block for minutes. Thread-safe.
  */
 public final class RatisLog implements ReplicatedLog, ClusterAdmin {
-    /** The timeout for a membership change that is forwarded to the leader. It is longer than the leader may take for a removal plus an addition. The leader therefore times out first, and the user sees the leader's more informative error message. */
+    /**
+     * The timeout for a membership change that is forwarded to the leader. It is longer than the leader may take for a
+     * removal plus an addition. The leader therefore times out first, and the user sees the leader's more informative
+     * error message.
+     */
     private static final Duration CHANGE_TIMEOUT = CHANGE_LIMIT.multipliedBy(2).plusMinutes(1);
 
     /** How long a change is retried while leadership is moving to another node. */
@@ -168,7 +172,8 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
 
     private RatisNode startRatis(RatisStateMachine adapter) throws IOException {
         NodeRecord record = directory.record();
-        // During a recovery, do not open the log here. ClusterRecovery opens it after checking that no other member is running.
+        // During a recovery, do not open the log here. ClusterRecovery opens it after checking that no other member is
+        // running.
         boolean opensLog = recovery == null && record.state() == NodeRecord.State.MEMBER;
         return new RatisNode(
                 settings,
@@ -192,7 +197,10 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         started.probe.start(started.clocks::onElected);
     }
 
-    /** Stops this node because its data directory is an outdated copy, such as a restored backup. Also marks the directory so that no later process can start with it. */
+    /**
+     * Stops this node because its data directory is an outdated copy, such as a restored backup. Also marks the
+     * directory so that no later process can start with it.
+     */
     private void onStaleCopy(String why) {
         markUnusable(why);
         fatalErrors.onFatalError("the data directory", new IllegalStateException(why));
@@ -200,7 +208,8 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
 
     private void onElected() {
         Running current = running;
-        // If this node wins an election before startup has finished, ignore the event. The first clock comparison will notice that the node has been elected.
+        // If this node wins an election before startup has finished, ignore the event. The first clock comparison will
+        // notice that the node has been elected.
         if (current != null) {
             current.clocks.onElected();
         }
@@ -240,7 +249,8 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     @Override
     public CompletionStage<Void> propose(byte[] entry) {
         if (entry.length > RatisSettings.MAX_ENTRY_BYTES) {
-            // Refuse an oversized entry before it reaches Ratis, because Ratis would make this node step down as the leader.
+            // Refuse an oversized entry before it reaches Ratis, because Ratis would make this node step down as the
+            // leader.
             return CompletableFuture.failedFuture(new IllegalArgumentException("an entry of " + entry.length
                     + " bytes is too long; allowed are " + RatisSettings.MAX_ENTRY_BYTES));
         }
@@ -418,7 +428,8 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
 
     /** Makes a change as the leader. Returns the reason for a refusal, or an empty string on success. */
     private String makeChange(String what) {
-        // Run the change in its own gRPC context, so that it continues if the caller disconnects. In the caller's context, a disconnect would cancel all calls that the change makes to other nodes.
+        // Run the change in its own gRPC context, so that it continues if the caller disconnects. In the caller's
+        // context, a disconnect would cancel all calls that the change makes to other nodes.
         Context independent = Context.current().fork();
         Context previous = independent.attach();
         try {
@@ -515,14 +526,20 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         return true;
     }
 
-    /** Starts or continues to drain this node's clients. Returns a description of what the drain is still waiting for, or an empty string if the drain has finished. */
+    /**
+     * Starts or continues to drain this node's clients. Returns a description of what the drain is still waiting for,
+     * or an empty string if the drain has finished.
+     */
     private String drainClients(String why) {
         return !requireRunning().membership.onRemovalStarted(why) || clients.test(why)
                 ? ""
                 : "its clients have not finished";
     }
 
-    /** Returns who removed the member with this id, and why. If no removal of that member has been committed, returns an empty string. */
+    /**
+     * Returns who removed the member with this id, and why. If no removal of that member has been committed, returns an
+     * empty string.
+     */
     private String removal(String member) {
         Running current = requireRunning();
         return current.node.isMember(member) ? "" : current.machine.removal(member);

@@ -152,7 +152,10 @@ final class RatisNode implements AutoCloseable {
         return RaftGroup.valueOf(RaftGroupId.valueOf(NodeRecord.logOf(cluster)), founders);
     }
 
-    /** Opens the log after this node has become a member. Does nothing if the log is already open. The log's folder must exist. */
+    /**
+     * Opens the log after this node has become a member. Does nothing if the log is already open. The log's folder must
+     * exist.
+     */
     synchronized void openLog(NodeRecord record) throws IOException {
         if (division == null) {
             RaftGroup group = group(record);
@@ -268,8 +271,8 @@ final class RatisNode implements AutoCloseable {
     }
 
     /**
-     * Changes the voters and their addresses. If an address change by {@link #move} is in progress, waits for it first, because Ratis makes one change at a
-     * time. Ratis gives a new node its vote only when that node has caught up.
+     * Changes the voters and their addresses. If an address change by {@link #move} is in progress, waits for it first,
+     * because Ratis makes one change at a time. Ratis gives a new node its vote only when that node has caught up.
      *
      * @return completed when the change is committed
      */
@@ -296,7 +299,8 @@ final class RatisNode implements AutoCloseable {
     }
 
     /**
-     * Changes the addresses of voters, unless another change is in progress. Does not block. If the change fails, the caller must try again later.
+     * Changes the addresses of voters, unless another change is in progress. Does not block. If the change fails, the
+     * caller must try again later.
      *
      * @param voters all voters
      * @return whether the change was begun
@@ -329,7 +333,10 @@ final class RatisNode implements AutoCloseable {
                 self, server.getId(), of.getMemberId().getGroupId(), calls.incrementAndGet(), arguments.build());
     }
 
-    /** Gives up leadership without naming a successor. If a membership change has not been written to the log yet, stepping down cancels it. */
+    /**
+     * Gives up leadership without naming a successor. If a membership change has not been written to the log yet,
+     * stepping down cancels it.
+     */
     void stepDown(RaftServer.Division of, long timeoutMillis) throws IOException {
         transfer(of, null, timeoutMillis);
     }
@@ -345,7 +352,10 @@ final class RatisNode implements AutoCloseable {
         closeWithin(CLOSE_TIMEOUT, server);
     }
 
-    /** Closes the log, but stops waiting after the timeout. The timeout is needed because Ratis hangs if the log is closed while Ratis is evicting entries from its cache. */
+    /**
+     * Closes the log, but stops waiting after the timeout. The timeout is needed because Ratis hangs if the log is
+     * closed while Ratis is evicting entries from its cache.
+     */
     static void closeWithin(Duration limit, Closeable log) {
         Thread closing = new Thread(
                 () -> {

@@ -24,13 +24,19 @@ final class RatisSettings {
     /** Ratis requires a write buffer that holds one request and eight more bytes. */
     private static final long WRITE_BUFFER_BYTES = APPEND_BYTES + 8;
 
-    /** The log cache is limited to the heap size divided by this number. A small entry takes five times as much space on the heap as on disk. With this limit, the cache and the open log file together use an eighth of the heap. */
+    /**
+     * The log cache is limited to the heap size divided by this number. A small entry takes five times as much space on
+     * the heap as on disk. With this limit, the cache and the open log file together use an eighth of the heap.
+     */
     private static final int CACHES_IN_HEAP = 64;
 
     private static final long MAX_CACHE_BYTES = 16L << 20;
     private static final long MIN_CACHE_BYTES = 1L << 20;
     private static final int MAX_FILES = 1_000_000;
-    /** The leader's retry policy for an unreachable follower. With the default policy, the pause between attempts grows to 7 s, so a follower that has come back would wait that long for the leader. */
+    /**
+     * The leader's retry policy for an unreachable follower. With the default policy, the pause between attempts grows
+     * to 7 s, so a follower that has come back would wait that long for the leader.
+     */
     private static final String RETRIES = "1ms,10, 250ms," + (Integer.MAX_VALUE - 10);
 
     private static final TimeDuration NEVER = TimeDuration.valueOf(365, TimeUnit.DAYS);
@@ -47,12 +53,16 @@ final class RatisSettings {
         snapshots(settings);
         // Disable metadata entries. If they are enabled, Ratis writes an additional log entry for each commit.
         Log.setLogMetadataEnabled(settings, false);
-        // Do not pause between requests to a follower. Java 17 would round even a short pause up to a millisecond, and the pause is unnecessary because commands are already batched.
+        // Do not pause between requests to a follower. Java 17 would round even a short pause up to a millisecond, and
+        // the pause is unnecessary because commands are already batched.
         Log.Appender.setWaitTimeMin(settings, TimeDuration.ZERO);
         return settings;
     }
 
-    /** Applies the settings that protect against data loss. Without them, Ratis acknowledged entries that it could not store on a full disk, and ignored damage to the log. */
+    /**
+     * Applies the settings that protect against data loss. Without them, Ratis acknowledged entries that it could not
+     * store on a full disk, and ignored damage to the log.
+     */
     private static void safety(RaftProperties settings) {
         Log.setAppendEntriesComposeEnabled(settings, true);
         Log.setAsyncFlushEnabled(settings, false);
@@ -75,12 +85,15 @@ final class RatisSettings {
         RaftServerConfigKeys.Rpc.setTimeoutMax(settings, millis(electionMillis));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(settings, millis(electionMillis / 2));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(settings, millis(electionMillis));
-        // Raise the timeout for requests. With the default of 3 s, nodes could never elect a leader if their disks took longer than that to store a vote.
+        // Raise the timeout for requests. With the default of 3 s, nodes could never elect a leader if their disks took
+        // longer than that to store a vote.
         RaftServerConfigKeys.Rpc.setRequestTimeout(settings, millis(ElectionTimeout.MAX_MILLIS));
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(settings, millis(2 * electionMillis));
-        // Do not let Ratis shut down after the process has been paused for a long time, for example by a suspend. Membership leases and Raft terms already keep such a node from acting on outdated state.
+        // Do not let Ratis shut down after the process has been paused for a long time, for example by a suspend.
+        // Membership leases and Raft terms already keep such a node from acting on outdated state.
         RaftServerConfigKeys.setCloseThreshold(settings, NEVER);
-        // Give a new node a long time to catch up. If its disk is slow, it does not respond while it installs its first snapshot.
+        // Give a new node a long time to catch up. If its disk is slow, it does not respond while it installs its first
+        // snapshot.
         RaftServerConfigKeys.setStagingTimeout(settings, millis(ClusterAdmin.CHANGE_LIMIT.toMillis()));
         // flomd never retries a proposal through Ratis, so let the entries of Ratis's retry cache expire quickly.
         RaftServerConfigKeys.RetryCache.setExpiryTime(settings, TimeDuration.ONE_SECOND);
@@ -92,12 +105,14 @@ final class RatisSettings {
     }
 
     private static void memory(RaftProperties settings, long snapshotBytes, long cacheBytes) {
-        // Keep the log files small, because Ratis can only purge whole files from the log and evict whole files from the cache.
+        // Keep the log files small, because Ratis can only purge whole files from the log and evict whole files from
+        // the cache.
         SizeInBytes segment = SizeInBytes.valueOf(Math.min(cacheBytes / 2, snapshotBytes));
         Log.setSegmentSizeMax(settings, segment);
         Log.setPreallocatedSize(
                 settings, SizeInBytes.valueOf(Math.min(SizeInBytes.ONE_MB.getSize(), segment.getSize())));
-        // Limit the cache by its size in bytes, not by its number of files. Each term may add a file, so a limit on files would cause extra evictions. Ratis hangs if it closes the log during an eviction (see RatisNode).
+        // Limit the cache by its size in bytes, not by its number of files. Each term may add a file, so a limit on
+        // files would cause extra evictions. Ratis hangs if it closes the log during an eviction (see RatisNode).
         Log.setSegmentCacheNumMax(settings, MAX_FILES);
         Log.setSegmentCacheSizeMax(settings, SizeInBytes.valueOf(cacheBytes));
         Log.setWriteBufferSize(settings, SizeInBytes.valueOf(WRITE_BUFFER_BYTES));

@@ -24,12 +24,17 @@ import org.jspecify.annotations.Nullable;
  * error, because the state may be inconsistent afterwards.
  */
 final class RatisStateMachine extends BaseStateMachine {
-    /** The estimated heap overhead of a log entry, in addition to its content. The overhead is included in the log size that triggers a snapshot, because Ratis loads the whole log into memory at startup. */
+    /**
+     * The estimated heap overhead of a log entry, in addition to its content. The overhead is included in the log size
+     * that triggers a snapshot, because Ratis loads the whole log into memory at startup.
+     */
     private static final int HEAP_BYTES = 512;
 
     private final ReplicatedStateMachine machine;
     /**
-     * Delivers leadership changes to the state machine in order and without blocking. Blocking could cause a deadlock, because Ratis holds one of its locks while it reports the loss of leadership, and the state machine needs the same lock for its first proposal.
+     * Delivers leadership changes to the state machine in order and without blocking. Blocking could cause a deadlock,
+     * because Ratis holds one of its locks while it reports the loss of leadership, and the state machine needs the
+     * same lock for its first proposal.
      */
     private final SynchronizationContext leadership;
 
@@ -82,7 +87,10 @@ final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Called when Ratis has received a complete snapshot from the leader and is about to replace this node's own snapshots with it. */
+    /**
+     * Called when Ratis has received a complete snapshot from the leader and is about to replace this node's own
+     * snapshots with it.
+     */
     @Override
     public void pause() {
         snapshots.prepareReplacement();
@@ -144,7 +152,10 @@ final class RatisStateMachine extends BaseStateMachine {
         onElected.run();
     }
 
-    /** Tells the state machine that this node is the leader. Does nothing if this node is not the leader, or if the state machine has already been told. */
+    /**
+     * Tells the state machine that this node is the leader. Does nothing if this node is not the leader, or if the
+     * state machine has already been told.
+     */
     void lead() {
         synchronized (leadership) {
             // The node may have lost leadership in the meantime.
@@ -186,7 +197,10 @@ final class RatisStateMachine extends BaseStateMachine {
         fatalErrors.onFatalError("the log on disk", cause);
     }
 
-    /** Called when Ratis closes the log. If this node did not request that, the close is reported. Ratis closes the log on its own when this node is removed, or after repeated failures. */
+    /**
+     * Called when Ratis closes the log. If this node did not request that, the close is reported. Ratis closes the log
+     * on its own when this node is removed, or after repeated failures.
+     */
     @Override
     public void close() {
         if (!isClosing) {

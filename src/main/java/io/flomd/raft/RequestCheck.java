@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * A gRPC interceptor that rejects two kinds of Raft requests before Ratis sees them:
  *
  * <ul>
- *   <li>Requests that are addressed to another member. They arrive if this node has taken over that member's address. If Ratis processed them,
- *       this node would count twice towards a majority.
+ *   <li>Requests that are addressed to another member. They arrive if this node has taken over that member's address.
+ *       If Ratis processed them, this node would count twice towards a majority.
  *   <li>Requests that show that this node once had more entries than its disk has now. The disk is then a stale copy,
  *       such as a restored virtual machine. This can be detected because leaders distribute the commit index of every
  *       node, and all nodes remember it.
@@ -78,7 +78,8 @@ record RequestCheck(
             return "this is the node " + node + ", not " + addressee;
         }
         RaftServer.Division current = division.get();
-        // Skip the check for an outdated disk while this node is being added, because the other nodes may still remember the commit index of this node's previous disk.
+        // Skip the check for an outdated disk while this node is being added, because the other nodes may still
+        // remember the commit index of this node's previous disk.
         if (current == null || !(message instanceof AppendEntriesRequestProto request) || request.getInitializing()) {
             return null;
         }

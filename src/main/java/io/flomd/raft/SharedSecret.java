@@ -35,10 +35,16 @@ public final class SharedSecret {
     /** The minimum length of the secret, in characters. */
     public static final int MIN_LENGTH = 16;
 
-    /** The length to which the HMAC is truncated. The HMAC is used as the certificate's serial number, and RFC 5280 allows at most 20 bytes for that. */
+    /**
+     * The length to which the HMAC is truncated. The HMAC is used as the certificate's serial number, and RFC 5280
+     * allows at most 20 bytes for that.
+     */
     private static final int HMAC_BYTES = 20;
 
-    /** The minimum time between two warnings about a wrong secret. The limit is needed because a node with the wrong secret connects several times per second. */
+    /**
+     * The minimum time between two warnings about a wrong secret. The limit is needed because a node with the wrong
+     * secret connects several times per second.
+     */
     private static final long WARNING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedSecret.class);
@@ -47,7 +53,10 @@ public final class SharedSecret {
     private static final int KEY_BITS = 256;
     private static final byte[] SALT = "flomd nodes, 1".getBytes(StandardCharsets.US_ASCII);
 
-    /** Matches the subject of a genuine node certificate. A subject that does not match is not logged, because an attacker can put any text into it. */
+    /**
+     * Matches the subject of a genuine node certificate. A subject that does not match is not logged, because an
+     * attacker can put any text into it.
+     */
     private static final Pattern NAME = Pattern.compile("CN=([A-Za-z0-9-]{1,63})");
 
     private final SecretKeySpec key;
@@ -110,7 +119,10 @@ public final class SharedSecret {
             }
         }
 
-        /** Logs that a peer has a different secret. If this node is already a member, this warning is its only report of the refused connections. */
+        /**
+         * Logs that a peer has a different secret. If this node is already a member, this warning is its only report of
+         * the refused connections.
+         */
         private void warn(X509Certificate other) {
             long now = System.nanoTime();
             long next = nextWarning.get();

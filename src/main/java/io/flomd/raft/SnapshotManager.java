@@ -18,7 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes a snapshot on a background thread whenever the log has grown enough, and keeps the last two snapshots. The log is purged only up to the older snapshot, so that a slow follower can still catch up from log entries. This matters because a follower loses its clients' sessions if it has to install a snapshot.
+ * Writes a snapshot on a background thread whenever the log has grown enough, and keeps the last two snapshots. The log
+ * is purged only up to the older snapshot, so that a slow follower can still catch up from log entries. This matters
+ * because a follower loses its clients' sessions if it has to install a snapshot.
  */
 final class SnapshotManager implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotManager.class);
@@ -38,7 +40,9 @@ final class SnapshotManager implements AutoCloseable {
     private boolean isReplaced;
 
     private volatile boolean isWriting;
-    /** The index up to which the log can be purged. It is reset to -1 once {@link #offer} has passed the index to Ratis. */
+    /**
+     * The index up to which the log can be purged. It is reset to -1 once {@link #offer} has passed the index to Ratis.
+     */
     private volatile long purgeable = NONE;
 
     private long logBytes;

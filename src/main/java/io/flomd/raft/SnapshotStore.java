@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores the last two snapshots of a node. Each has an MD5 file, which Ratis needs to send the snapshot to another
- * node. Ratis asks for the latest snapshot on every message, so the metadata of that snapshot is cached in memory. Only one thread at
- * a time may modify the store.
+ * node. Ratis asks for the latest snapshot on every message, so the metadata of that snapshot is cached in memory. Only
+ * one thread at a time may modify the store.
  */
 final class SnapshotStore implements StateMachineStorage {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);
@@ -72,7 +72,10 @@ final class SnapshotStore implements StateMachineStorage {
         }
     }
 
-    /** Syncs a snapshot that was received from the leader to disk. Also deletes incomplete downloads, which are recognized by their missing digest file. */
+    /**
+     * Syncs a snapshot that was received from the leader to disk. Also deletes incomplete downloads, which are
+     * recognized by their missing digest file.
+     */
     void syncReceived() throws IOException {
         for (Path received : files(drafts, RECEIVED)) {
             if (files(received, ANY).stream().noneMatch(file -> file.toString().endsWith(DIGEST))) {
@@ -160,7 +163,10 @@ final class SnapshotStore implements StateMachineStorage {
         return new SingleFileSnapshotInfo(new FileInfo(file, digest), termIndex(file));
     }
 
-    /** Returns the digest that was stored with a snapshot. If the digest cannot be read, returns null, and the caller computes the digest again. */
+    /**
+     * Returns the digest that was stored with a snapshot. If the digest cannot be read, returns null, and the caller
+     * computes the digest again.
+     */
     private static @Nullable MD5Hash storedDigest(Path file) {
         try {
             return MD5FileUtil.readStoredMd5ForFile(file.toFile());
@@ -169,7 +175,10 @@ final class SnapshotStore implements StateMachineStorage {
         }
     }
 
-    /** Adds a complete snapshot to the store, and returns its final path. Deletes all older snapshots except the most recent one. */
+    /**
+     * Adds a complete snapshot to the store, and returns its final path. Deletes all older snapshots except the most
+     * recent one.
+     */
     Path add(TermIndex at, Path draft, MD5Hash digest) throws IOException {
         Path file = folder.resolve(SimpleStateMachineStorage.getSnapshotFileName(at.getTerm(), at.getIndex()));
         MD5FileUtil.saveMD5File(file.toFile(), digest);

@@ -22,9 +22,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Replaces connections of Ratis that have died silently. If Ratis receives nothing from a member, this class probes the
- * member with a handshake over a separate connection, trying both the member's address in the log and its addresses in the settings. If the
- * member responds, Ratis is made to reconnect. If it responds at a new address, the leader writes that address to the
- * log.
+ * member with a handshake over a separate connection, trying both the member's address in the log and its addresses in
+ * the settings. If the member responds, Ratis is made to reconnect. If it responds at a new address, the leader writes
+ * that address to the log.
  *
  * <p>On its own, Ratis keeps a connection to a lost host for 15 minutes, waits 30 seconds for an address that no longer
  * exists, and backs off for up to two minutes before it requests a vote again.
@@ -34,13 +34,22 @@ final class StaleConnectionMonitor implements AutoCloseable {
 
     /** The interval between checks. It determines how quickly this class notices that a node is reachable again. */
     private static final long CHECK_MILLIS = 250;
-    /** The minimum time for which a member must be silent before it is probed. A shorter silence is normal for a node with a busy disk or CPU. */
+    /**
+     * The minimum time for which a member must be silent before it is probed. A shorter silence is normal for a node
+     * with a busy disk or CPU.
+     */
     private static final Duration MIN_SILENCE = Duration.ofSeconds(2);
 
-    /** The number of election timeouts for which a member must be silent before it is probed. The value allows for an election, which takes at least one timeout and often two. */
+    /**
+     * The number of election timeouts for which a member must be silent before it is probed. The value allows for an
+     * election, which takes at least one timeout and often two.
+     */
     private static final int ELECTION_TIMEOUTS = 3;
 
-    /** The longest pause between two reconnects, as a multiple of {@link #silence}. The pause doubles up to this limit, so that a slow connection gets enough time to be established. */
+    /**
+     * The longest pause between two reconnects, as a multiple of {@link #silence}. The pause doubles up to this limit,
+     * so that a slow connection gets enough time to be established.
+     */
     private static final int MAX_PAUSES = 16;
 
     private final RatisNode ratis;
@@ -73,7 +82,9 @@ final class StaleConnectionMonitor implements AutoCloseable {
         watch.scheduleWithFixedDelay(this::check, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Runs one check. Exceptions are caught here, because an uncaught exception would silently cancel all later checks. */
+    /**
+     * Runs one check. Exceptions are caught here, because an uncaught exception would silently cancel all later checks.
+     */
     private void check() {
         try {
             RaftServer.Division division = ratis.division();
@@ -120,7 +131,10 @@ final class StaleConnectionMonitor implements AutoCloseable {
         }
     }
 
-    /** Returns the members to probe. The leader probes its silent followers, and also itself if its address in the log is outdated. A node that has had no leader for a while probes all other members, because it needs their votes. */
+    /**
+     * Returns the members to probe. The leader probes its silent followers, and also itself if its address in the log
+     * is outdated. A node that has had no leader for a while probes all other members, because it needs their votes.
+     */
     private List<RaftPeer> silent(RaftServer.@Nullable Division current) {
         if (current == null || current.getInfo().getLeaderId() != null) {
             leaderSeenNanos = System.nanoTime();

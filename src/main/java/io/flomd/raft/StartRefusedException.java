@@ -16,7 +16,8 @@ public final class StartRefusedException extends IOException {
     }
 
     /**
-     * Unwraps a failure that Ratis reports. If the failure's causes include a {@code StartRefusedException} or {@link DamagedFileException}, returns the first of them. Otherwise, returns a new exception for the root cause.
+     * Unwraps a failure that Ratis reports. If the failure's causes include a {@code StartRefusedException} or
+     * {@link DamagedFileException}, returns the first of them. Otherwise, returns a new exception for the root cause.
      */
     static IOException of(Path log, Throwable failure) {
         Throwable cause = failure;

@@ -21,7 +21,8 @@ final class TornRecord {
     }
 
     /**
-     * Whether the record at offset {@code at} was only partly written. That is the case if it is the last record in the file, and its end or one of its sectors is missing.
+     * Whether the record at offset {@code at} was only partly written. That is the case if it is the last record in the
+     * file, and its end or one of its sectors is missing.
      *
      * @param dataEnd offset after the last byte of the file that is not zero
      */
@@ -71,7 +72,8 @@ final class TornRecord {
     private boolean isFollowedByIntactRecord() {
         for (int next = at + 1; next < dataEnd; next++) {
             long end = LogRecord.declaredEnd(content, next);
-            // A record's checksum may end with zero bytes, so an intact last record can end slightly after dataEnd, the end of the non-zero data.
+            // A record's checksum may end with zero bytes, so an intact last record can end slightly after dataEnd, the
+            // end of the non-zero data.
             if (end >= dataEnd && end < dataEnd + LogRecord.CHECKSUM_BYTES && LogRecord.end(content, next) > 0) {
                 return true;
             }
@@ -84,7 +86,9 @@ final class TornRecord {
         if (missing <= 0 || missing >= LogRecord.CHECKSUM_BYTES) {
             return missing > 0;
         }
-        // The last bytes of the checksum are zero. They may be unwritten, but a complete checksum can end with zeros too. Treat the record as torn only if the other bytes match the expected checksum, and if the mismatch in the zero bytes cannot be explained by a single flipped bit.
+        // The last bytes of the checksum are zero. They may be unwritten, but a complete checksum can end with zeros
+        // too. Treat the record as torn only if the other bytes match the expected checksum, and if the mismatch in the
+        // zero bytes cannot be explained by a single flipped bit.
         int sumAt = (int) end - LogRecord.CHECKSUM_BYTES;
         int found = 0;
         for (int i = 0; i < LogRecord.CHECKSUM_BYTES; i++) {

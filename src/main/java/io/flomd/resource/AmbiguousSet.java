@@ -28,7 +28,10 @@ public final class AmbiguousSet {
         return new TreeSet<>(List.of(String.join(" ", lines).split(" ")));
     }
 
-    /** If the name is a set that the user probably meant as a single lock, returns the number of its elements. Otherwise returns 0. */
+    /**
+     * If the name is a set that the user probably meant as a single lock, returns the number of its elements. Otherwise
+     * returns 0.
+     */
     public static int elements(ResourceName name) {
         if (name.type() != ResourceType.SET) {
             return 0;

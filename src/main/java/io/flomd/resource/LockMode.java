@@ -32,7 +32,10 @@ public enum LockMode {
         return (compatibleModes & other.bit()) != 0;
     }
 
-    /** Whether this mode is at least as strong as the other one: it conflicts with every mode that the other one conflicts with. */
+    /**
+     * Whether this mode is at least as strong as the other one: it conflicts with every mode that the other one
+     * conflicts with.
+     */
     public boolean covers(LockMode other) {
         return (compatibleModes & ~other.compatibleModes) == 0;
     }

@@ -7,11 +7,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Name of a resource: bytes that match one of the six patterns of FLoM's grammar, compared byte by byte.
  *
- * <p>Unlike in the original FLoM, the pattern must match the whole name, not just one line of it. In addition, a number in brackets must fit in 32 bits.
+ * <p>Unlike in the original FLoM, the pattern must match the whole name, not just one line of it. In addition, a number
+ * in brackets must fit in 32 bits.
  */
 public final class ResourceName implements Comparable<ResourceName> {
     /**
-     * Order in which a client acquires several locks. Each path is directly followed by its descendants, so two clients that lock related paths in this order cannot deadlock.
+     * Order in which a client acquires several locks. Each path is directly followed by its descendants, so two clients
+     * that lock related paths in this order cannot deadlock.
      */
     public static final Comparator<ResourceName> ACQUISITION_ORDER = new Comparator<>() {
         // This is not a lambda, because the flom command loads this class at startup and would have to wait for the JVM
@@ -121,7 +123,10 @@ public final class ResourceName implements Comparable<ResourceName> {
                         bytes.substring(0, secondSlash), ResourceType.HIERARCHICAL, bytes.substring(1, secondSlash), 0);
     }
 
-    /** Returns a name that sorts before or equal to every name with this prefix. It is meant only for comparisons, and may not be a valid resource name. */
+    /**
+     * Returns a name that sorts before or equal to every name with this prefix. It is meant only for comparisons, and
+     * may not be a valid resource name.
+     */
     public static ResourceName lowerBound(String prefix) {
         String bytes = bytesOf(prefix);
         return new ResourceName(bytes, ResourceType.SIMPLE, bytes, 0);
@@ -140,10 +145,13 @@ public final class ResourceName implements Comparable<ResourceName> {
     }
 
     /**
-     * Returns the internal name under which a child lock on this name is stored. The parent lock must be on the same name or on an ancestor path. For example, if the lock on {@code /prod} has token 17, then {@code /prod/db} becomes {@code /prod~17/db}.
+     * Returns the internal name under which a child lock on this name is stored. The parent lock must be on the same
+     * name or on an ancestor path. For example, if the lock on {@code /prod} has token 17, then {@code /prod/db}
+     * becomes {@code /prod~17/db}.
      */
     public ResourceName under(ResourceName lock, long token) {
-        // Replace backslashes, because the name of a timestamp resource may contain them, but the path that is built here may not.
+        // Replace backslashes, because the name of a timestamp resource may contain them, but the path that is built
+        // here may not.
         String outer = (lock.bytes.startsWith("/") ? "" : "/") + lock.bytes.replace('\\', '_');
         return ofPath(outer + "~" + token + bytes.substring(lock.bytes.length()));
     }

@@ -17,7 +17,9 @@ public enum ResourceType {
     /** A generator of unique times: {@code _t_format[n]}. */
     TIMESTAMP;
 
-    /** Whether locks of this type use the mode that the client requests. Locks of the other types are always exclusive. */
+    /**
+     * Whether locks of this type use the mode that the client requests. Locks of the other types are always exclusive.
+     */
     public boolean hasModes() {
         return this == SIMPLE || this == HIERARCHICAL;
     }

@@ -3,7 +3,9 @@ package io.flomd.resource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts any text to the name of a semaphore, which FLoM calls a numeric resource. FLoM allows only letters and digits in such a name, so other characters are dropped and a hash of the text is appended. Every server accepts such a name.
+ * Converts any text to the name of a semaphore, which FLoM calls a numeric resource. FLoM allows only letters and
+ * digits in such a name, so other characters are dropped and a hash of the text is appended. Every server accepts such
+ * a name.
  *
  * <p>This mapping must never change, because programs built with different releases must arrive at the same semaphore.
  */

@@ -3,8 +3,8 @@ package io.flomd.resource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of a task. The server uses task names to detect deadlocks. A task is a thread, or a command of {@code flom} with all its
- * processes. A task is assumed to release no locks while one of its requests is waiting.
+ * The name of a task. The server uses task names to detect deadlocks. A task is a thread, or a command of {@code flom}
+ * with all its processes. A task is assumed to release no locks while one of its requests is waiting.
  *
  * <p>The name of a nested task consists of the name of the enclosing task, a colon, and its own name.
  *

@@ -24,8 +24,8 @@ public final class TextName {
 
     private static final String FORBIDDEN = "%/\\";
     /**
-     * Separates the truncated text from its hash. This marker cannot occur elsewhere in a name, because a percent sign in the text is
-     * escaped as {@code %25}.
+     * Separates the truncated text from its hash. This marker cannot occur elsewhere in a name, because a percent sign
+     * in the text is escaped as {@code %25}.
      */
     private static final String CUT = "%~";
 

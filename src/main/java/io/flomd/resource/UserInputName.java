@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts user input to a resource name. Input that matches FLoM's grammar is used as it is. Other text names a
- * semaphore if it ends with a number in brackets, and otherwise a single lock. Input that looks like a mistyped FLoM name is rejected.
+ * semaphore if it ends with a number in brackets, and otherwise a single lock. Input that looks like a mistyped FLoM
+ * name is rejected.
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */
@@ -36,7 +37,10 @@ public final class UserInputName {
         return mistake(input) == null && of(input).type() == ResourceType.NUMERIC ? input : null;
     }
 
-    /** If the text is a name without brackets that is directly followed by a number in brackets, returns that semaphore. Otherwise returns null. */
+    /**
+     * If the text is a name without brackets that is directly followed by a number in brackets, returns that semaphore.
+     * Otherwise returns null.
+     */
     private static @Nullable ResourceName semaphore(String text) {
         int open = text.indexOf('[');
         boolean isWellFormed = open > 0
@@ -78,7 +82,10 @@ public final class UserInputName {
                 + "'";
     }
 
-    /** Describes the kind of name that the user probably meant to write. Returns null if the text does not resemble any kind. */
+    /**
+     * Describes the kind of name that the user probably meant to write. Returns null if the text does not resemble any
+     * kind.
+     */
     private static @Nullable String intendedForm(String text) {
         if (text.startsWith("_t_") || text.startsWith("_T_")) {
             return "a timestamp, which has a format of letters, digits, %, #, . and :, and how many may hold it at once: _t_%H:%M[1]";

@@ -121,7 +121,8 @@ final class Outbox {
     }
 
     /** Closes the connection after all written answers are sent, or immediately for {@link CloseMode#ABORT}. */
-    @SuppressWarnings("FutureReturnValueIgnored") // if closing fails, the timeout or the peer closes the connection later
+    @SuppressWarnings(
+            "FutureReturnValueIgnored") // if closing fails, the timeout or the peer closes the connection later
     void close(CloseMode mode) {
         closed = true;
         if (mode == CloseMode.ABORT) {

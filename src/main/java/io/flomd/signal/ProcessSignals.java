@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Receives the signals of this process through {@code sun.misc.Signal}, because the JDK has no other API for signals.
  *
- * <p>This class calls that API by reflection, because javac always warns about direct use of it, and the build treats warnings as errors.
+ * <p>This class calls that API by reflection, because javac always warns about direct use of it, and the build treats
+ * warnings as errors.
  */
 public final class ProcessSignals implements InvocationHandler {
     /** Handles signals. Each signal is delivered on a new thread. */
@@ -30,7 +31,8 @@ public final class ProcessSignals implements InvocationHandler {
     }
 
     /**
-     * Installs a handler for a signal. If this process was started with the signal ignored, as under nohup, the signal stays ignored.
+     * Installs a handler for a signal. If this process was started with the signal ignored, as under nohup, the signal
+     * stays ignored.
      *
      * @param name the signal's name without {@code SIG}
      * @param receiver replaces any earlier receiver of this signal

@@ -14,7 +14,8 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 
 /**
  * Closes the application's clients after all other beans are destroyed, so that running jobs keep their locks until
- * they finish. This class implements {@link BeanFactoryPostProcessor} only because Spring destroys beans of that type last.
+ * they finish. This class implements {@link BeanFactoryPostProcessor} only because Spring destroys beans of that type
+ * last.
  */
 final class ClientCloser implements BeanFactoryPostProcessor, MergedBeanDefinitionPostProcessor, DisposableBean {
     private static final Logger LOG = LoggerFactory.getLogger(ClientCloser.class);
@@ -25,7 +26,10 @@ final class ClientCloser implements BeanFactoryPostProcessor, MergedBeanDefiniti
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {}
 
-    /** Removes the inferred destroy method of each client, so that Spring does not close the client before this bean does. */
+    /**
+     * Removes the inferred destroy method of each client, so that Spring does not close the client before this bean
+     * does.
+     */
     @Override
     public void postProcessMergedBeanDefinition(RootBeanDefinition definition, Class<?> type, String name) {
         if (type == FlomClient.class) {

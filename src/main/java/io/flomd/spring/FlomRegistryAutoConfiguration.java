@@ -52,7 +52,10 @@ public class FlomRegistryAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @Conditional(HasRole.class)
     static class Leader {
-        /** Creates the leader election. Its lock registry interrupts the leader's thread if the lock is lost, so that the old leader stops before a new one takes over. */
+        /**
+         * Creates the leader election. Its lock registry interrupts the leader's thread if the lock is lost, so that
+         * the old leader stops before a new one takes over.
+         */
         @Bean
         @ConditionalOnMissingBean
         LockRegistryLeaderInitiator flomLeaderInitiator(

@@ -19,8 +19,8 @@ abstract class KeyLockRegistry<L extends Lock> implements RenewableLockRegistry<
     final ObservedClient client;
     final boolean interruptsOnLoss;
     /**
-     * The locks that each thread has locked and not yet unlocked, including lost ones. The field is not static, so that its contents are
-     * garbage collected with the registry.
+     * The locks that each thread has locked and not yet unlocked, including lost ones. The field is not static, so that
+     * its contents are garbage collected with the registry.
      */
     @SuppressWarnings("ThreadLocalUsage")
     final ThreadLocal<Map<ResourceName, RegistryLock.Hold>> holds = ThreadLocal.withInitial(HashMap::new);

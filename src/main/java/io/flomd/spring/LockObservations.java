@@ -18,7 +18,8 @@ record LockObservations(ObservationRegistry registry, String kind) {
     private static final Logger LOG = LoggerFactory.getLogger(LockObservations.class);
 
     /**
-     * Starts an observation. The resource name is added to traces but not to meters, because it has too many distinct values for a tag.
+     * Starts an observation. The resource name is added to traces but not to meters, because it has too many distinct
+     * values for a tag.
      *
      * @param phase {@code wait} before the lock is requested, or {@code hold} once it is granted
      */

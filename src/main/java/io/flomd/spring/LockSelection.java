@@ -22,11 +22,14 @@ import org.jspecify.annotations.Nullable;
  * <p>A thread must never wait for itself. The call therefore reuses those locks of its thread that already cover its
  * names, and acquires the remaining names {@linkplain LockRequest#beside beside} the thread's other locks.
  *
- * <p>A minimum hold time ({@link Locked#keepFor}) applies only to the names of the method that declares it. After that method has returned, the minimum hold time blocks further calls on the same thread, just as it blocks other clients. The exception is a call that is nested in a running call whose locks cover its names.
+ * <p>A minimum hold time ({@link Locked#keepFor}) applies only to the names of the method that declares it. After that
+ * method has returned, the minimum hold time blocks further calls on the same thread, just as it blocks other clients.
+ * The exception is a call that is nested in a running call whose locks cover its names.
  */
 final class LockSelection {
     /**
-     * The maximum number of held locks that {@link LockRequest#beside} may name. It must equal the server's limit. The value is repeated here because the server's constant is not part of the starter.
+     * The maximum number of held locks that {@link LockRequest#beside} may name. It must equal the server's limit. The
+     * value is repeated here because the server's constant is not part of the starter.
      */
     static final int MAX_BESIDE = 64;
 
@@ -88,7 +91,11 @@ final class LockSelection {
         return missing;
     }
 
-    /** Waits until the minimum hold time of an earlier call has passed, and returns how long it waited. The wait ends early if the thread loses a lock that overlaps the request, because the server enforces the remaining time from then on. */
+    /**
+     * Waits until the minimum hold time of an earlier call has passed, and returns how long it waited. The wait ends
+     * early if the thread loses a lock that overlaps the request, because the server enforces the remaining time from
+     * then on.
+     */
     private Duration awaitKeepTime(Duration kept) throws InterruptedException {
         long begin = System.nanoTime();
         CountDownLatch loss = new CountDownLatch(1);
@@ -117,7 +124,10 @@ final class LockSelection {
         return lock != null && lock.call != null;
     }
 
-    /** Extends the maximum hold time of reused locks that are held only by a transaction. Each call then gets its full hold time, just as it would outside a transaction. */
+    /**
+     * Extends the maximum hold time of reused locks that are held only by a transaction. Each call then gets its full
+     * hold time, just as it would outside a transaction.
+     */
     private void extendHoldTimes() {
         for (SharedLock lock : used) {
             if (lock.call == null && lock.hasHoldTime && request.holdMillis() > 0) {
@@ -166,7 +176,8 @@ final class LockSelection {
 
     /**
      * Handles compound locks of the thread that are partly lost and conflict with the request. The server keeps their
-     * remaining parts until they are released, so the request would wait forever. If a running call uses such a lock, this method throws an exception for the loss. Otherwise it releases the lock.
+     * remaining parts until they are released, so the request would wait forever. If a running call uses such a lock,
+     * this method throws an exception for the loss. Otherwise it releases the lock.
      */
     private void clearPartlyLostLocks(LockRequest asked) {
         for (SharedLock lock : thread.locks) {
@@ -186,7 +197,9 @@ final class LockSelection {
     }
 
     /**
-     * Returns the thread's locks on the request's names and on paths above and below them. The request lists these locks, so that the server lets it overtake waiting requests that are blocked by them. If there are too many to list, only the locks that conflict with the request are returned.
+     * Returns the thread's locks on the request's names and on paths above and below them. The request lists these
+     * locks, so that the server lets it overtake waiting requests that are blocked by them. If there are too many to
+     * list, only the locks that conflict with the request are returned.
      */
     private List<HeldLock> ownLocks(LockRequest asked) {
         List<LockRequest> parts = asked.parts();

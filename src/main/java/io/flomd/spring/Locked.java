@@ -65,7 +65,8 @@ public @interface Locked {
 
     /**
      * The names of further locks, in the same format as {@link #value}. The method runs when the thread holds all of
-     * them. Duplicate names count once, so a method that locks two accounts also works if both arguments name the same account.
+     * them. Duplicate names count once, so a method that locks two accounts also works if both arguments name the same
+     * account.
      */
     String[] and() default {};
 

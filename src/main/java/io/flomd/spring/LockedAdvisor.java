@@ -35,8 +35,8 @@ final class LockedAdvisor extends StaticMethodMatcherPointcutAdvisor implements 
     }
 
     /**
-     * Returns whether the method is locked, and validates all annotations of its class. The validation is done in this method, because
-     * CGLIB would hide an exception that is thrown while it creates the proxy.
+     * Returns whether the method is locked, and validates all annotations of its class. The validation is done in this
+     * method, because CGLIB would hide an exception that is thrown while it creates the proxy.
      *
      * @throws IllegalArgumentException if any method of the class has an invalid annotation
      */

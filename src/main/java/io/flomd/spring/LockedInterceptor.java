@@ -27,8 +27,10 @@ import org.springframework.util.ClassUtils;
  * </ol>
  *
  * <p>A lock must outlive the transaction that writes under it, or the next holder would read stale data. This
- * interceptor therefore runs outside Spring's transaction interceptor. From there it cannot see which transaction the method really runs in, because the method's propagation setting may suspend the caller's transaction. {@link LockedStartAdvisor} runs inside the transaction interceptor and records the actual transaction. {@link TransactionWatch} later reports the commit, and {@link ThreadLocks} has the rules for when to
- * release.
+ * interceptor therefore runs outside Spring's transaction interceptor. From there it cannot see which transaction the
+ * method really runs in, because the method's propagation setting may suspend the caller's transaction.
+ * {@link LockedStartAdvisor} runs inside the transaction interceptor and records the actual transaction.
+ * {@link TransactionWatch} later reports the commit, and {@link ThreadLocks} has the rules for when to release.
  *
  * <p>spring-tx is optional, so its classes may be touched only if {@link #HAS_TRANSACTIONS} is true. The interceptor is
  * thread-safe, because all state of a call is confined to its thread.
@@ -101,7 +103,8 @@ final class LockedInterceptor implements MethodInterceptor {
     }
 
     /**
-     * Returns the method's result. If the result is a future, this method first waits for it to complete, because the asynchronous work needs the lock until then. The wait ignores interrupts.
+     * Returns the method's result. If the result is a future, this method first waits for it to complete, because the
+     * asynchronous work needs the lock until then. The wait ignores interrupts.
      */
     private static @Nullable Object awaitEnd(@Nullable Object result) {
         Object work = result instanceof CompletionStage<?> stage ? stage.toCompletableFuture() : result;

@@ -186,7 +186,8 @@ final class LockedMethod {
     }
 
     /**
-     * Whether the method or its class is annotated with {@link Async}, in which case the method runs on an executor's thread, which may block.
+     * Whether the method or its class is annotated with {@link Async}, in which case the method runs on an executor's
+     * thread, which may block.
      */
     private boolean isAsync() {
         return AnnotatedElementUtils.hasAnnotation(method, Async.class)
@@ -250,7 +251,10 @@ final class LockedMethod {
         return hold == null ? request : request.holdFor(hold);
     }
 
-    /** Returns a request whose only purpose is to apply the minimum hold time. It is used for names that the thread's other locks already cover. */
+    /**
+     * Returns a request whose only purpose is to apply the minimum hold time. It is used for names that the thread's
+     * other locks already cover.
+     */
     LockRequest requestToKeep(List<ResourceName> resources) {
         return locks(resources).notWaiting();
     }

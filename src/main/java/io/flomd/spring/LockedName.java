@@ -131,7 +131,8 @@ final class LockedName {
         }
 
         /**
-         * Sorts the result of {@code Set.of} or {@code Map.of}. The iteration order of these collections differs between JVMs, so without sorting each JVM could build a different lock name.
+         * Sorts the result of {@code Set.of} or {@code Map.of}. The iteration order of these collections differs
+         * between JVMs, so without sorting each JVM could build a different lock name.
          */
         private static @Nullable Object inStableOrder(@Nullable Object source) {
             boolean isRandom =

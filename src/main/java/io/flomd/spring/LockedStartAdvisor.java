@@ -9,7 +9,9 @@ import org.springframework.aop.support.StaticMethodMatcherPointcutAdvisor;
 /**
  * Records the transactions in which a {@link Locked} method starts, after Spring has applied their propagation.
  *
- * <p>This advice runs inside Spring's transaction advice, because both have the lowest precedence and this advice is registered later. If it ran outside, it would see a transaction that is about to be suspended, and the lock would be held longer than necessary.
+ * <p>This advice runs inside Spring's transaction advice, because both have the lowest precedence and this advice is
+ * registered later. If it ran outside, it would see a transaction that is about to be suspended, and the lock would be
+ * held longer than necessary.
  */
 final class LockedStartAdvisor extends StaticMethodMatcherPointcutAdvisor {
     private static final long serialVersionUID = 1L;

@@ -11,8 +11,8 @@ import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 
 /**
- * Adds a listener to each of the application's transaction managers. The listener prevents a commit after a lock was lost.
- * {@link ThreadLocks} has the exact rules.
+ * Adds a listener to each of the application's transaction managers. The listener prevents a commit after a lock was
+ * lost. {@link ThreadLocks} has the exact rules.
  */
 final class LockedTransactions implements BeanPostProcessor {
     /** The number of transaction managers that bind transactions to threads, which excludes reactive ones. */
@@ -44,7 +44,11 @@ final class LockedTransactions implements BeanPostProcessor {
             this.isThreadBound = isThreadBound;
         }
 
-        /** Starts to track a new transaction if the application has several transaction managers. With a single manager this is unnecessary, because a thread can write only in its current transaction, which can be looked up at any time. */
+        /**
+         * Starts to track a new transaction if the application has several transaction managers. With a single manager
+         * this is unnecessary, because a thread can write only in its current transaction, which can be looked up at
+         * any time.
+         */
         @Override
         public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
             if (failure == null && isThreadBound && managers.get() > 1 && transaction.isNewTransaction()) {
@@ -53,8 +57,8 @@ final class LockedTransactions implements BeanPostProcessor {
         }
 
         /**
-         * Checks the locks after all synchronizations have run, because transaction synchronizations may call locked methods too. Releasing a
-         * savepoint commits nothing, so it is not checked.
+         * Checks the locks after all synchronizations have run, because transaction synchronizations may call locked
+         * methods too. Releasing a savepoint commits nothing, so it is not checked.
          */
         @Override
         public void beforeCommit(TransactionExecution transaction) {

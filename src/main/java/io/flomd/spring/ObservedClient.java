@@ -39,7 +39,10 @@ final class ObservedClient {
             ReturnCode.SEND_ERROR,
             ReturnCode.SOCKET_ERROR);
 
-    /** The loss that was logged last. All locks of a lost lease share one {@code LockLoss} instance, so comparing with this field logs the loss only once. */
+    /**
+     * The loss that was logged last. All locks of a lost lease share one {@code LockLoss} instance, so comparing with
+     * this field logs the loss only once.
+     */
     private static final AtomicReference<@Nullable LockLoss> LOGGED = new AtomicReference<>();
 
     final FlomClient client;
@@ -113,7 +116,8 @@ final class ObservedClient {
     }
 
     /**
-     * Strips the stack trace from all but the first exception of an outage, because schedulers would otherwise log a stack trace for every job.
+     * Strips the stack trace from all but the first exception of an outage, because schedulers would otherwise log a
+     * stack trace for every job.
      */
     private void noteFailure(FlomException failure) {
         boolean wasOutage = isOutage;

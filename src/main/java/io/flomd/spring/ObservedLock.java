@@ -68,7 +68,9 @@ final class ObservedLock {
     }
 
     /**
-     * Stops interrupting the holder, and clears any interrupt that a loss has caused. The holding thread must call this method. The interrupt is cleared because it could otherwise affect unrelated work, and the release reports the loss anyway.
+     * Stops interrupting the holder, and clears any interrupt that a loss has caused. The holding thread must call this
+     * method. The interrupt is cleared because it could otherwise affect unrelated work, and the release reports the
+     * loss anyway.
      */
     synchronized void stopInterrupting() {
         interruptsHolder = false;

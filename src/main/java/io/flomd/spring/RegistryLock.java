@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The lock of a registry for one key. All instances for the same key represent the same lock.
  *
- * <p>The lock is reentrant. If a thread locks again after losing the lock, the first such call reports the loss: {@code tryLock} returns false, and {@code lock} throws a {@link ConcurrentModificationException}. The call after that acquires the lock
- * again.
+ * <p>The lock is reentrant. If a thread locks again after losing the lock, the first such call reports the loss:
+ * {@code tryLock} returns false, and {@code lock} throws a {@link ConcurrentModificationException}. The call after that
+ * acquires the lock again.
  */
 class RegistryLock implements Lock {
     private final KeyLockRegistry<?> registry;
@@ -177,8 +178,8 @@ class RegistryLock implements Lock {
     }
 
     /**
-     * Undoes one lock call, and releases the lock after the last one. This method throws the same exceptions as the locks of Spring Integration's
-     * other registries.
+     * Undoes one lock call, and releases the lock after the last one. This method throws the same exceptions as the
+     * locks of Spring Integration's other registries.
      *
      * @throws IllegalStateException if the current thread does not hold the lock
      * @throws ConcurrentModificationException if the lock was lost

@@ -36,7 +36,10 @@ final class RunningJobs implements SmartLifecycle {
         private Stage stage = Stage.WAITING;
     }
 
-    /** The registered jobs. They are referenced weakly, because an application may let a ShedLock lock expire without ever unlocking it. */
+    /**
+     * The registered jobs. They are referenced weakly, because an application may let a ShedLock lock expire without
+     * ever unlocking it.
+     */
     private final Set<Job> jobs = Collections.newSetFromMap(new WeakHashMap<>());
 
     private final Supplier<Duration> timeout;

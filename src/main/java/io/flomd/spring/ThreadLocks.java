@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>A <i>call</i> uses the locks that cover its names. {@link LockSelection} finds or acquires them.
  *   <li>A <i>transaction</i> uses the locks of each call whose method has run in it. A transaction that is suspended
  *       while the method runs does not use them.
- *   <li>A lock is released when the last call and the last transaction that use it have completed. A lost lock is released as soon as the last call that uses it has completed, because the transactions that use it can no longer commit.
+ *   <li>A lock is released when the last call and the last transaction that use it have completed. A lost lock is
+ *       released as soon as the last call that uses it has completed, because the transactions that use it can no
+ *       longer commit.
  *   <li>A transaction commits only while its own locks and those of all running calls are held.
  * </ol>
  *
@@ -103,7 +105,8 @@ final class ThreadLocks {
         }
 
         /**
-         * Attaches the call's locks to the transactions that are active when the method returns, because the method may have begun a transaction and left it open.
+         * Attaches the call's locks to the transactions that are active when the method returns, because the method may
+         * have begun a transaction and left it open.
          */
         void onReturn(List<Transaction> active) {
             for (Transaction transaction : active) {
@@ -184,7 +187,8 @@ final class ThreadLocks {
     }
 
     /**
-     * Returns the current thread's instance. If the thread has none, returns a new instance, which is bound to the thread only when {@link #begin} is called.
+     * Returns the current thread's instance. If the thread has none, returns a new instance, which is bound to the
+     * thread only when {@link #begin} is called.
      */
     static ThreadLocks ofThread() {
         ThreadLocks known = OF_THREAD.get();

@@ -20,7 +20,9 @@ final class TransactionWatch implements TransactionSynchronization {
     private TransactionWatch() {}
 
     /**
-     * Starts to track the transaction that has just begun, and records its bound resources. If a different transaction manager starts a nested transaction, Spring suspends the outer transaction's synchronizations but leaves its resources bound. The resources therefore show whether the thread can still write in the outer transaction.
+     * Starts to track the transaction that has just begun, and records its bound resources. If a different transaction
+     * manager starts a nested transaction, Spring suspends the outer transaction's synchronizations but leaves its
+     * resources bound. The resources therefore show whether the thread can still write in the outer transaction.
      */
     static void onBegin() {
         TransactionWatch begun = current(true);
@@ -94,7 +96,10 @@ final class TransactionWatch implements TransactionSynchronization {
         return watch;
     }
 
-    /** Checks the locks before the commit. {@link LockedTransactions} does the same, but only for transaction managers that are beans. */
+    /**
+     * Checks the locks before the commit. {@link LockedTransactions} does the same, but only for transaction managers
+     * that are beans.
+     */
     @Override
     public void beforeCommit(boolean readOnly) {
         transaction.requireHeld();

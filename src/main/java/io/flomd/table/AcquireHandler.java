@@ -104,7 +104,8 @@ final class AcquireHandler {
     }
 
     /**
-     * If the request is compound, records that its client has been answered, and fails the whole request if this part was refused.
+     * If the request is compound, records that its client has been answered, and fails the whole request if this part
+     * was refused.
      *
      * @param refusal null if the part waits
      */
@@ -119,7 +120,8 @@ final class AcquireHandler {
     }
 
     /**
-     * Detaches the session from the resource that it requested last, if it now requests a different one. The session stays attached if it still holds or waits for a lock on the previous resource.
+     * Detaches the session from the resource that it requested last, if it now requests a different one. The session
+     * stays attached if it still holds or waits for a lock on the previous resource.
      */
     private void forgetLastRequested(Session session, ResourceName name) {
         Attachment last = session.lastRequested;
@@ -149,7 +151,8 @@ final class AcquireHandler {
     void decideCreationWaits(Resource resource) {
         for (CreationWait wait : table.creationWaits.take(resource)) {
             CompoundRequest compound = wait.session.compound(wait.number);
-            // Check the state of the compound request first. Deciding an earlier request in this loop may have replaced it, or forced it to release its locks and start again.
+            // Check the state of the compound request first. Deciding an earlier request in this loop may have replaced
+            // it, or forced it to release its locks and start again.
             if (compound == null || compound.state == CompoundRequest.State.ACQUIRING) {
                 decide(wait.session, resource, wait.number, wait.request, wait.sinceMicros, false);
             } else {
@@ -204,7 +207,10 @@ final class AcquireHandler {
         }
     }
 
-    /** Grants or queues the claim and returns null. If neither is possible, returns the reason, and the caller must then refuse the claim. */
+    /**
+     * Grants or queues the claim and returns null. If neither is possible, returns the reason, and the caller must then
+     * refuse the claim.
+     */
     private @Nullable Refusal grantOrEnqueue(
             Claim claim, @Nullable CompoundRequest compound, boolean mayWait, boolean immediate) {
         Resource resource = claim.attachment.resource;
@@ -222,13 +228,17 @@ final class AcquireHandler {
         return null;
     }
 
-    /** Grants other waiters after a takeover, because the revoked locks may have freed more capacity than the new holder needs. */
+    /**
+     * Grants other waiters after a takeover, because the revoked locks may have freed more capacity than the new holder
+     * needs.
+     */
     private void finishTakeover(Claim claim, @Nullable CompoundRequest compound, List<Claim> revoked) {
         Resource resource = claim.attachment.resource;
         if (compound == null) {
             table.sessionCleanup.afterRevoking(revoked, resource, claim.takeOverReason());
         } else {
-            // Defer granting the waiters. Otherwise a waiter could get a lock that the next part of this compound request is about to take over.
+            // Defer granting the waiters. Otherwise a waiter could get a lock that the next part of this compound
+            // request is about to take over.
             table.defer(() -> table.sessionCleanup.afterRevoking(revoked, resource, claim.takeOverReason()));
         }
     }
@@ -282,7 +292,8 @@ final class AcquireHandler {
     }
 
     /**
-     * Refuses a new claim. If the claim is blocked by another part of its own compound request, that request releases its locks and starts again instead of being refused.
+     * Refuses a new claim. If the claim is blocked by another part of its own compound request, that request releases
+     * its locks and starts again instead of being refused.
      */
     private void refuse(Claim claim, Refusal refusal, boolean immediate) {
         Resource resource = claim.attachment.resource;
@@ -297,7 +308,9 @@ final class AcquireHandler {
     }
 
     /**
-     * Returns the locks that must be revoked so that the claim can be granted at once. Returns null if revoking them would not be enough, or if the number of these locks and their child locks exceeds {@link LockTable#MAX_LOST_PER_COMMAND}.
+     * Returns the locks that must be revoked so that the claim can be granted at once. Returns null if revoking them
+     * would not be enough, or if the number of these locks and their child locks exceeds
+     * {@link LockTable#MAX_LOST_PER_COMMAND}.
      */
     @Nullable
     List<Claim> revocable(Claim claim) {
@@ -313,11 +326,13 @@ final class AcquireHandler {
         boolean hasParent = false;
         for (Claim blocker : blockers) {
             int children = table.families.childrenOf(blocker.token);
-            // Count a child lock as 0 here to avoid counting it twice. Its parent lock also blocks the claim, and the count for the parent includes all children.
+            // Count a child lock as 0 here to avoid counting it twice. Its parent lock also blocks the claim, and the
+            // count for the parent includes all children.
             ending += table.families.isChild(blocker) ? 0 : 1 + children;
             hasParent |= children > 0;
         }
-        // If one of the locks is a parent, raise the limit by one, so that a parent with the maximum number of children can still be revoked.
+        // If one of the locks is a parent, raise the limit by one, so that a parent with the maximum number of children
+        // can still be revoked.
         return ending > LockTable.MAX_LOST_PER_COMMAND + (hasParent ? 1 : 0) ? null : blockers;
     }
 

@@ -5,14 +5,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of a lock request that are flomd's extensions of FLoM. The table supports them from {@link LockTable#LEVEL_3} on.
+ * The options of a lock request that are flomd's extensions of FLoM. The table supports them from
+ * {@link LockTable#LEVEL_3} on.
  *
  * @param priority 0 to {@link #MAX_PRIORITY}; waiters with a higher priority are granted first
  * @param group label, or null; the request replaces waiting requests for the same name with the same label
  * @param element element of a set that the request needs; null for any
  * @param reason text that other clients see, cut to {@link #MAX_REASON_LENGTH} characters, or null
  * @param takesOver whether holders that block the request lose their locks to it
- * @param waitedMillis how long the client has already waited on other servers. The table uses this time to decide which request of a group is the newest
+ * @param waitedMillis how long the client has already waited on other servers. The table uses this time to decide which
+ *     request of a group is the newest
  */
 public record AcquireOptions(
         int priority,
@@ -66,7 +68,9 @@ public record AcquireOptions(
                 : new AcquireOptions(priority, group, other, reason, takesOver, waitedMillis);
     }
 
-    /** If no option is set, returns the shared instance {@link #NONE} to save memory. Otherwise returns this instance. */
+    /**
+     * If no option is set, returns the shared instance {@link #NONE} to save memory. Otherwise returns this instance.
+     */
     AcquireOptions shared() {
         return equals(NONE) ? NONE : this;
     }

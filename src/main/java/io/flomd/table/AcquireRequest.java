@@ -95,7 +95,10 @@ public record AcquireRequest(
         return compound == null ? List.of(RequestPart.of(this, null)) : compound.parts();
     }
 
-    /** Returns a separate single-lock request for each lock of this request, under the name that the client requested. The access rules are checked against these requests. */
+    /**
+     * Returns a separate single-lock request for each lock of this request, under the name that the client requested.
+     * The access rules are checked against these requests.
+     */
     public List<AcquireRequest> locks() {
         if (compound == null) {
             return List.of(this);

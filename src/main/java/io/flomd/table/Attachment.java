@@ -26,7 +26,10 @@ final class Attachment {
     private @Nullable ModeCounts heldModes;
     /** Entry in {@link Resource#holdingAndWaiting}, or null if the session is not in that list. */
     private DoublyLinkedList.@Nullable Link<Attachment> holdingAndWaiting;
-    /** Whether {@link Resource#refuseSelfBlockedWaits} must check if a request of this session is blocked by one of the session's own locks. */
+    /**
+     * Whether {@link Resource#refuseSelfBlockedWaits} must check if a request of this session is blocked by one of the
+     * session's own locks.
+     */
     boolean isSuspect;
     /** Number of units or slots that the session holds. */
     long heldUnits;
@@ -172,7 +175,8 @@ final class Attachment {
     }
 
     /**
-     * Whether the session holds a lock on this resource and also waits for another lock on it. Always false for a lease, because the requests of a lease are independent of each other.
+     * Whether the session holds a lock on this resource and also waits for another lock on it. Always false for a
+     * lease, because the requests of a lease are independent of each other.
      */
     boolean isHoldingAndWaiting() {
         return holdingAndWaiting != null;

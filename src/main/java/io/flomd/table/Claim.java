@@ -8,15 +8,20 @@ import io.flomd.table.collection.DoublyLinkedList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table's record of one lock request, first while it waits and then while it holds the lock. If the lock must stay locked after its client has released it, the claim moves to an internal session.
+ * The table's record of one lock request, first while it waits and then while it holds the lock. If the lock must stay
+ * locked after its client has released it, the claim moves to an internal session.
  */
 final class Claim extends AppendList.Entry implements Groups.Member {
-    /** Highest priority that a request can inherit. A request inherits a priority when a lock of its client blocks a high-priority waiter ({@link PriorityRules}). */
+    /**
+     * Highest priority that a request can inherit. A request inherits a priority when a lock of its client blocks a
+     * high-priority waiter ({@link PriorityRules}).
+     */
     static final int MAX_INHERITED_PRIORITY = AcquireOptions.MAX_PRIORITY + 1;
     /** Priority of a takeover in tables below {@link LockTable#LEVEL_4}. */
     static final int LEVEL_3_TAKEOVER_PRIORITY = MAX_INHERITED_PRIORITY + 1;
     /**
-     * Offset that is added to the priority of a child lock. Child locks are granted first, because the other waiters may be waiting for the parent lock, which stays locked until its children have finished.
+     * Offset that is added to the priority of a child lock. Child locks are granted first, because the other waiters
+     * may be waiting for the parent lock, which stays locked until its children have finished.
      */
     static final int CHILD_PRIORITY_OFFSET = LEVEL_3_TAKEOVER_PRIORITY + 1;
     /** Priority of a takeover. It is the highest, so that no waiter gets the revoked lock first. */
@@ -43,12 +48,16 @@ final class Claim extends AppendList.Entry implements Groups.Member {
      */
     long order;
 
-    /** The task that made the request and will release the lock. Null if the task is unknown or has abandoned the request. */
+    /**
+     * The task that made the request and will release the lock. Null if the task is unknown or has abandoned the
+     * request.
+     */
     @Nullable
     String task;
 
     /**
-     * Among the tasks that enclose {@link #task}, the outermost one that is known to wait for this request. Null if all enclosing tasks wait for the request.
+     * Among the tasks that enclose {@link #task}, the outermost one that is known to wait for this request. Null if all
+     * enclosing tasks wait for the request.
      */
     @Nullable
     String outermostWaiting;
@@ -110,7 +119,10 @@ final class Claim extends AppendList.Entry implements Groups.Member {
         return -priority * ARRIVAL_BOUND;
     }
 
-    /** Whether the claim has a priority. Such a claim is queued before all requests without a priority, and they must not overtake it. */
+    /**
+     * Whether the claim has a priority. Such a claim is queued before all requests without a priority, and they must
+     * not overtake it.
+     */
     boolean hasPriority() {
         return order < 0;
     }
@@ -164,7 +176,10 @@ final class Claim extends AppendList.Entry implements Groups.Member {
         return attachment.session;
     }
 
-    /** Returns the description of this claim's client that is shown to other clients. It omits the reason that the client gave for the request. */
+    /**
+     * Returns the description of this claim's client that is shown to other clients. It omits the reason that the
+     * client gave for the request.
+     */
     SessionInfo owner() {
         SessionInfo info = attachment.session.info;
         return attachment.session.id.isKept() ? info.asKeeper() : info;

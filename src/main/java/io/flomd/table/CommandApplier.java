@@ -102,7 +102,8 @@ final class CommandApplier implements LockCommand.Handler {
         } else if (claim == null && attachment != null) {
             claim = attachment.waiters.oldest(name);
         }
-        // Release the claim only if it is not part of a compound request. This keeps clients from releasing a child lock by its internal name instead of the name that they requested.
+        // Release the claim only if it is not part of a compound request. This keeps clients from releasing a child
+        // lock by its internal name instead of the name that they requested.
         if (claim != null && claim.compound() == null) {
             sessionCleanup.release(claim, rollback);
         }
@@ -195,7 +196,8 @@ final class CommandApplier implements LockCommand.Handler {
 
     @Override
     public void onLoseNode(LockCommand.LoseNode command) {
-        // Applying this command twice is harmless, because the node's sessions have already ended by then. The check on the id excludes leases, which belong to no node.
+        // Applying this command twice is harmless, because the node's sessions have already ended by then. The check on
+        // the id excludes leases, which belong to no node.
         if (begin(command, command.nodeId() < SessionId.LEASES)) {
             table.sessions.markLost(command.nodeId(), command.lastCounter());
             sessionCleanup.endLostSessions();
@@ -215,7 +217,8 @@ final class CommandApplier implements LockCommand.Handler {
     @Override
     public void onRaiseLevel(LockCommand.RaiseLevel command) {
         if (begin(command, command.level() == state.level + 1)) {
-            // Raise the next fencing token to the current time. Other nodes may already have issued tokens above the table's counter. If this cluster was restored from a backup, it may also have issued such tokens itself.
+            // Raise the next fencing token to the current time. Other nodes may already have issued tokens above the
+            // table's counter. If this cluster was restored from a backup, it may also have issued such tokens itself.
             state.nextToken = Math.max(state.nextToken, context.nowMicros);
             state.level = command.level();
             grantAll();
@@ -243,7 +246,8 @@ final class CommandApplier implements LockCommand.Handler {
     @Override
     public void onTick(LockCommand.Tick command) {
         table.begin(command);
-        // Only leases and lost sessions remain to be handled. begin has already processed the deadlines of resources, as it does before every command.
+        // Only leases and lost sessions remain to be handled. begin has already processed the deadlines of resources,
+        // as it does before every command.
         table.leases.runDeadlines(command.endsLeases());
         sessionCleanup.endLostSessions();
     }

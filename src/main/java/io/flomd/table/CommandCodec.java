@@ -5,7 +5,8 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes commands. An encoded command consists of a format version, a command kind and the fields of the command. Equal commands produce equal bytes. The kinds and fields of an existing version must never change.
+ * Encodes and decodes commands. An encoded command consists of a format version, a command kind and the fields of the
+ * command. Equal commands produce equal bytes. The kinds and fields of an existing version must never change.
  */
 public final class CommandCodec {
     private static final int VERSION = 1;

@@ -10,7 +10,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates all parts of a new compound request before the first one is acquired. Without this check, a request could wait for one lock and then be refused another. A takeover could also revoke locks and then fail to get the rest.
+ * Validates all parts of a new compound request before the first one is acquired. Without this check, a request could
+ * wait for one lock and then be refused another. A takeover could also revoke locks and then fail to get the rest.
  */
 record CompoundCheck(LockTable table, Session session, long number, AcquireRequest request, List<Part> parts) {
 
@@ -47,7 +48,8 @@ record CompoundCheck(LockTable table, Session session, long number, AcquireReque
     }
 
     /**
-     * Returns an error message if the request claims to own a lock that belongs to another task, and null otherwise. The request may list the token of a lock that has been released, because that lock no longer blocks anything.
+     * Returns an error message if the request claims to own a lock that belongs to another task, and null otherwise.
+     * The request may list the token of a lock that has been released, because that lock no longer blocks anything.
      */
     private @Nullable String whyNotOwn(Part part) {
         Resource resource = table.resources.get(part.filedName.resource());
@@ -88,7 +90,8 @@ record CompoundCheck(LockTable table, Session session, long number, AcquireReque
     }
 
     /**
-     * Whether this part overlaps another part of the same request. The requested names never overlap each other, but a requested name may overlap the internal name of a child lock.
+     * Whether this part overlaps another part of the same request. The requested names never overlap each other, but a
+     * requested name may overlap the internal name of a child lock.
      */
     private boolean overlapsAnother(Part part) {
         for (Part other : parts) {

@@ -7,7 +7,10 @@ import io.flomd.table.Families.KeptChild;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Writes and reads the snapshot records for compound requests and for families. A family is a parent lock with its child locks. */
+/**
+ * Writes and reads the snapshot records for compound requests and for families. A family is a parent lock with its
+ * child locks.
+ */
 final class CompoundRecords {
     private CompoundRecords() {}
 
@@ -65,7 +68,8 @@ final class CompoundRecords {
     }
 
     /**
-     * Writes a parent lock's family, including the child locks that are kept for their minimum hold time. The other child locks are written with their requests, and refer to the parent by its token.
+     * Writes a parent lock's family, including the child locks that are kept for their minimum hold time. The other
+     * child locks are written with their requests, and refer to the parent by its token.
      */
     static void write(Family family, SnapshotWriter out) {
         out.writeName(family.parent.name);

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class CompoundRequest implements Groups.Member {
     enum State {
         ACQUIRING,
-        /** The request will release the locks that it has acquired so far before the current command ends, and will then start again. */
+        /**
+         * The request will release the locks that it has acquired so far before the current command ends, and will then
+         * start again.
+         */
         STEPPING_BACK,
         HELD,
         /** The request is finished. Any locks that it still holds will be released before the current command ends. */
@@ -43,11 +46,17 @@ final class CompoundRequest implements Groups.Member {
 
     int stepsBack;
 
-    /** Whether the request must release the locks that it has acquired so far and start again. It does so as soon as a command has not used up its work limit. */
+    /**
+     * Whether the request must release the locks that it has acquired so far and start again. It does so as soon as a
+     * command has not used up its work limit.
+     */
     boolean mustStepBack;
     /** Whether the client has received a first answer to the request. */
     boolean isAnswered;
-    /** If the request was granted and has since lost one of its locks or its parent lock, the kind of that loss. Otherwise null. */
+    /**
+     * If the request was granted and has since lost one of its locks or its parent lock, the kind of that loss.
+     * Otherwise null.
+     */
     @Nullable
     LeaseStatus loss;
     /** Why the request was refused; null if it was not. */
@@ -78,7 +87,8 @@ final class CompoundRequest implements Groups.Member {
     static final class Part {
         RequestPart requested;
         /**
-         * Internal name under which the table stores the lock. It differs from the requested name only for a child lock.
+         * Internal name under which the table stores the lock. It differs from the requested name only for a child
+         * lock.
          */
         final ResourceName filedName;
         /** Element that a child gets from its parent; null for none. */
@@ -113,7 +123,8 @@ final class CompoundRequest implements Groups.Member {
         }
 
         /**
-         * Returns a single-lock request for this part. The request for a child lock uses an internal path, and is always allowed to create that resource.
+         * Returns a single-lock request for this part. The request for a child lock uses an internal path, and is
+         * always allowed to create that resource.
          */
         AcquireRequest request(AcquireRequest original, @Nullable String task) {
             return new AcquireRequest(
@@ -136,7 +147,9 @@ final class CompoundRequest implements Groups.Member {
         return state == State.ACQUIRING || state == State.STEPPING_BACK;
     }
 
-    /** Whether this request may still release the locks that it has acquired so far, to let another request go first. */
+    /**
+     * Whether this request may still release the locks that it has acquired so far, to let another request go first.
+     */
     boolean canStepBack() {
         return isIncomplete() && stepsBack < LockTable.MAX_STEPS_BACK;
     }
@@ -219,19 +232,25 @@ final class CompoundRequest implements Groups.Member {
     }
 
     /**
-     * If the request is releasing its locks in order to start again, wraps the effect so that it is not sent to the client. From the client's point of view, the request is still waiting.
+     * If the request is releasing its locks in order to start again, wraps the effect so that it is not sent to the
+     * client. From the client's point of view, the request is still waiting.
      */
     static LockEffect ofWaitEnded(@Nullable CompoundRequest compound, LockEffect.WaitEnded effect) {
         return compound != null && compound.state == State.STEPPING_BACK ? new LockEffect.OfPart(effect) : effect;
     }
 
-    /** Makes the request release the locks that it has acquired so far and start again. The locks are released before the current command ends. */
+    /**
+     * Makes the request release the locks that it has acquired so far and start again. The locks are released before
+     * the current command ends.
+     */
     void stepBack() {
         all.stepBack(this);
     }
 
     /**
-     * If this incomplete request already holds a lock on the resource, makes the request step back, because that lock may be blocking one of its other parts. To step back is to release all parts and start again. Returns whether the request is stepping back.
+     * If this incomplete request already holds a lock on the resource, makes the request step back, because that lock
+     * may be blocking one of its other parts. To step back is to release all parts and start again. Returns whether the
+     * request is stepping back.
      */
     boolean stepsBackFrom(Resource resource) {
         for (Claim holder : canStepBack() ? holders() : List.<Claim>of()) {

@@ -28,14 +28,23 @@ import org.jspecify.annotations.Nullable;
  * request stays there for the next command.
  */
 final class CompoundRequests {
-    /** Converts the length of a queue to units of work: inserting a part that has a priority costs one extra unit for each group of this many waiters. */
+    /**
+     * Converts the length of a queue to units of work: inserting a part that has a priority costs one extra unit for
+     * each group of this many waiters.
+     */
     private static final int WAITERS_PER_STEP = 500;
 
-    /** Maximum number of holders that are examined when a waiter with a priority arrives, to find incomplete requests that must release their locks for it. */
+    /**
+     * Maximum number of holders that are examined when a waiter with a priority arrives, to find incomplete requests
+     * that must release their locks for it.
+     */
     static final int MAX_YIELDING = 2_000;
 
     private final LockTable table;
-    /** Requests that can make progress, sorted by arrival. A request is in this map if none of its parts is waiting, or if it must release its locks and start again. */
+    /**
+     * Requests that can make progress, sorted by arrival. A request is in this map if none of its parts is waiting, or
+     * if it must release its locks and start again.
+     */
     private final NavigableMap<Long, CompoundRequest> ready = new TreeMap<>();
 
     private int incomplete;
@@ -55,7 +64,8 @@ final class CompoundRequests {
         for (RequestPart requested : request.parts()) {
             parts.add(new Part(requested, table.families.parentOf(requested)));
         }
-        // Set wasDetached so that the table tolerates releases of unknown names from this session. After a compound request, the table can no longer tell which names the session has requested.
+        // Set wasDetached so that the table tolerates releases of unknown names from this session. After a compound
+        // request, the table can no longer tell which names the session has requested.
         session.wasDetached = true;
         LockEffect.Refused refused = new CompoundCheck(table, session, number, request, parts).refusal();
         if (refused != null) {
@@ -68,7 +78,8 @@ final class CompoundRequests {
         add(compound);
         advance(compound);
         while (compound.state == State.STEPPING_BACK) {
-            // Release the parts and try again now instead of deferring that work, because this command must produce the first answer to the client.
+            // Release the parts and try again now instead of deferring that work, because this command must produce the
+            // first answer to the client.
             finishSteppingBack(compound);
             advance(compound);
         }
@@ -214,7 +225,8 @@ final class CompoundRequests {
         }
         Part next = compound.nextPart();
         if (!compound.isWaiting()) {
-            // No part is queued, but emit WaitEnded anyway, because another connection of the same lease may be waiting for the outcome.
+            // No part is queued, but emit WaitEnded anyway, because another connection of the same lease may be waiting
+            // for the outcome.
             RequestPart shown = (next == null ? compound.parts.get(0) : next).requested;
             table.context.emit(new LockEffect.WaitEnded(
                     compound.session.id,
@@ -259,7 +271,10 @@ final class CompoundRequests {
         compound.isAnswered = true;
     }
 
-    /** Notifies the client that a granted request has lost one of its locks or its parent lock. The client is notified only once, and the other locks of the request stay held. */
+    /**
+     * Notifies the client that a granted request has lost one of its locks or its parent lock. The client is notified
+     * only once, and the other locks of the request stay held.
+     */
     void lose(CompoundRequest compound, Part part, LeaseStatus loss, String reason) {
         if (compound.state == State.HELD && compound.loss == null) {
             compound.loss = loss;
@@ -270,7 +285,9 @@ final class CompoundRequests {
     }
 
     /**
-     * Makes incomplete requests of a lower priority release their locks and start again, if those locks block the new waiter. Only the first few requests do so immediately. The others are marked, and do so later as the work limit allows.
+     * Makes incomplete requests of a lower priority release their locks and start again, if those locks block the new
+     * waiter. Only the first few requests do so immediately. The others are marked, and do so later as the work limit
+     * allows.
      */
     void yieldTo(Claim waiter) {
         Resource resource = waiter.attachment.resource;
@@ -316,7 +333,10 @@ final class CompoundRequests {
         }
     }
 
-    /** Releases all parts. The waiting part is cancelled first, because it might otherwise be granted when another part is released. */
+    /**
+     * Releases all parts. The waiting part is cancelled first, because it might otherwise be granted when another part
+     * is released.
+     */
     private void releaseParts(CompoundRequest compound) {
         Session.CreationWait wait = compound.creationWait();
         Claim waiter = compound.waiter();

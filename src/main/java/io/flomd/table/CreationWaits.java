@@ -49,7 +49,8 @@ final class CreationWaits {
     }
 
     /**
-     * Whether any requests are still recorded as waiting for this resource to be created. This can be true even after the creation, if there were more such requests than one command may handle.
+     * Whether any requests are still recorded as waiting for this resource to be created. This can be true even after
+     * the creation, if there were more such requests than one command may handle.
      */
     boolean areAwaited(Resource resource) {
         return !awaited.isEmpty() && awaited.containsKey(resource.name);
@@ -66,7 +67,10 @@ final class CreationWaits {
         return MemoryEstimate.ofRequest(wait.request.resource()) + MemoryEstimate.ofOptions(wait.request.options());
     }
 
-    /** If the session is waiting for exactly this name to be created, removes that request and emits a {@code WaitEnded} effect. */
+    /**
+     * If the session is waiting for exactly this name to be created, removes that request and emits a {@code WaitEnded}
+     * effect.
+     */
     boolean cancel(Session session, ResourceName name) {
         CreationWait wait = session.removeCreationWait(name);
         if (wait != null) {

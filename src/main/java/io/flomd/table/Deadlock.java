@@ -8,7 +8,8 @@ import java.util.List;
  * A cycle of requests that wait for each other, so that none can be granted until one is cancelled or refused.
  *
  * @param waits requests of the cycle, the latest one first; each waits for the next
- * @param isCertain whether the tasks of all requests are known, and no task waits for its own lock. If false, the cycle may resolve by itself: another thread may release a lock, or the connection that holds it may be lost
+ * @param isCertain whether the tasks of all requests are known, and no task waits for its own lock. If false, the cycle
+ *     may resolve by itself: another thread may release a lock, or the connection that holds it may be lost
  */
 public record Deadlock(List<Wait> waits, boolean isCertain) {
     /**

@@ -32,13 +32,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeadlockSearch {
     private enum Edges {
-        /** Follows only edges between requests whose tasks are known. A task is assumed to wait for the latest request that it or one of its nested tasks has made. */
+        /**
+         * Follows only edges between requests whose tasks are known. A task is assumed to wait for the latest request
+         * that it or one of its nested tasks has made.
+         */
         CERTAIN,
         /**
-         * Extends {@code CERTAIN} with two assumptions: a connection that names no tasks releases nothing while it waits, and a task can wait for its own lock.
+         * Extends {@code CERTAIN} with two assumptions: a connection that names no tasks releases nothing while it
+         * waits, and a task can wait for its own lock.
          */
         POSSIBLE,
-        /** Extends {@code POSSIBLE} by assuming that all earlier waiters have reached the overtaking limit, and so must be granted first. */
+        /**
+         * Extends {@code POSSIBLE} by assuming that all earlier waiters have reached the overtaking limit, and so must
+         * be granted first.
+         */
         FUTURE
     }
 
@@ -97,7 +104,8 @@ final class DeadlockSearch {
     }
 
     private WaitStatus checkWait() {
-        // Run the cheap search over all edges that could ever exist first. It nearly always finds no cycle, regardless of the length of the queue.
+        // Run the cheap search over all edges that could ever exist first. It nearly always finds no cycle, regardless
+        // of the length of the queue.
         if (find(Edges.FUTURE) == null && !reachedStepLimit) {
             Session session = first.attachment.session;
             boolean isShared = session.lease == null && session.locks() > 1;
@@ -115,7 +123,10 @@ final class DeadlockSearch {
         return first.task == null && first.compound() == null ? null : find(Edges.CERTAIN);
     }
 
-    /** Returns the newest compound request that can break the cycle just found by releasing its locks and starting again. Returns null if there is none. */
+    /**
+     * Returns the newest compound request that can break the cycle just found by releasing its locks and starting
+     * again. Returns null if there is none.
+     */
     @Nullable
     CompoundRequest latestAbleToStepBack() {
         CompoundRequest latest = null;
@@ -189,7 +200,8 @@ final class DeadlockSearch {
 
     private boolean blocks(Claim holder, Claim waiter) {
         return (edges == Edges.FUTURE || holder.blocks(waiter))
-                // Do not treat a task that waits for its own lock as a certain deadlock. The task has probably lost the connection that holds the lock, so the lock will be released soon.
+                // Do not treat a task that waits for its own lock as a certain deadlock. The task has probably lost the
+                // connection that holds the lock, so the lock will be released soon.
                 && !(edges == Edges.CERTAIN && holder.task != null && holder.task.equals(waiter.task))
                 && !table.sessions.isLost(holder.session());
     }
@@ -208,14 +220,16 @@ final class DeadlockSearch {
                 reach(next, edge);
             }
         }
-        // The edges below apply only to connections, not to leases. A lease can release its locks even while one of its requests is waiting.
+        // The edges below apply only to connections, not to leases. A lease can release its locks even while one of its
+        // requests is waiting.
         if (edges == Edges.CERTAIN || session.lease != null) {
             return;
         }
         for (Attachment attachment : session.attachments().values()) {
             steps++;
             for (Claim next : attachment.waiters) {
-                // Follow only requests that the connection made after it requested the held lock. An older request is assumed not to keep the connection from releasing that lock.
+                // Follow only requests that the connection made after it requested the held lock. An older request is
+                // assumed not to keep the connection from releasing that lock.
                 if (next.arrival > holder.arrival && (next.task == null || holder.task == null)) {
                     reach(next, edge);
                 }

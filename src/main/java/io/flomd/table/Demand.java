@@ -25,14 +25,17 @@ enum Demand {
     }
 
     /**
-     * Converts a demand to the value that the queue's tree stores for it, or converts an offer to the key that finds the demands it satisfies. A number of units is shifted down, so that even the largest demand is less than {@link #none}.
+     * Converts a demand to the value that the queue's tree stores for it, or converts an offer to the key that finds
+     * the demands it satisfies. A number of units is shifted down, so that even the largest demand is less than
+     * {@link #none}.
      */
     int summaryOf(int demandOrOffer) {
         return this == MODES ? demandOrOffer : demandOrOffer + Integer.MIN_VALUE;
     }
 
     /**
-     * Returns the key that finds the demands that the offer does not satisfy. For units, the key must be used with {@code WaitQueue.largest}, which stores complemented values and is therefore in reverse order.
+     * Returns the key that finds the demands that the offer does not satisfy. For units, the key must be used with
+     * {@code WaitQueue.largest}, which stores complemented values and is therefore in reverse order.
      */
     int beyond(int offer) {
         return this == MODES ? ~offer : ~summaryOf(offer) - 1;

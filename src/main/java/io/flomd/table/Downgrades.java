@@ -53,7 +53,8 @@ record Downgrades(LockTable table) {
         }
         Attachment attachment = session.attachments().get(name.resource());
         Claim holder = attachment == null ? null : attachment.holders.oldest(name);
-        // Ignore locks of compound requests here. This keeps clients from downgrading a child lock by its internal name instead of the name that they requested.
+        // Ignore locks of compound requests here. This keeps clients from downgrading a child lock by its internal name
+        // instead of the name that they requested.
         return holder == null || holder.compound() != null ? null : holder;
     }
 

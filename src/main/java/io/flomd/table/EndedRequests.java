@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the outcomes of the most recent requests of a lease, so that a repeated command gets the same answer and
- * does not acquire a lock twice. For older requests, it remembers only which numbers were never used. Below table level 3, it does not track unused numbers, and treats every older number as used. Not thread-safe.
+ * does not acquire a lock twice. For older requests, it remembers only which numbers were never used. Below table level
+ * 3, it does not track unused numbers, and treats every older number as used. Not thread-safe.
  */
 final class EndedRequests {
     /** Maximum number of outcomes. */
@@ -20,7 +21,8 @@ final class EndedRequests {
     /** Request numbers in the order in which the requests ended. */
     private long[] numbers = SkippedNumbers.NONE;
     /**
-     * Outcomes, parallel to {@link #numbers}. The expiry time of a kept lock is stored in {@link #keptUntilMicros} instead.
+     * Outcomes, parallel to {@link #numbers}. The expiry time of a kept lock is stored in {@link #keptUntilMicros}
+     * instead.
      */
     private @Nullable RequestOutcome[] outcomes = NO_OUTCOMES;
     /**
@@ -52,7 +54,8 @@ final class EndedRequests {
     }
 
     /**
-     * Returns the numbers of the recent requests whose locks were revoked, expired or lost their parent lock, in the order in which the requests ended.
+     * Returns the numbers of the recent requests whose locks were revoked, expired or lost their parent lock, in the
+     * order in which the requests ended.
      */
     List<Long> lost() {
         List<Long> lost = new ArrayList<>();
@@ -120,7 +123,8 @@ final class EndedRequests {
             }
             forgotten = number;
         }
-        // If there is not enough memory for the new ranges of skipped numbers, drop the shortest ranges instead of failing. This code also runs during a release, which must never fail.
+        // If there is not enough memory for the new ranges of skipped numbers, drop the shortest ranges instead of
+        // failing. This code also runs during a release, which must never fail.
         while (skipped.ranges() > before && !lease.leases.hasRoomForSkipped(skipped.ranges() - before)) {
             skipped.dropShortest();
         }
@@ -138,7 +142,8 @@ final class EndedRequests {
     }
 
     /**
-     * Returns the lowest request number greater than {@code above} that belongs to an active request or a remembered outcome. Returns {@code max} if there is no such number below {@code max}.
+     * Returns the lowest request number greater than {@code above} that belongs to an active request or a remembered
+     * outcome. Returns {@code max} if there is no such number below {@code max}.
      */
     private long nextUsed(long above, long max) {
         Long open = lease.requests.higherKey(above);
@@ -194,8 +199,8 @@ final class EndedRequests {
     }
 
     /**
-     * Ranges of old request numbers that the lease has never used. A delayed request
-     * with such a number is still treated as new. Not thread-safe.
+     * Ranges of old request numbers that the lease has never used. A delayed request with such a number is still
+     * treated as new. Not thread-safe.
      */
     static final class SkippedNumbers {
         /** Maximum number of ranges; the shortest ones are dropped. */

@@ -55,7 +55,10 @@ final class Families {
          * children.
          */
         boolean hasEnded;
-        /** Whether the sequence value that the parent holds is rolled back when the parent is finally removed. It applies only to transactional sequences. */
+        /**
+         * Whether the sequence value that the parent holds is rolled back when the parent is finally removed. It
+         * applies only to transactional sequences.
+         */
         boolean rollsBack;
         /** Child locks that were released but are kept for their minimum hold time, by fencing token. */
         final NavigableMap<Long, KeptChild> kept = new TreeMap<>();
@@ -98,7 +101,10 @@ final class Families {
         return Collections.unmodifiableCollection(byParent.values());
     }
 
-    /** Returns the parent lock for the part. Returns null if the part names no parent, or if no matching lock is strong enough to be its parent. */
+    /**
+     * Returns the parent lock for the part. Returns null if the part names no parent, or if no matching lock is strong
+     * enough to be its parent.
+     */
     @Nullable
     Claim parentOf(RequestPart part) {
         for (Claim candidate : candidates(part)) {
@@ -137,7 +143,8 @@ final class Families {
     }
 
     /**
-     * Returns the locks that could be the parent of the part. These are the locks that match the token or lease named by the part, and that are held on the part's name or on an ancestor path.
+     * Returns the locks that could be the parent of the part. These are the locks that match the token or lease named
+     * by the part, and that are held on the part's name or on an ancestor path.
      */
     private List<Claim> candidates(RequestPart part) {
         Parent named = part.parent();
@@ -164,7 +171,8 @@ final class Families {
     }
 
     /**
-     * Whether the lock may have child locks. A lock that was acquired as an upgrade may not. Its mode can conflict with the original lock that it upgrades, so the children of the two locks could conflict as well.
+     * Whether the lock may have child locks. A lock that was acquired as an upgrade may not. Its mode can conflict with
+     * the original lock that it upgrades, so the children of the two locks could conflict as well.
      */
     private boolean canBeParent(Claim holder) {
         CompoundRequest compound = holder.compound();
@@ -210,7 +218,9 @@ final class Families {
                 : child.element();
     }
 
-    /** Whether the parent lock with this token would have too many children if the given parts that name it were added. */
+    /**
+     * Whether the parent lock with this token would have too many children if the given parts that name it were added.
+     */
     boolean isFull(long parentToken, List<Part> parts) {
         int children = childrenOf(parentToken);
         for (Part part : parts) {
@@ -224,13 +234,19 @@ final class Families {
         return family == null ? 0 : family.children.size() + family.kept.size();
     }
 
-    /** If the lock is a child lock that is being kept for its minimum hold time, returns its family. Otherwise returns null. */
+    /**
+     * If the lock is a child lock that is being kept for its minimum hold time, returns its family. Otherwise returns
+     * null.
+     */
     @Nullable
     Family ofKeptChild(Claim holder) {
         return byKeptChild.get(holder.token);
     }
 
-    /** Whether the lock is a child lock. This includes the locks of incomplete requests, and locks that are kept after their release. */
+    /**
+     * Whether the lock is a child lock. This includes the locks of incomplete requests, and locks that are kept after
+     * their release.
+     */
     boolean isChild(Claim holder) {
         CompoundRequest compound = holder.compound();
         return compound == null
@@ -370,7 +386,8 @@ final class Families {
     }
 
     /**
-     * Removes a lock. If child locks are still held under it, the lock stays in place until they are released. The caller must grant waiters afterwards.
+     * Removes a lock. If child locks are still held under it, the lock stays in place until they are released. The
+     * caller must grant waiters afterwards.
      */
     void release(Claim holder, boolean rollback) {
         forgetKept(holder);
@@ -391,7 +408,8 @@ final class Families {
     }
 
     /**
-     * Moves a kept child lock from its internal name to the name that its client requested. This is done when the parent is removed. It cannot cause a conflict, because the parent has locked that name until now.
+     * Moves a kept child lock from its internal name to the name that its client requested. This is done when the
+     * parent is removed. It cannot cause a conflict, because the parent has locked that name until now.
      */
     private void keepOnOwnName(KeptChild child, Resource resource) {
         Claim filed = child.claim;

@@ -16,7 +16,8 @@ import java.util.TreeMap;
  */
 final class Groups {
     /**
-     * If two requests from one process started at most this many microseconds apart, the second may be a copy of the first that was sent again after a failover.
+     * If two requests from one process started at most this many microseconds apart, the second may be a copy of the
+     * first that was sent again after a failover.
      */
     static final long SAME_REQUEST_MICROS = 1_000_000;
 
@@ -119,7 +120,8 @@ final class Groups {
     }
 
     /**
-     * Whether the waiter is newer than the arriving request. If the waiter may be a copy of the arriving request that was left over from a failed server, returns false, so that a request is never replaced by its own copy.
+     * Whether the waiter is newer than the arriving request. If the waiter may be a copy of the arriving request that
+     * was left over from a failed server, returns false, so that a request is never replaced by its own copy.
      */
     private static boolean isLater(Member waiter, Member arriving) {
         String process = waiter.client().process();

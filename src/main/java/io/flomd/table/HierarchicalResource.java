@@ -140,7 +140,8 @@ final class HierarchicalResource extends Resource {
     }
 
     /**
-     * Whether a barrier (a waiter that must not be overtaken) is queued on a path that the session holds, or on an ancestor or descendant of such a path. This cheap test shows for most sessions that they cannot block themselves.
+     * Whether a barrier (a waiter that must not be overtaken) is queued on a path that the session holds, or on an
+     * ancestor or descendant of such a path. This cheap test shows for most sessions that they cannot block themselves.
      */
     private static boolean holdsAroundBarrier(Attachment attachment) {
         for (DoublyLinkedList<Claim> onPath : attachment.holders.byPath().values()) {
@@ -260,7 +261,8 @@ final class HierarchicalResource extends Resource {
     }
 
     /**
-     * Recomputes the next waiters for the node that changed previously, and then records the given node as the most recently changed one. The node may be null.
+     * Recomputes the next waiters for the node that changed previously, and then records the given node as the most
+     * recently changed one. The node may be null.
      */
     private void recordChange(@Nullable PathNode node) {
         if (changed != null && changed != node) {
@@ -350,7 +352,8 @@ final class HierarchicalResource extends Resource {
     }
 
     /**
-     * Records that a grant has overtaken the waiters on descendant paths. Only a limited number of paths is updated for each grant, starting with the paths that have the earliest waiters.
+     * Records that a grant has overtaken the waiters on descendant paths. Only a limited number of paths is updated for
+     * each grant, starting with the paths that have the earliest waiters.
      */
     private void overtakeBelow(PathNode top, long order, ApplyContext context, List<PathNode> barriers) {
         PathNode first = top.firstAwaitedChild();

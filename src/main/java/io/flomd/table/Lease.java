@@ -7,10 +7,16 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The lease of a session that does not depend on a connection. The lease expires if its client does not renew it in time. */
+/**
+ * The lease of a session that does not depend on a connection. The lease expires if its client does not renew it in
+ * time.
+ */
 final class Lease extends DeadlineQueue.Item {
     final Session session;
-    /** The key by which clients address the lease. It is null for an internal lease, which only keeps a released lock in place and cannot be addressed. */
+    /**
+     * The key by which clients address the lease. It is null for an internal lease, which only keeps a released lock in
+     * place and cannot be addressed.
+     */
     final @Nullable LeaseKey key;
     /** Time to live after each renewal. */
     long ttlMicros;
@@ -40,7 +46,8 @@ final class Lease extends DeadlineQueue.Item {
      */
     static final class Request extends DeadlineQueue.Item {
         /**
-         * A {@link Claim} or a {@link CompoundRequest}. A single field stores either one, so that this object is no larger than {@link MemoryEstimate} assumes.
+         * A {@link Claim} or a {@link CompoundRequest}. A single field stores either one, so that this object is no
+         * larger than {@link MemoryEstimate} assumes.
          */
         private final Object subject;
 

@@ -22,7 +22,9 @@ public sealed interface LeaseCommand extends LockCommand {
      * remembers it.
      *
      * @param ttlMicros time to live after each renewal
-     * @param shortens whether this command may reduce the time to live of a lease that is already open; supported from {@link LockTable#LEVEL_4} on. It is false for commands that a client retries automatically, because a late duplicate must not shorten the lease
+     * @param shortens whether this command may reduce the time to live of a lease that is already open; supported from
+     *     {@link LockTable#LEVEL_4} on. It is false for commands that a client retries automatically, because a late
+     *     duplicate must not shorten the lease
      */
     record Open(LeaseKey key, long nowMicros, SessionInfo info, long ttlMicros, boolean shortens)
             implements LeaseCommand {
@@ -51,7 +53,8 @@ public sealed interface LeaseCommand extends LockCommand {
     }
 
     /**
-     * Requests a lock. If the command is repeated, the table returns the current state of the request. A repeated command may also extend the hold times and downgrade the lock modes.
+     * Requests a lock. If the command is repeated, the table returns the current state of the request. A repeated
+     * command may also extend the hold times and downgrade the lock modes.
      *
      * @param number request number, 1 or more; greater than those of earlier requests
      */

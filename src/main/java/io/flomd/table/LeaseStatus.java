@@ -21,7 +21,10 @@ public enum LeaseStatus {
     EXPIRED,
     /** An operator revoked the lock. */
     REVOKED,
-    /** The parent lock was released or has expired. Other clients still cannot acquire the lock until the client releases this child request. */
+    /**
+     * The parent lock was released or has expired. Other clients still cannot acquire the lock until the client
+     * releases this child request.
+     */
     PARENT_ENDED,
     REFUSED,
     /**

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Idempotence.</b> After a timeout or failover, a client resends its command, possibly through another node.
  * Commands can therefore arrive twice, late or out of order, and each is answered with the current status. The client
  * numbers its requests. Repeating an active request can extend its times or weaken its modes, and repeating a finished
- * request returns its outcome from {@link EndedRequests}. If a release arrives before its request, the release is recorded, so that the request acquires nothing. {@link EndedLeases} keeps a closed lease from being opened again.
+ * request returns its outcome from {@link EndedRequests}. If a release arrives before its request, the release is
+ * recorded, so that the request acquires nothing. {@link EndedLeases} keeps a closed lease from being opened again.
  *
  * <p><b>Time.</b> All lease deadlines use monotonic time, which only a {@link LockCommand.Tick} advances. They take
  * effect only in ticks that have {@code endsLeases} set. A new leader leaves that flag off at first, so that clients
@@ -158,7 +159,10 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         return table.memory.hasRoomFor(MemoryEstimate.SKIPPED_NUMBERS * ranges);
     }
 
-    /** Adjusts the total number of ranges of skipped request numbers across all leases. Does nothing if the lease is being closed. */
+    /**
+     * Adjusts the total number of ranges of skipped request numbers across all leases. Does nothing if the lease is
+     * being closed.
+     */
     void countSkipped(Lease lease, int change) {
         if (change != 0 && table.sessions.contains(lease.session.id)) {
             skipped += change;
@@ -224,13 +228,15 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     }
 
     /**
-     * Whether {@code other} is a repetition of the {@code known} request. If {@code other} asks for the same locks in weaker modes, this method downgrades the held locks and returns true.
+     * Whether {@code other} is a repetition of the {@code known} request. If {@code other} asks for the same locks in
+     * weaker modes, this method downgrades the held locks and returns true.
      */
     private boolean isRepeatedBy(Lease.Request known, AcquireRequest other) {
         if (!known.isFor(other)) {
             return false;
         }
-        // If the known request has lost a lock, treat the other request as a repetition even if the modes differ, so that the reply reports the loss.
+        // If the known request has lost a lock, treat the other request as a repetition even if the modes differ, so
+        // that the reply reports the loss.
         return known.hasModesOf(other)
                 || (known.isHeld()
                         && (known.status() != LeaseStatus.HELD
@@ -259,7 +265,8 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         if (request != null) {
             release(request, command.rollback());
         } else if (lease.ended.of(command.number()) == null) {
-            // Record the release even though the request is unknown. The request may still arrive later, and must not acquire a lock then.
+            // Record the release even though the request is unknown. The request may still arrive later, and must not
+            // acquire a lock then.
             lease.ended.add(command.number(), RequestOutcome.RELEASED);
         }
         return views.reply(lease, command.number());
@@ -321,7 +328,8 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     }
 
     /**
-     * Whether this is an internal lease that keeps a released parent lock in place for child locks that are still held. Such a lease is closed when the last child is released.
+     * Whether this is an internal lease that keeps a released parent lock in place for child locks that are still held.
+     * Such a lease is closed when the last child is released.
      */
     private boolean keepsParent(Lease lease) {
         Map.Entry<Long, Lease.Request> only = lease.key == null ? lease.requests.firstEntry() : null;
@@ -416,7 +424,8 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         }
         claim.attachment = keeper.attachTo(resource);
         claim.request = claim.token;
-        // Clear the task to exclude the lock from deadlock detection. A kept lock expires regardless of what its task does, so it cannot be part of a deadlock.
+        // Clear the task to exclude the lock from deadlock detection. A kept lock expires regardless of what its task
+        // does, so it cannot be part of a deadlock.
         claim.task = null;
         resource.updateSessionUsage(claim, 1);
         claim.attachment.addHolder(claim);
@@ -431,7 +440,10 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         deadlines.schedule(request, micros == 0 ? Long.MAX_VALUE : fromNow(micros));
     }
 
-    /** Extends the minimum and maximum hold times of a request, measured from now. It never shortens them, because the command may be a delayed duplicate. */
+    /**
+     * Extends the minimum and maximum hold times of a request, measured from now. It never shortens them, because the
+     * command may be a delayed duplicate.
+     */
     private void extend(Lease.Request request, LockTimes named) {
         if (!request.isHeld()) {
             request.times = request.times.orLonger(named);
@@ -440,7 +452,8 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         if (named.keepMicros() > 0) {
             request.keptUntilMicros = Math.max(request.keptUntilMicros, fromNow(named.keepMicros()));
         }
-        // Only ever move the deadline later, so that an unlimited hold time stays unlimited. The deadline must also not come before the end of the minimum hold time.
+        // Only ever move the deadline later, so that an unlimited hold time stays unlimited. The deadline must also not
+        // come before the end of the minimum hold time.
         long micros = Math.max(named.holdMicros(), request.keptUntilMicros - now());
         if (micros > 0) {
             deadlines.schedule(request, Math.max(request.deadlineMicros(), fromNow(micros)));

@@ -9,14 +9,17 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Priority inheritance as it works at table level 3: if a session or task holds any lock on a resource, its other requests for that resource go ahead of all waiters, whatever their priority. A cluster uses this rule instead of {@link PriorityRules} until all its
- * nodes are upgraded.
+ * Priority inheritance as it works at table level 3: if a session or task holds any lock on a resource, its other
+ * requests for that resource go ahead of all waiters, whatever their priority. A cluster uses this rule instead of
+ * {@link PriorityRules} until all its nodes are upgraded.
  */
 final class Level3Priorities {
     private Level3Priorities() {}
 
     /**
-     * Whether the claim's session or task already holds a lock on this resource that can block others. The client may need the claim to be granted before it can release that lock. Queueing the claim after a high-priority waiter could therefore cause a deadlock.
+     * Whether the claim's session or task already holds a lock on this resource that can block others. The client may
+     * need the claim to be granted before it can release that lock. Queueing the claim after a high-priority waiter
+     * could therefore cause a deadlock.
      */
     static boolean isOfHolder(Claim claim) {
         if (claim.attachment.session.lease == null && canBlock(claim.attachment)) {
@@ -79,7 +82,8 @@ final class Level3Priorities {
             List<Claim> moved = new ArrayList<>(passing);
             moved.sort(Comparator.comparingLong(waiter -> waiter.arrival));
             PriorityRules.move(moved, Claim.MAX_INHERITED_PRIORITY, context);
-            // The moved requests now must not be overtaken. A session may therefore be queued after a request that waits for the session's own lock, so schedule the check for that case.
+            // The moved requests now must not be overtaken. A session may therefore be queued after a request that
+            // waits for the session's own lock, so schedule the check for that case.
             resource.onNewBarriers();
         }
     }

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An input of the {@link LockTable}. Commands may arrive late or more than once. The table applies each command once
- * and ignores duplicates, which do not even advance its time. A {@link LeaseCommand} is always applied, because it is idempotent.
+ * and ignores duplicates, which do not even advance its time. A {@link LeaseCommand} is always applied, because it is
+ * idempotent.
  */
 public sealed interface LockCommand
         permits LockCommand.OpenSession,
@@ -115,8 +116,9 @@ public sealed interface LockCommand
     }
 
     /**
-     * Drains a session because its server is shutting down: refuses its waiting requests, and closes the session if it holds no lock. The table does not remember that the session is draining. The server must therefore repeat the command
-     * after each release, and must not send new requests.
+     * Drains a session because its server is shutting down: refuses its waiting requests, and closes the session if it
+     * holds no lock. The table does not remember that the session is draining. The server must therefore repeat the
+     * command after each release, and must not send new requests.
      */
     record RetireSession(SessionId session, long number, long nowMicros) implements SessionCommand {
         @Override
@@ -142,7 +144,8 @@ public sealed interface LockCommand
     }
 
     /**
-     * Revokes one lock or one waiting request on behalf of an operator. The command includes the request number, so that a delayed duplicate cannot revoke a lock that was granted later.
+     * Revokes one lock or one waiting request on behalf of an operator. The command includes the request number, so
+     * that a delayed duplicate cannot revoke a lock that was granted later.
      *
      * @param resource requested name or path
      * @param request number of the {@link Acquire}
@@ -160,7 +163,10 @@ public sealed interface LockCommand
         }
     }
 
-    /** Breaks a deadlock. The command takes effect only if the given request is part of a cycle in which the task of every request is known. */
+    /**
+     * Breaks a deadlock. The command takes effect only if the given request is part of a cycle in which the task of
+     * every request is known.
+     */
     record EndDeadlock(SessionId session, ResourceName resource, long request, long nowMicros) implements LockCommand {
         @Override
         public void accept(Handler handler) {
@@ -171,7 +177,8 @@ public sealed interface LockCommand
     /**
      * Ends the sessions of a lost node.
      *
-     * @param lastCounter counter of the last session to close. Sessions with a higher counter were opened after the node rejoined
+     * @param lastCounter counter of the last session to close. Sessions with a higher counter were opened after the
+     *     node rejoined
      */
     record LoseNode(int nodeId, long lastCounter, long nowMicros) implements LockCommand {
         @Override
@@ -205,9 +212,10 @@ public sealed interface LockCommand
     }
 
     /**
-     * Marks the point in the log at which a cluster was recovered or restored. Entries before this point may have been lost. Fencing tokens continue above the current time. Every lease is revoked, because its client may hold
-     * locks that the table has no record of. The known locks of a lease are kept for one more time to live, which gives
-     * the client time to learn of the revocation.
+     * Marks the point in the log at which a cluster was recovered or restored. Entries before this point may have been
+     * lost. Fencing tokens continue above the current time. Every lease is revoked, because its client may hold locks
+     * that the table has no record of. The known locks of a lease are kept for one more time to live, which gives the
+     * client time to learn of the revocation.
      *
      * <p>This command is valid at every table level, because no earlier release can join a recovered cluster.
      */

@@ -83,7 +83,8 @@ public sealed interface LockEffect {
     }
 
     /**
-     * A compound request has lost a lock or its parent. The other locks of the request stay held until the client releases the request.
+     * A compound request has lost a lock or its parent. The other locks of the request stay held until the client
+     * releases the request.
      *
      * @param loss {@link LeaseStatus#REVOKED} or {@link LeaseStatus#PARENT_ENDED}
      * @param reason human-readable details
@@ -171,7 +172,10 @@ public sealed interface LockEffect {
         }
     }
 
-    /** An operator revoked the lock. A {@link Released} effect follows. If the request was still waiting, the table emits {@link Refused} instead of this effect. */
+    /**
+     * An operator revoked the lock. A {@link Released} effect follows. If the request was still waiting, the table
+     * emits {@link Refused} instead of this effect.
+     */
     record Revoked(SessionId session, long request, ResourceName resource, LockMode mode, String reason)
             implements SessionEffect {
         @Override

@@ -4,7 +4,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page of the table contents. Immutable. The holders and waiters of one resource may be spread over several pages, each of which lists the resource again.
+ * A page of the table contents. Immutable. The holders and waiters of one resource may be spread over several pages,
+ * each of which lists the resource again.
  *
  * @param view resources in order of name, and requests that wait for creation, in order of resource
  * @param sessions clients of the sessions in the view

@@ -42,24 +42,30 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LockTable {
     /**
-     * Maximum amount of work that is spent on expired deadlines before each command. The deadline of the resource that the command names is always processed, and does not count. Removing a resource is one unit of work, and granting its waiters costs more ({@link Resource#serviceWork}).
+     * Maximum amount of work that is spent on expired deadlines before each command. The deadline of the resource that
+     * the command names is always processed, and does not count. Removing a resource is one unit of work, and granting
+     * its waiters costs more ({@link Resource#serviceWork}).
      */
     public static final int MAX_DEADLINES_PER_COMMAND = 200;
 
     /**
-     * Maximum number of waiters that one command grants. The first waiter of each queue is granted even if the limit has been reached, and later commands grant the rest. This bounds the pause for other clients when thousands of requests wait for one lock.
+     * Maximum number of waiters that one command grants. The first waiter of each queue is granted even if the limit
+     * has been reached, and later commands grant the rest. This bounds the pause for other clients when thousands of
+     * requests wait for one lock.
      */
     public static final int MAX_SERVED_PER_COMMAND = 200;
 
     /**
-     * Maximum number of descendant paths on which one grant is recorded as having overtaken the waiters. The limit applies from {@link #LEVEL_3} on, and the paths with the earliest waiters are updated first. It bounds the cost of granting a path that has thousands of descendants with waiters.
+     * Maximum number of descendant paths on which one grant is recorded as having overtaken the waiters. The limit
+     * applies from {@link #LEVEL_3} on, and the paths with the earliest waiters are updated first. It bounds the cost
+     * of granting a path that has thousands of descendants with waiters.
      */
     public static final int MAX_OVERTAKEN_PER_GRANT = 200;
 
     /**
-     * Maximum number of locks that one command releases for the sessions of a lost node. The next {@link LockCommand.Tick} releases more of them.
-     * This bounds the pause for other clients when a node with a million locks is lost. A single session is never split
-     * across commands.
+     * Maximum number of locks that one command releases for the sessions of a lost node. The next
+     * {@link LockCommand.Tick} releases more of them. This bounds the pause for other clients when a node with a
+     * million locks is lost. A single session is never split across commands.
      */
     public static final int MAX_LOST_PER_COMMAND = 1000;
 
@@ -79,7 +85,8 @@ public final class LockTable {
     static final int TASKS_LEVEL = 2;
 
     /**
-     * First table level at which the table remembers the request numbers that a lease has skipped. From this level on, the table also assumes that a task waits only for its latest request.
+     * First table level at which the table remembers the request numbers that a lease has skipped. From this level on,
+     * the table also assumes that a task waits only for its latest request.
      */
     public static final int LEVEL_3 = 3;
 
@@ -87,7 +94,8 @@ public final class LockTable {
     public static final int LEVEL_4 = 4;
 
     /**
-     * Maximum number of times that an incomplete compound request must release the locks that it has acquired so far, to let other requests go first.
+     * Maximum number of times that an incomplete compound request must release the locks that it has acquired so far,
+     * to let other requests go first.
      */
     public static final int MAX_STEPS_BACK = 16;
 
@@ -114,7 +122,8 @@ public final class LockTable {
     final MemoryAccount memory;
     final DeadlineQueue<Resource> deadlines = new DeadlineQueue<>();
 
-    // The components that implement the locking rules. They call each other through this table, and some of them maintain their own index.
+    // The components that implement the locking rules. They call each other through this table, and some of them
+    // maintain their own index.
     final CreationWaits creationWaits = new CreationWaits(this);
     final Leases leases = new Leases(this);
     final AcquireHandler acquireHandler = new AcquireHandler(this);
@@ -126,7 +135,10 @@ public final class LockTable {
 
     /** Work that is deferred to the end of the current command. The queue is empty between commands. */
     private final Deque<Runnable> followUps = new ArrayDeque<>();
-    /** Number of accepted commands. The counter is not replicated, and is used only to detect that the table has changed. */
+    /**
+     * Number of accepted commands. The counter is not replicated, and is used only to detect that the table has
+     * changed.
+     */
     long acceptedCommands;
 
     final ApplyContext context;
@@ -158,8 +170,9 @@ public final class LockTable {
     }
 
     /**
-     * Restores a table from the {@link #segments()} that this or an earlier release has written. The segments are read one at a time. The restored table uses the settings stored in the snapshot. To change them, the caller applies a {@link LockCommand.Configure} with a version above
-     * {@link #settingsVersion()}.
+     * Restores a table from the {@link #segments()} that this or an earlier release has written. The segments are read
+     * one at a time. The restored table uses the settings stored in the snapshot. To change them, the caller applies a
+     * {@link LockCommand.Configure} with a version above {@link #settingsVersion()}.
      *
      * @throws IllegalArgumentException if the segments are not complete and in order, or of an unknown version
      */
@@ -190,7 +203,9 @@ public final class LockTable {
         return context.effects();
     }
 
-    /** Postpones the work until no resource is in the middle of a change. The work runs before the current command ends. */
+    /**
+     * Postpones the work until no resource is in the middle of a change. The work runs before the current command ends.
+     */
     void defer(Runnable work) {
         followUps.add(work);
     }
@@ -241,7 +256,8 @@ public final class LockTable {
     }
 
     /**
-     * Whether the last command left work unfinished because it reached {@link #MAX_DEADLINES_PER_COMMAND}, {@link #MAX_SERVED_PER_COMMAND} or {@link #MAX_LOST_PER_COMMAND}. A {@link LockCommand.Tick} continues that work.
+     * Whether the last command left work unfinished because it reached {@link #MAX_DEADLINES_PER_COMMAND},
+     * {@link #MAX_SERVED_PER_COMMAND} or {@link #MAX_LOST_PER_COMMAND}. A {@link LockCommand.Tick} continues that work.
      */
     public boolean hasOverdueWork() {
         return deadlines.isDue(state.nowMicros)
@@ -323,7 +339,9 @@ public final class LockTable {
         return PageBuilder.page(this, query);
     }
 
-    /** Whether any request is waiting for the resource. If the name is a path, all requests in the same path tree count. */
+    /**
+     * Whether any request is waiting for the resource. If the name is a path, all requests in the same path tree count.
+     */
     public boolean isAwaited(ResourceName name) {
         Resource resource = resources.get(name.resource());
         return resource != null && (resource.waiterCount() > 0 || creationWaits.areAwaited(resource));
@@ -415,7 +433,8 @@ public final class LockTable {
     }
 
     /**
-     * Checks whether a waiting request is the newest request in a deadlock cycle. Also checks whether such a cycle could still form among the existing requests.
+     * Checks whether a waiting request is the newest request in a deadlock cycle. Also checks whether such a cycle
+     * could still form among the existing requests.
      */
     public WaitStatus checkWait(SessionId session, ResourceName resource, long request) {
         return DeadlockSearch.checkWait(this, session, resource, request);

@@ -20,7 +20,8 @@ public record LockTimes(long waitMicros, long holdMicros, long keepMicros) {
     }
 
     /**
-     * Returns a copy that has the longer minimum hold time and the longer maximum hold time of this object and {@code others}. An unlimited hold time stays unlimited, and the wait time does not change.
+     * Returns a copy that has the longer minimum hold time and the longer maximum hold time of this object and
+     * {@code others}. An unlimited hold time stays unlimited, and the wait time does not change.
      */
     LockTimes orLonger(LockTimes others) {
         long keep = Math.max(keepMicros, others.keepMicros);

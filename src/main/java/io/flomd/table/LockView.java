@@ -16,7 +16,8 @@ public record LockView(long atMicros, List<Resource> resources, List<Waiter> awa
     /**
      * A resource.
      *
-     * @param name name of the resource. For a hierarchical resource, this is the first level of the path, for example {@code /a}
+     * @param name name of the resource. For a hierarchical resource, this is the first level of the path, for example
+     *     {@code /a}
      * @param lifespanMillis how long the resource is kept while nobody uses it, as its creator requested
      */
     public record Resource(

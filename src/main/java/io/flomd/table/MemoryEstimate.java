@@ -40,17 +40,24 @@ public final class MemoryEstimate {
     private static final long LEVEL = 640;
     /** Size of a claim's entry in its session's index of paths. */
     private static final long PATH = 192;
-    /** Size of one index entry for a barrier (a waiter that must not be overtaken). Each ancestor of the barrier's path has such an entry. */
+    /**
+     * Size of one index entry for a barrier (a waiter that must not be overtaken). Each ancestor of the barrier's path
+     * has such an entry.
+     */
     private static final long BARRIER = 72;
 
     /** Size of a lease with its session and the maximum number of remembered requests. */
     private static final long LEASE = 2_000;
-    /** Size of one range of skipped request numbers. It includes the array header, because a lease may have only one range. */
+    /**
+     * Size of one range of skipped request numbers. It includes the array header, because a lease may have only one
+     * range.
+     */
     static final long SKIPPED_NUMBERS = 32;
     /** Size of the internal session of a kept lock, excluding its claim. */
     private static final long KEPT = 360;
     /**
-     * Size of a lease request. It includes the memory needed to keep the lock for its minimum hold time, so that a release never fails for lack of memory.
+     * Size of a lease request. It includes the memory needed to keep the lock for its minimum hold time, so that a
+     * release never fails for lack of memory.
      */
     static final long LEASE_REQUEST = KEPT + ATTACHMENT;
 
@@ -77,7 +84,8 @@ public final class MemoryEstimate {
     private MemoryEstimate() {}
 
     /**
-     * Returns the size of a compound request, excluding its claims. For each part, the size includes the memory needed to keep that lock after its release.
+     * Returns the size of a compound request, excluding its claims. For each part, the size includes the memory needed
+     * to keep that lock after its release.
      */
     static long ofCompound(AcquireRequest request) {
         String group = request.options().group();
@@ -115,7 +123,10 @@ public final class MemoryEstimate {
                 };
     }
 
-    /** Returns the maximum number of bytes that a request for this name needs, whether it is granted or waiting. The resource itself is not included. */
+    /**
+     * Returns the maximum number of bytes that a request for this name needs, whether it is granted or waiting. The
+     * resource itself is not included.
+     */
     public static long ofRequest(ResourceName name) {
         long max = ATTACHMENT + QUEUE + WAITER + claimed(name);
         return switch (name.type()) {
@@ -136,7 +147,10 @@ public final class MemoryEstimate {
         return ATTACHMENT + WAITER + claimed(name);
     }
 
-    /** Returns the bytes that a timestamp resource needs to remember one issued value, so that it does not issue the value again. */
+    /**
+     * Returns the bytes that a timestamp resource needs to remember one issued value, so that it does not issue the
+     * value again.
+     */
     public static long ofRemembered(int elementLength) {
         return REMEMBERED + elementLength;
     }
@@ -188,7 +202,8 @@ public final class MemoryEstimate {
     }
 
     private static long ofName(ResourceName name) {
-        // For simple and set resources, the name and ResourceName.body share one string, so its characters are counted only once.
+        // For simple and set resources, the name and ResourceName.body share one string, so its characters are counted
+        // only once.
         boolean isBody = name.type() == ResourceType.SIMPLE || name.type() == ResourceType.SET;
         return NAME + (isBody ? 1L : 2L) * name.bytesAsText().length();
     }

@@ -7,7 +7,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For one subtree of paths, tracks the earliest waiter of each mode that is not blocked within the subtree. Locks and waiters on ancestor paths may still block that waiter. Not thread-safe.
+ * For one subtree of paths, tracks the earliest waiter of each mode that is not blocked within the subtree. Locks and
+ * waiters on ancestor paths may still block that waiter. Not thread-safe.
  */
 final class NextWaiters {
     /** Number of low bits of a map key that hold the waiter's order. The bits above them hold the waiter's mode. */
@@ -16,7 +17,10 @@ final class NextWaiters {
     private static final long FIRST = -1L << (ORDER_BITS - 1);
 
     private final @Nullable Claim[] byMode = new Claim[LockMode.count()];
-    /** The next grantable waiters of all child paths, or null if there are none. Each key combines a waiter's mode and its position in the queue. */
+    /**
+     * The next grantable waiters of all child paths, or null if there are none. Each key combines a waiter's mode and
+     * its position in the queue.
+     */
     private @Nullable NavigableMap<Long, Claim> ofChildren;
 
     private int modes;

@@ -117,7 +117,10 @@ final class PageBuilder {
         return new TreeSet<>(List.of(name));
     }
 
-    /** Returns the next name after {@code last} that has the query's prefix, or null if there is none. Both existing resources and resources whose creation is awaited are considered. */
+    /**
+     * Returns the next name after {@code last} that has the query's prefix, or null if there is none. Both existing
+     * resources and resources whose creation is awaited are considered.
+     */
     private @Nullable ResourceName next(@Nullable ResourceName last) {
         ResourceName start = ResourceName.lowerBound(query.prefix());
         boolean begins = last == null || last.compareTo(start) < 0;
@@ -197,7 +200,10 @@ final class PageBuilder {
         return List.copyOf(waiters);
     }
 
-    /** If the previous page ended at an item of this kind, returns the number of that item. Otherwise returns {@link Long#MIN_VALUE}. */
+    /**
+     * If the previous page ended at an item of this kind, returns the number of that item. Otherwise returns
+     * {@link Long#MIN_VALUE}.
+     */
     private static long numberIn(@Nullable ViewCursor from, Kind kind) {
         return from != null && from.kind() == kind ? from.number() : Long.MIN_VALUE;
     }
@@ -210,7 +216,8 @@ final class PageBuilder {
     }
 
     /**
-     * Returns the items whose number is greater than the given one, sorted by number. Scanning all items is fast enough, because the number of locks per session is limited.
+     * Returns the items whose number is greater than the given one, sorted by number. Scanning all items is fast
+     * enough, because the number of locks per session is limited.
      */
     private static <T> List<T> after(Iterable<T> items, long number, ToLongFunction<T> numberOf) {
         List<T> after = new ArrayList<>();

@@ -32,7 +32,10 @@ final class PathNode {
 
     private @Nullable WaitQueue queue;
     private @Nullable TreeSet<PathNode> awaitedChildren;
-    /** The {@linkplain Claim#order order} of the first waiter on this node or any descendant; {@link Long#MAX_VALUE} if there is none. */
+    /**
+     * The {@linkplain Claim#order order} of the first waiter on this node or any descendant; {@link Long#MAX_VALUE} if
+     * there is none.
+     */
     private long firstAwaited = Long.MAX_VALUE;
     /** The {@link Claim#order} of each barrier that is at the head of its queue, for this node and its descendants. */
     private NavigableSet<Long> barriers = Collections.emptyNavigableSet();
@@ -141,7 +144,10 @@ final class PathNode {
         }
     }
 
-    /** Returns the modes that are compatible with all locks on this node, its ancestors and its descendants, as a bit set. */
+    /**
+     * Returns the modes that are compatible with all locks on this node, its ancestors and its descendants, as a bit
+     * set.
+     */
     int grantableModes() {
         return compatibleHereAndAbove() & heldBelow.compatibleModes();
     }
@@ -160,8 +166,8 @@ final class PathNode {
     }
 
     /**
-     * Whether this node or an ancestor has a barrier (a waiter that must not be overtaken) that is queued before the given order. Such a barrier blocks requests for all
-     * descendants.
+     * Whether this node or an ancestor has a barrier (a waiter that must not be overtaken) that is queued before the
+     * given order. Such a barrier blocks requests for all descendants.
      */
     boolean blocksBelow(long order) {
         for (PathNode node = this; node != null; node = node.parent) {
@@ -180,8 +186,8 @@ final class PathNode {
     }
 
     /**
-     * Whether this node or a descendant has a barrier (a waiter that must not be overtaken) that is queued before the given order. Such a barrier blocks requests for this
-     * node.
+     * Whether this node or a descendant has a barrier (a waiter that must not be overtaken) that is queued before the
+     * given order. Such a barrier blocks requests for this node.
      */
     boolean isBlockedBelow(long order) {
         return !barriers.isEmpty() && barriers.first() < order;
@@ -202,7 +208,10 @@ final class PathNode {
         return barrierHere() < Long.MAX_VALUE;
     }
 
-    /** If the first waiter of this node must not be overtaken, returns its order. Otherwise returns {@link Long#MAX_VALUE}. */
+    /**
+     * If the first waiter of this node must not be overtaken, returns its order. Otherwise returns
+     * {@link Long#MAX_VALUE}.
+     */
     private long barrierHere() {
         Claim head = barriers.isEmpty() || queue == null ? null : queue.first();
         return head != null && barriers.contains(head.order) ? head.order : Long.MAX_VALUE;
@@ -283,7 +292,8 @@ final class PathNode {
         if (children == null) {
             children = new TreeSet<>(Comparator.comparingLong(PathNode::firstAwaited));
         }
-        // children is sorted by firstAwaited, so remove this node before changing that field, and add it back afterwards.
+        // children is sorted by firstAwaited, so remove this node before changing that field, and add it back
+        // afterwards.
         children.remove(this);
         firstAwaited = first;
         if (first < Long.MAX_VALUE) {
@@ -292,13 +302,19 @@ final class PathNode {
         parent.awaitedChildren = children.isEmpty() ? null : children;
     }
 
-    /** Updates whether the first waiter of this node is a barrier, which must not be overtaken. Returns true if the waiter has just become one. */
+    /**
+     * Updates whether the first waiter of this node is a barrier, which must not be overtaken. Returns true if the
+     * waiter has just become one.
+     */
     boolean updateBarrier(ApplyContext context) {
         Claim head = queue == null ? null : queue.first();
         return head != null && setBarrier(head.order, queue().hasBarrier(context));
     }
 
-    /** Adds the waiter's order to the barriers of this node and its ancestors, or removes it. Returns true if the waiter has just become a barrier. */
+    /**
+     * Adds the waiter's order to the barriers of this node and its ancestors, or removes it. Returns true if the waiter
+     * has just become a barrier.
+     */
     private boolean setBarrier(long order, boolean isBarrier) {
         if (barriers.contains(order) == isBarrier) {
             return false;

@@ -55,7 +55,8 @@ final class PriorityRules {
     static void move(List<Claim> waiters, int priority, ApplyContext context) {
         Resource resource = waiters.get(0).attachment.resource;
         waiters.forEach(waiter -> resource.dequeue(waiter, context));
-        // Call nextWaiter to bring the resource's lazily updated indexes up to date. They are keyed by each waiter's order, which the next line changes.
+        // Call nextWaiter to bring the resource's lazily updated indexes up to date. They are keyed by each waiter's
+        // order, which the next line changes.
         resource.nextWaiter(context);
         waiters.forEach(waiter -> waiter.prioritize(priority));
         resource.enqueue(waiters, context);
@@ -63,7 +64,8 @@ final class PriorityRules {
 
     /**
      * Returns the priority of a new claim. If a lock of the same session, task or request blocks a waiter that has a
-     * priority, the claim inherits a priority just above that waiter's. This prevents a deadlock, because the client may need the new claim to be granted before it can release the blocking lock.
+     * priority, the claim inherits a priority just above that waiter's. This prevents a deadlock, because the client
+     * may need the new claim to be granted before it can release the blocking lock.
      */
     static int ofNewClaim(Claim claim, ApplyContext context) {
         if (context.state.level < LockTable.LEVEL_4) {
@@ -106,7 +108,8 @@ final class PriorityRules {
     }
 
     /**
-     * Whether this lock entitles the other requests of its holder to go ahead of the waiter. If the lock was itself granted ahead of the waiter, it gives no such right, because a chain of such locks could starve the waiter.
+     * Whether this lock entitles the other requests of its holder to go ahead of the waiter. If the lock was itself
+     * granted ahead of the waiter, it gives no such right, because a chain of such locks could starve the waiter.
      */
     private static boolean entitles(Claim holder, Claim waiter) {
         return holder.canBlock()
@@ -138,11 +141,15 @@ final class PriorityRules {
             }
         }
         byPriority.forEach((priority, waiters) -> move(List.copyOf(waiters.values()), priority, context));
-        // Schedule the check for sessions that block themselves. A request that did not inherit a priority may now be queued after a waiter that needs a lock of the request's own session.
+        // Schedule the check for sessions that block themselves. A request that did not inherit a priority may now be
+        // queued after a waiter that needs a lock of the request's own session.
         resource.onNewBarriers();
     }
 
-    /** Finds the locks that block the given waiter, and returns the waiting requests that may go ahead of it because of those locks. Such a request belongs to the same session, task or compound request as one of the locks. */
+    /**
+     * Finds the locks that block the given waiter, and returns the waiting requests that may go ahead of it because of
+     * those locks. Such a request belongs to the same session, task or compound request as one of the locks.
+     */
     private static List<Claim> waitersOfBlockers(Claim blocked) {
         List<Claim> waiters = new ArrayList<>();
         Set<Attachment> sessions = new LinkedHashSet<>();
@@ -158,7 +165,8 @@ final class PriorityRules {
                 if (holder.task != null && tasks.add(holder.task)) {
                     waiters.addAll(holder.attachment.session.liveCounts.waitingTasks.of(holder.task));
                 }
-                // Look for a waiting part of the same compound request only on a hierarchical resource. On other resources, a request cannot have two parts.
+                // Look for a waiting part of the same compound request only on a hierarchical resource. On other
+                // resources, a request cannot have two parts.
                 CompoundRequest compound = holder.node == null ? null : holder.compound();
                 Claim next = compound == null ? null : compound.waiter();
                 if (next != null) {

@@ -108,7 +108,8 @@ abstract sealed class QueuedResource extends Resource permits SimpleResource, Sl
         if (waiting != null) {
             boolean isNew = !waiting.hasBarrier(context);
             waiting.overtake(claim.order);
-            // Report new barriers (waiters that must not be overtaken) only if the queue had none before. Once the queue has a barrier, no request can overtake, so no further waiter can become one.
+            // Report new barriers (waiters that must not be overtaken) only if the queue had none before. Once the
+            // queue has a barrier, no request can overtake, so no further waiter can become one.
             if (isNew && waiting.hasBarrier(context)) {
                 onNewBarriers();
             }

@@ -7,7 +7,8 @@ public enum Refusal {
     /** The lock is not free, and the request may not wait. */
     BUSY(Kind.BUSY),
     /**
-     * The request would wait for a lock that its own session holds. It would do so either directly, or by being queued after an earlier waiter that needs that lock.
+     * The request would wait for a lock that its own session holds. It would do so either directly, or by being queued
+     * after an earlier waiter that needs that lock.
      */
     WAITS_FOR_ITSELF(Kind.BUSY),
     /** The resource does not exist, and the request may neither create it nor wait for it. */
@@ -40,7 +41,10 @@ public enum Refusal {
     DEADLOCK(Kind.WAIT_ENDED),
     /** A later request of the same {@linkplain AcquireOptions#group() group} has replaced this one. */
     REPLACED(Kind.WAIT_ENDED),
-    /** The request refers to a held lock, such as its parent, and that lock does not exist or does not allow the request. */
+    /**
+     * The request refers to a held lock, such as its parent, and that lock does not exist or does not allow the
+     * request.
+     */
     NOT_COVERED(Kind.IMPOSSIBLE),
     /** The parent has {@link LockTable#MAX_CHILDREN} children. */
     TOO_MANY_CHILDREN(Kind.BUSY),

@@ -6,7 +6,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the locks of a {@link Compound} request. See {@link AcquireRequest} for the components that are not described here.
+ * One of the locks of a {@link Compound} request. See {@link AcquireRequest} for the components that are not described
+ * here.
  *
  * @param element element of a set that the part needs; null for any
  * @param parent lock under which the part runs; null for none

@@ -40,7 +40,10 @@ public record RequestView(List<Part> parts, boolean isComplete) {
         throw new IllegalArgumentException("the request has no lock on " + filedName);
     }
 
-    /** Returns a view of the request to which the claim belongs. Returns null if the request is for a single lock that has no parent and no children. */
+    /**
+     * Returns a view of the request to which the claim belongs. Returns null if the request is for a single lock that
+     * has no parent and no children.
+     */
     static @Nullable RequestView of(Families families, Claim claim) {
         CompoundRequest compound = claim.compound();
         if (compound != null) {

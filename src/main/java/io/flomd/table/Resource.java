@@ -42,12 +42,18 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     @Nullable
     DoublyLinkedList<Attachment> holdingAndWaiting;
 
-    /** Sessions that may be blocked by their own locks, and that {@link #refuseSelfBlockedWaits} must therefore check. */
+    /**
+     * Sessions that may be blocked by their own locks, and that {@link #refuseSelfBlockedWaits} must therefore check.
+     */
     private List<Attachment> suspects = List.of();
-    /** Whether {@link #refuseSelfBlockedWaits} must check all sessions, because some waiters have just become barriers, which must not be overtaken. */
+    /**
+     * Whether {@link #refuseSelfBlockedWaits} must check all sessions, because some waiters have just become barriers,
+     * which must not be overtaken.
+     */
     private boolean allAreSuspects;
     /**
-     * The {@linkplain SessionInfo#source() client address} that created the resource. Null if the resource does not count against a per-source limit.
+     * The {@linkplain SessionInfo#source() client address} that created the resource. Null if the resource does not
+     * count against a per-source limit.
      */
     @Nullable
     String source;
@@ -59,7 +65,9 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     /** Whether {@link LockTable#serveLater} is pending; false between commands. */
     boolean isServedLater;
 
-    /** The size of this resource with its holders and waiters, in bytes, as last recorded in the table's memory total. */
+    /**
+     * The size of this resource with its holders and waiters, in bytes, as last recorded in the table's memory total.
+     */
     long countedBytes;
 
     /** @param order position in the order of creation */
@@ -182,10 +190,16 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     /** Whether the locks of this session alone block the claim. */
     abstract boolean excludes(Attachment holder, Claim claim);
 
-    /** Whether the claim is queued after a barrier (a waiter that must not be overtaken) that is waiting for a lock of the claim's own session. */
+    /**
+     * Whether the claim is queued after a barrier (a waiter that must not be overtaken) that is waiting for a lock of
+     * the claim's own session.
+     */
     abstract boolean isBehindBarrierForOwnLock(Claim claim, ApplyContext context);
 
-    /** Whether the claim would be blocked by a lock of its own session. This includes being queued after a waiter that needs such a lock and must not be overtaken. */
+    /**
+     * Whether the claim would be blocked by a lock of its own session. This includes being queued after a waiter that
+     * needs such a lock and must not be overtaken.
+     */
     final boolean waitsForItself(Claim claim, ApplyContext context) {
         return claim.attachment.session.lease == null
                 && !claim.attachment.holders.isEmpty()
@@ -194,7 +208,9 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     }
 
     /**
-     * Adds to {@code selfBlocked} the waiters of these sessions that are blocked by their own session. Such a waiter is queued after a barrier (a waiter that must not be overtaken), and that barrier waits for a lock of the same session.
+     * Adds to {@code selfBlocked} the waiters of these sessions that are blocked by their own session. Such a waiter is
+     * queued after a barrier (a waiter that must not be overtaken), and that barrier waits for a lock of the same
+     * session.
      */
     abstract void addSelfBlocked(Iterable<Attachment> sessions, ApplyContext context, List<Claim> selfBlocked);
 
@@ -213,7 +229,9 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     }
 
     /**
-     * Refuses the waiters that are blocked by their own session and so can never be granted. Such a waiter is queued after a barrier (a waiter that must not be overtaken), and that barrier waits for a lock of the same session. Then grants any waiters that the refused ones were blocking.
+     * Refuses the waiters that are blocked by their own session and so can never be granted. Such a waiter is queued
+     * after a barrier (a waiter that must not be overtaken), and that barrier waits for a lock of the same session.
+     * Then grants any waiters that the refused ones were blocking.
      *
      * <p>This situation arises after a grant, which either gives the session a lock or turns a waiter into a barrier.
      */
@@ -226,7 +244,8 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
             suspects.forEach(attachment -> attachment.isSuspect = false);
             suspects = List.of();
             allAreSuspects = false;
-            // Do not refuse upgrades, because they may overtake the waiter that blocks them. Do not refuse compound requests either if they can release their locks and start again instead.
+            // Do not refuse upgrades, because they may overtake the waiter that blocks them. Do not refuse compound
+            // requests either if they can release their locks and start again instead.
             selfBlocked.removeIf(claim -> Upgrades.namesLocks(claim.compound()) || stepsBack(claim));
             if (!selfBlocked.isEmpty()) {
                 selfBlocked.sort(Comparator.comparingLong(claim -> claim.order));
@@ -237,14 +256,18 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     }
 
     /**
-     * If the claim is blocked by a lock that its own incomplete compound request holds on this resource, makes that request release its locks and start again. Returns whether the request does so.
+     * If the claim is blocked by a lock that its own incomplete compound request holds on this resource, makes that
+     * request release its locks and start again. Returns whether the request does so.
      */
     final boolean stepsBack(Claim claim) {
         CompoundRequest compound = claim.compound();
         return compound != null && compound.stepsBackFrom(this);
     }
 
-    /** If the session holds a lock on this resource and waits for another, marks it to be checked by {@link #refuseSelfBlockedWaits}. */
+    /**
+     * If the session holds a lock on this resource and waits for another, marks it to be checked by
+     * {@link #refuseSelfBlockedWaits}.
+     */
     final void suspect(Attachment attachment) {
         if (attachment.isHoldingAndWaiting() && !attachment.isSuspect) {
             attachment.isSuspect = true;
@@ -256,7 +279,8 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     }
 
     /**
-     * Returns the client that holds the oldest lock that blocks the claim. Only the first {@link #MAX_HOLDERS_CHECKED} holders are checked, and the result is null if none of them blocks the claim.
+     * Returns the client that holds the oldest lock that blocks the claim. Only the first {@link #MAX_HOLDERS_CHECKED}
+     * holders are checked, and the result is null if none of them blocks the claim.
      */
     final @Nullable SessionInfo blockingHolder(Claim claim) {
         int left = MAX_HOLDERS_CHECKED;
@@ -272,9 +296,11 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     }
 
     /**
-     * Returns the locks that may block the waiter, in the order in which they were granted. The result includes every lock that does block it.
+     * Returns the locks that may block the waiter, in the order in which they were granted. The result includes every
+     * lock that does block it.
      *
-     * @param withEarlierWaiters whether to also include the locks that block earlier waiters, since an earlier waiter may in turn block this one
+     * @param withEarlierWaiters whether to also include the locks that block earlier waiters, since an earlier waiter
+     *     may in turn block this one
      * @return null if more than {@link LockTable#MAX_DEADLOCK_STEPS} holders and paths must be checked
      */
     abstract @Nullable Iterable<Claim> holdersAround(Claim waiter, boolean withEarlierWaiters);
@@ -286,7 +312,9 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     }
 
     /**
-     * Returns the earlier barriers (waiters that must not be overtaken) that must be granted before this waiter. Only the last barrier of each queue is included, because the others in that queue are granted before it. The search stops after {@link LockTable#MAX_DEADLOCK_STEPS} steps.
+     * Returns the earlier barriers (waiters that must not be overtaken) that must be granted before this waiter. Only
+     * the last barrier of each queue is included, because the others in that queue are granted before it. The search
+     * stops after {@link LockTable#MAX_DEADLOCK_STEPS} steps.
      */
     abstract Iterable<Claim> waitersBefore(Claim waiter, ApplyContext context);
 
@@ -302,14 +330,16 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     abstract void countOvertaking(Claim claim, ApplyContext context);
 
     /**
-     * Whether the waiters must be checked because a deadline has passed or an earlier command could not grant all of them. This stays true until all waiters have been checked.
+     * Whether the waiters must be checked because a deadline has passed or an earlier command could not grant all of
+     * them. This stays true until all waiters have been checked.
      */
     final boolean isDue(ApplyContext context) {
         return DeadlineQueue.isDue(deadlineMicros(), context.nowMicros);
     }
 
     /**
-     * Grants waiters in queue order, provided that {@code ended} is not empty or {@code isDue} is true. If the command reaches its work limit, the resource stays due, so that a later command continues.
+     * Grants waiters in queue order, provided that {@code ended} is not empty or {@code isDue} is true. If the command
+     * reaches its work limit, the resource stays due, so that a later command continues.
      */
     final void serve(Collection<Claim> ended, ApplyContext context) {
         if (isDue(context)) {
@@ -350,8 +380,8 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     }
 
     /**
-     * Adds a lock to the usage totals of its session, or subtracts it. These totals are updated separately from the totals of the resource,
-     * because a lock can move to another session.
+     * Adds a lock to the usage totals of its session, or subtracts it. These totals are updated separately from the
+     * totals of the resource, because a lock can move to another session.
      *
      * @param sign 1 to add, -1 to remove
      */
@@ -385,7 +415,10 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
         return waitersAfter(order - 1).iterator().next();
     }
 
-    /** Restores the number of times that a waiter was overtaken, from a snapshot. The waiter must be the last one in its queue. */
+    /**
+     * Restores the number of times that a waiter was overtaken, from a snapshot. The waiter must be the last one in its
+     * queue.
+     */
     abstract void restoreOvertakes(Claim claim, int overtakes, ApplyContext context);
 
     /** Updates the state that depends on the table's settings. The caller must call {@link #serveAll} afterwards. */
@@ -414,7 +447,10 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
                 + ownBytes();
     }
 
-    /** Returns the bytes used by the names of the holders and waiters, and by the state that is specific to this resource type. */
+    /**
+     * Returns the bytes used by the names of the holders and waiters, and by the state that is specific to this
+     * resource type.
+     */
     long ownBytes() {
         return claimedBytes * (holders.size() + waiterCount());
     }
@@ -448,7 +484,8 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
         CompoundRequest compound = claim.compound();
         context.emit(compound == null ? granted : new LockEffect.OfPart(granted));
         if (Upgrades.namesLocks(compound)) {
-            // An upgrade may overtake even barriers (waiters that other requests must not overtake). Waiters further back in the queue may therefore have reached the overtaking limit and become barriers too.
+            // An upgrade may overtake even barriers (waiters that other requests must not overtake). Waiters further
+            // back in the queue may therefore have reached the overtaking limit and become barriers too.
             onNewBarriers();
         }
         if (context.state.limits.get(TableLimit.OVERTAKES) >= 0) {

@@ -17,7 +17,10 @@ final class ResourceRegistry {
     private final Map<ResourceName, Resource> byCreation = new LinkedHashMap<>();
     private final NavigableMap<ResourceName, Resource> byName = new TreeMap<>();
 
-    /** Number of resources by the source address that created them. It counts only the resources that were created while {@link TableLimit#RESOURCES_PER_SOURCE} was enabled. */
+    /**
+     * Number of resources by the source address that created them. It counts only the resources that were created while
+     * {@link TableLimit#RESOURCES_PER_SOURCE} was enabled.
+     */
     private final SourceCounts bySource = new SourceCounts();
 
     ResourceRegistry(LiveCounts liveCounts, MemoryAccount memory) {
@@ -76,7 +79,10 @@ final class ResourceRegistry {
         return bySource.of(source);
     }
 
-    /** Raises the number of resources that are recorded for a source address to {@code count}, without creating any. A {@link TableExcerpt} uses this to reproduce the counts of the original table. */
+    /**
+     * Raises the number of resources that are recorded for a source address to {@code count}, without creating any. A
+     * {@link TableExcerpt} uses this to reproduce the counts of the original table.
+     */
     void raiseCountOfSource(String source, int count) {
         for (int i = bySource.of(source); i < count; i++) {
             bySource.add(source);

@@ -3,7 +3,9 @@ package io.flomd.table;
 import java.util.zip.CRC32;
 
 /**
- * One part of a snapshot. A segment consists of the length of its body, the CRC-32 of its body, and the body itself. The length and the CRC are four-byte big-endian numbers. The body begins with the number of the segment, so that missing or swapped segments are detected.
+ * One part of a snapshot. A segment consists of the length of its body, the CRC-32 of its body, and the body itself.
+ * The length and the CRC are four-byte big-endian numbers. The body begins with the number of the segment, so that
+ * missing or swapped segments are detected.
  */
 public final class Segment {
     public static final int HEADER_BYTES = 8;

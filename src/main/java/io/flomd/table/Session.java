@@ -129,7 +129,10 @@ final class Session {
         }
     }
 
-    /** Records why a request was refused or lost its lock. Does nothing if the session is not a lease or the reason is null. */
+    /**
+     * Records why a request was refused or lost its lock. Does nothing if the session is not a lease or the reason is
+     * null.
+     */
     void noteEndReason(long number, @Nullable String reason) {
         if (lease != null && reason != null) {
             lease.leases.noteEndReason(lease, number, reason);

@@ -115,7 +115,8 @@ final class SessionCleanup {
     }
 
     /**
-     * Revokes a lock and its child locks. Does nothing if the lock is no longer held. The caller must then call {@link #afterRevoking}.
+     * Revokes a lock and its child locks. Does nothing if the lock is no longer held. The caller must then call
+     * {@link #afterRevoking}.
      */
     void revoke(Claim holder, String reason) {
         if (holder.attachment.resource.holder(holder.token) == holder) {
@@ -135,7 +136,8 @@ final class SessionCleanup {
         List<Claim> children = table.families.beforeRevoking(parent, text);
         children.forEach(child -> revokeAlone(child, text));
         if (!children.isEmpty()) {
-            // All children of one parent belong to the same internal resource, so the resource of the first child applies to all of them.
+            // All children of one parent belong to the same internal resource, so the resource of the first child
+            // applies to all of them.
             table.defer(() -> afterRevoking(children, children.get(0).attachment.resource, reason));
         }
     }
@@ -156,7 +158,8 @@ final class SessionCleanup {
             table.context.emit(new LockEffect.OfPart(revoked));
             table.compounds.lose(compound, compound.partOf(holder), LeaseStatus.REVOKED, reason);
         }
-        // The argument true rolls back the value of a transactional sequence. It is ignored for a parent lock that its client has already committed and that is only kept for its children.
+        // The argument true rolls back the value of a transactional sequence. It is ignored for a parent lock that its
+        // client has already committed and that is only kept for its children.
         remove(holder, true);
         if (compound == null && session.lease != null) {
             session.lease.ended.add(holder.request, RequestOutcome.REVOKED);
@@ -204,7 +207,8 @@ final class SessionCleanup {
 
     private void detach(Attachment attachment, Steps steps) {
         if (!attachment.session.forget(attachment)) {
-            // The session has already been detached from this resource. That happens if its last lock here was a child lock, which was removed together with its parent on another resource.
+            // The session has already been detached from this resource. That happens if its last lock here was a child
+            // lock, which was removed together with its parent on another resource.
             return;
         }
         List<Claim> ended = new ArrayList<>(2);

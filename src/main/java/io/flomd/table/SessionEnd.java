@@ -4,7 +4,10 @@ package io.flomd.table;
 public enum SessionEnd {
     /** The client disconnected or ended the session. */
     CLOSED,
-    /** An operator closed the session, or the session was a lease that was revoked when an operator recovered the cluster. */
+    /**
+     * An operator closed the session, or the session was a lease that was revoked when an operator recovered the
+     * cluster.
+     */
     REVOKED,
     /** The client's node lost contact with the other nodes. */
     NODE_LOST,

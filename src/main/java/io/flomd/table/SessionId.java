@@ -9,7 +9,10 @@ package io.flomd.table;
 public record SessionId(int nodeId, long counter) implements Comparable<SessionId> {
     /** Reserved node id for leases, which belong to no node. It is greater than any real node id. */
     static final int LEASES = 65_536;
-    /** Reserved node id for the internal sessions of kept locks. The counter of such a session is the fencing token of the lock. */
+    /**
+     * Reserved node id for the internal sessions of kept locks. The counter of such a session is the fencing token of
+     * the lock.
+     */
     static final int KEPT = 65_537;
 
     /** Whether this is a lease, which clients of any node may use. */

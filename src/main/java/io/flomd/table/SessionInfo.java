@@ -55,7 +55,8 @@ public record SessionInfo(
 
     /**
      * Returns the address to which limits per client apply. For IPv6, this is the first 64 bits, because a client
-     * usually has all addresses of that network. Returns null if the client uses the Unix domain socket or its address is unknown. Such clients have no per-client limits.
+     * usually has all addresses of that network. Returns null if the client uses the Unix domain socket or its address
+     * is unknown. Such clients have no per-client limits.
      */
     public @Nullable String source() {
         int port = peerAddress.lastIndexOf(':');

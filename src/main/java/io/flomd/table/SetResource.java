@@ -19,7 +19,8 @@ final class SetResource extends SlotResource {
     private final String[] elements;
     private final BitSet held;
     /**
-     * Index at which the search for a free element starts. It advances by one with each grant, regardless of which element was granted.
+     * Index at which the search for a free element starts. It advances by one with each grant, regardless of which
+     * element was granted.
      */
     private int index;
     /** Waiters that have asked for a specific element. */
@@ -296,7 +297,10 @@ final class SetResource extends SlotResource {
             return first;
         }
 
-        /** Returns the waiters whose order is greater than the given value, merging the waiters for specific elements with {@code others}. */
+        /**
+         * Returns the waiters whose order is greater than the given value, merging the waiters for specific elements
+         * with {@code others}.
+         */
         Iterable<Claim> after(long order, Iterable<Claim> others) {
             return () ->
                     new Merged(List.of(all.after(order, claim -> claim.order).iterator(), others.iterator()));

@@ -8,7 +8,8 @@ import java.util.List;
 abstract sealed class SlotResource extends QueuedResource
         permits NumericResource, SetResource, SequenceResource, TimestampResource {
     /**
-     * Maximum size of an element in a reply, in bytes. This limit keeps the whole reply within the 1,023 bytes that FLoM clients read.
+     * Maximum size of an element in a reply, in bytes. This limit keeps the whole reply within the 1,023 bytes that
+     * FLoM clients read.
      */
     static final int MAX_ELEMENT_LENGTH = 400;
 

@@ -191,7 +191,8 @@ final class SnapshotLoader {
         long orderBefore = resources.isEmpty() ? -1 : resources.get(resources.size() - 1).order;
         Resource resource = Resource.create(in.readName(), in.readLong(), in.readInt());
         if (resource.order <= orderBefore || resource.order >= table.state.nextOrder) {
-            // The creation number must be valid and unique, because later records use it to refer to the resource. This also applies to the records of the next snapshot that the table writes.
+            // The creation number must be valid and unique, because later records use it to refer to the resource. This
+            // also applies to the records of the next snapshot that the table writes.
             throw in.damaged(resource.name + " cannot have been created as number " + resource.order);
         }
         resource.idleDeadlineMicros = in.readLong();

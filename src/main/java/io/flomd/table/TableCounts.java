@@ -23,7 +23,10 @@ public record TableCounts(
         byType = copies;
     }
 
-    /** The counts for one resource type. Holders and waiters are counted in arrays that are indexed by the code of the lock mode. */
+    /**
+     * The counts for one resource type. Holders and waiters are counted in arrays that are indexed by the code of the
+     * lock mode.
+     */
     static final class OfType {
         int resources;
         final int[] holders = new int[LockMode.count()];
@@ -47,7 +50,10 @@ public record TableCounts(
         return of(byType, type).holders[mode.code()];
     }
 
-    /** Returns the number of waiting requests with this type and mode, including those that wait for a resource to be created. Requests for types without modes are counted as EX. */
+    /**
+     * Returns the number of waiting requests with this type and mode, including those that wait for a resource to be
+     * created. Requests for types without modes are counted as EX.
+     */
     public int waiters(ResourceType type, LockMode mode) {
         return of(byType, type).waiters[mode.code()];
     }

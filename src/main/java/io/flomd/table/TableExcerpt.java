@@ -47,8 +47,8 @@ public final class TableExcerpt {
     }
 
     /**
-     * Copies a resource and everything that is connected to it through compound requests, parents and children. Does not
-     * change the table.
+     * Copies a resource and everything that is connected to it through compound requests, parents and children. Does
+     * not change the table.
      *
      * @param entireSession whether to copy the other resources of the session, too
      * @param max maximum number of resources, holders and waiters to copy. This also bounds the time that copying takes
@@ -68,7 +68,10 @@ public final class TableExcerpt {
         return search.run() ? new TableExcerpt(table, session, search.contents()) : null;
     }
 
-    /** Returns a new table with the copied contents. Its limits and counters are adjusted so that it has as much free capacity as the original table. */
+    /**
+     * Returns a new table with the copied contents. Its limits and counters are adjusted so that it has as much free
+     * capacity as the original table.
+     */
     public LockTable restore() {
         LockTable copy = LockTable.restore(segments.iterator());
         LockLimits limits = copy.state.limits;
@@ -144,7 +147,8 @@ public final class TableExcerpt {
             if (own != null) {
                 families.put(holder.token, own);
                 visit(holder.name.under(holder.name, holder.token));
-                // Include the sessions of all children explicitly. A child request that is still waiting for another lock has no claim under its parent yet, so visiting the parent's internal path would miss it.
+                // Include the sessions of all children explicitly. A child request that is still waiting for another
+                // lock has no claim under its parent yet, so visiting the parent's internal path would miss it.
                 own.childSessions().forEach(this::expand);
             }
             Families.Family ofKept = table.families.ofKeptChild(holder);

@@ -1,7 +1,9 @@
 package io.flomd.table;
 
 /**
- * Limits of the lock table. Commands and snapshots store the values in the order of these constants, so that order must never change. Add a new limit at the end, and choose its {@link #initial} value to match the behavior of releases that do not have the limit.
+ * Limits of the lock table. Commands and snapshots store the values in the order of these constants, so that order must
+ * never change. Add a new limit at the end, and choose its {@link #initial} value to match the behavior of releases
+ * that do not have the limit.
  */
 public enum TableLimit {
     /** Number of resources. */
@@ -16,7 +18,8 @@ public enum TableLimit {
      */
     OVERTAKES("max-overtakes", -1, Integer.MAX_VALUE, 16),
     /**
-     * Maximum number of issued values that a timestamp resource remembers. If its format can produce the same value again, the resource remembers values to avoid duplicates. It grants no more locks once it reaches this limit.
+     * Maximum number of issued values that a timestamp resource remembers. If its format can produce the same value
+     * again, the resource remembers values to avoid duplicates. It grants no more locks once it reaches this limit.
      */
     TIMESTAMP_ELEMENTS("max-timestamp-elements", 1, Integer.MAX_VALUE, 100_000),
     /** Bytes of heap for all resources, holders and waiters, as {@link MemoryEstimate} computes them. */
@@ -27,10 +30,14 @@ public enum TableLimit {
      */
     PATH_LEVELS("max-path-levels", 1, 1_000, 64),
     /**
-     * Maximum number of resources that one {@linkplain SessionInfo#source() source} may have created; 0 for no limit. A resource counts against its creator even if only other clients use it now.
+     * Maximum number of resources that one {@linkplain SessionInfo#source() source} may have created; 0 for no limit. A
+     * resource counts against its creator even if only other clients use it now.
      */
     RESOURCES_PER_SOURCE("max-resources-per-source", 0, Integer.MAX_VALUE, 0),
-    /** Maximum number of open leases. The same limit applies separately to the closed leases that the table remembers. 0 disables leases. */
+    /**
+     * Maximum number of open leases. The same limit applies separately to the closed leases that the table remembers. 0
+     * disables leases.
+     */
     LEASES("max-leases", 0, Integer.MAX_VALUE, 0),
     /** Number of open leases from one {@linkplain SessionInfo#source() source}; 0 for no limit. */
     LEASES_PER_SOURCE("max-leases-per-source", 0, Integer.MAX_VALUE, 0);

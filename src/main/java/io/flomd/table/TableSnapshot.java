@@ -47,7 +47,8 @@ final class TableSnapshot implements Iterator<byte[]> {
 
     static final int ENDED_LEASE = 15;
     /**
-     * Record with the task of the next holder, waiter or creation wait. If two of these records follow each other, the first one holds {@link Claim#outermostWaiting} and the second one holds the task.
+     * Record with the task of the next holder, waiter or creation wait. If two of these records follow each other, the
+     * first one holds {@link Claim#outermostWaiting} and the second one holds the task.
      */
     static final int TASK = 16;
     /**

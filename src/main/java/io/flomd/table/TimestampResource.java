@@ -13,18 +13,23 @@ import org.jspecify.annotations.Nullable;
  * Issues unique timestamps to a limited number of holders (FLoM's timestamp resource). Time is divided into
  * <i>buckets</i>, whose length is the resolution of the format. There is at most one grant per bucket.
  *
- * <p>The resource never issues the same text twice. Unless the format includes the UTC offset or the epoch, a grant also requires that the local time has advanced, because local times repeat when daylight saving time ends. For formats that repeat, such as
- * {@code %S}, the resource remembers the values that it has issued.
+ * <p>The resource never issues the same text twice. Unless the format includes the UTC offset or the epoch, a grant
+ * also requires that the local time has advanced, because local times repeat when daylight saving time ends. For
+ * formats that repeat, such as {@code %S}, the resource remembers the values that it has issued.
  */
 final class TimestampResource extends SlotResource {
     private static final long NEVER = Long.MIN_VALUE;
     /**
-     * Units of work for a grant that formats one value. If the grant must also search for the next unused value, {@link #SEARCH_WORK} applies.
+     * Units of work for a grant that formats one value. If the grant must also search for the next unused value,
+     * {@link #SEARCH_WORK} applies.
      */
     private static final int TEXT_WORK = 4;
 
     private static final int SEARCH_WORK = 40;
-    /** Number of future time steps, at the resolution of the format, that are searched for an unused value. If none is found, the resource counts as exhausted. */
+    /**
+     * Number of future time steps, at the resolution of the format, that are searched for an unused value. If none is
+     * found, the resource counts as exhausted.
+     */
     private static final int BUCKETS_AHEAD = 3600;
 
     /** Longer formats are refused without being parsed. */
@@ -35,7 +40,10 @@ final class TimestampResource extends SlotResource {
     private long lastBucket = NEVER;
     private long lastLocalBucket = NEVER;
     private final TreeSet<String> issued = new TreeSet<>();
-    /** Fingerprints of the issued values. In most cases they show whether a value was already issued, without the cost of formatting it. */
+    /**
+     * Fingerprints of the issued values. In most cases they show whether a value was already issued, without the cost
+     * of formatting it.
+     */
     private final SortedLongSet fingerprints = new SortedLongSet();
 
     private boolean exhausted;
@@ -93,7 +101,10 @@ final class TimestampResource extends SlotResource {
         }
     }
 
-    /** Whether the resource cannot issue another value, because no unused value is left or because it cannot remember any more values. */
+    /**
+     * Whether the resource cannot issue another value, because no unused value is left or because it cannot remember
+     * any more values.
+     */
     private boolean isExhausted(ApplyContext context) {
         return issued.size() >= context.state.limits.get(TableLimit.TIMESTAMP_ELEMENTS)
                 || !hasNewElementAhead(context.nowMicros, context.state);
@@ -111,7 +122,10 @@ final class TimestampResource extends SlotResource {
         }
     }
 
-    /** Returns the size of this resource's own state. It includes the value that each waiter will receive, counted twice because the resource may also have to remember that value. */
+    /**
+     * Returns the size of this resource's own state. It includes the value that each waiter will receive, counted twice
+     * because the resource may also have to remember that value.
+     */
     @Override
     long ownBytes() {
         return super.ownBytes() + longestElementBytes * (holders.size() + 2L * waiterCount()) + rememberedBytes;

@@ -10,8 +10,8 @@ import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the barriers (waiters that must not be overtaken) in a path tree that are waiting for locks of one session. It caches its results per path, so an
- * instance must not be used after the tree has changed.
+ * Finds the barriers (waiters that must not be overtaken) in a path tree that are waiting for locks of one session. It
+ * caches its results per path, so an instance must not be used after the tree has changed.
  */
 final class TreeBarriers {
     private static final long NONE = Long.MAX_VALUE;
@@ -27,7 +27,8 @@ final class TreeBarriers {
     }
 
     /**
-     * Returns the order of the first barrier that waits for a lock of the session. Barriers on the path, its ancestors and its descendants are considered. Returns {@code before} if no such barrier comes earlier.
+     * Returns the order of the first barrier that waits for a lock of the session. Barriers on the path, its ancestors
+     * and its descendants are considered. Returns {@code before} if no such barrier comes earlier.
      */
     long firstAround(PathNode path, long before) {
         long first = Math.min(before, firstAtOrAbove(path));
@@ -36,7 +37,8 @@ final class TreeBarriers {
             first = Math.min(first, firstAt(node));
             for (PathNode child : node.awaitedChildren()) {
                 if (child.firstAwaited() >= first) {
-                    // The children are sorted by their earliest waiter, so the remaining ones cannot contain an earlier barrier.
+                    // The children are sorted by their earliest waiter, so the remaining ones cannot contain an earlier
+                    // barrier.
                     break;
                 }
                 if (child.isBlockedBelow(first)) {
@@ -48,7 +50,8 @@ final class TreeBarriers {
     }
 
     /**
-     * Returns the order of the first barrier on the path or an ancestor that waits for a lock of the session; {@link Long#MAX_VALUE} if there is none.
+     * Returns the order of the first barrier on the path or an ancestor that waits for a lock of the session;
+     * {@link Long#MAX_VALUE} if there is none.
      */
     long firstAtOrAbove(PathNode path) {
         long first = NONE;
@@ -99,7 +102,8 @@ final class TreeBarriers {
                 ResourceName above = ResourceName.ofPath(text.substring(0, end));
                 modes &= compatibleWith(above, holders.get(above));
             }
-            // The character '0' directly follows '/' in ASCII, so the range from path + "/" to path + "0" contains exactly the descendants of the path.
+            // The character '0' directly follows '/' in ASCII, so the range from path + "/" to path + "0" contains
+            // exactly the descendants of the path.
             NavigableMap<ResourceName, DoublyLinkedList<Claim>> below =
                     holders.subMap(ResourceName.ofPath(text + '/'), true, ResourceName.ofPath(text + '0'), false);
             for (Map.Entry<ResourceName, DoublyLinkedList<Claim>> entry : below.entrySet()) {

@@ -7,8 +7,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Grants upgrade requests. An upgrade names locks that its task already holds ({@link Compound#beside}), and these locks do not block the upgrade. The upgrade waits in the ordinary queue, which does not know about this special rule. This class therefore
- * tracks the waiting upgrades, and they are checked in addition to the queue whenever waiters are granted.
+ * Grants upgrade requests. An upgrade names locks that its task already holds ({@link Compound#beside}), and these
+ * locks do not block the upgrade. The upgrade waits in the ordinary queue, which does not know about this special rule.
+ * This class therefore tracks the waiting upgrades, and they are checked in addition to the queue whenever waiters are
+ * granted.
  */
 final class Upgrades {
     /** Maximum number of earlier waiters that are checked for a barrier. */
@@ -54,7 +56,9 @@ final class Upgrades {
     }
 
     /**
-     * Returns the first barrier (a waiter that must not be overtaken) that the upgrade has to wait for, or null. If the first barrier is blocked by the locks in {@code own}, the upgrade may overtake it. The upgrade may then also overtake all later waiters, because they may be waiting for that barrier.
+     * Returns the first barrier (a waiter that must not be overtaken) that the upgrade has to wait for, or null. If the
+     * first barrier is blocked by the locks in {@code own}, the upgrade may overtake it. The upgrade may then also
+     * overtake all later waiters, because they may be waiting for that barrier.
      */
     static @Nullable Claim barrierOf(Claim claim, List<Claim> own, ApplyContext context) {
         Resource resource = claim.attachment.resource;

@@ -24,7 +24,10 @@ public record ViewCursor(ResourceName name, Kind kind, long number) {
         return new ViewCursor(name, Kind.END, 0);
     }
 
-    /** Whether the cursor is in the middle of a resource, so that the next page may list more items of the same resource. */
+    /**
+     * Whether the cursor is in the middle of a resource, so that the next page may list more items of the same
+     * resource.
+     */
     public boolean isInside() {
         return kind != Kind.END;
     }

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
  * Selects a part of a table. Resources are sorted by the bytes of their names.
  *
  * @param part resources, requests that wait for creation, or both
- * @param name if not null, selects only this resource and the requests that wait for its creation. For a path, its ancestors and descendants are selected too
+ * @param name if not null, selects only this resource and the requests that wait for its creation. For a path, its
+ *     ancestors and descendants are selected too
  * @param prefix only resources whose names begin with this text; hierarchical ones are named by their first level
  * @param session only what this session holds or waits for, or null
  * @param after position after which the page begins; null for the first page

@@ -29,7 +29,10 @@ final class WaitQueue {
 
     private final Demand demand;
     private @Nullable Claim[] waiters = new Claim[INITIAL_CAPACITY];
-    /** The order of the waiter in each slot. The value stays after the waiter has left, so that the array remains sorted. */
+    /**
+     * The order of the waiter in each slot. The value stays after the waiter has left, so that the array remains
+     * sorted.
+     */
     private long[] orders = new long[INITIAL_CAPACITY];
 
     /**
@@ -51,7 +54,8 @@ final class WaitQueue {
     private int size;
 
     /**
-     * The {@link Claim#queueIndex} that corresponds to slot 0. When all waiters move to other slots, only this field changes, and not the index of each waiter.
+     * The {@link Claim#queueIndex} that corresponds to slot 0. When all waiters move to other slots, only this field
+     * changes, and not the index of each waiter.
      */
     private int firstIndex = MIDDLE_INDEX;
 
@@ -133,7 +137,9 @@ final class WaitQueue {
     }
 
     /**
-     * Inserts a waiter that has a priority. The caller must set the waiter's demand afterwards. Only the waiters in front of the new one are moved. Their overtake counts need not move with them, because those waiters also have priorities and are never overtaken.
+     * Inserts a waiter that has a priority. The caller must set the waiter's demand afterwards. Only the waiters in
+     * front of the new one are moved. Their overtake counts need not move with them, because those waiters also have
+     * priorities and are never overtaken.
      */
     private void insert(Claim waiter) {
         if (freeSlotBefore(slotAfter(waiter.order)) < 0) {
@@ -202,7 +208,8 @@ final class WaitQueue {
                 head++;
             }
             if (size < waiters.length / 4 && waiters.length > INITIAL_CAPACITY) {
-                // Halve the arrays when they are less than a quarter full, so that the queue never uses more than four slots per waiter.
+                // Halve the arrays when they are less than a quarter full, so that the queue never uses more than four
+                // slots per waiter.
                 move(waiters.length / 2, List.of());
             }
         }
@@ -231,13 +238,17 @@ final class WaitQueue {
     }
 
     /**
-     * Returns how often the waiter was overtaken. Returns 0 for a waiter with a priority, because such a waiter must not be overtaken in any case.
+     * Returns how often the waiter was overtaken. Returns 0 for a waiter with a priority, because such a waiter must
+     * not be overtaken in any case.
      */
     int overtakesOf(Claim waiter) {
         return waiter.hasPriority() ? 0 : totalOvertakes - PrefixSums.before(overtakes, slotOf(waiter));
     }
 
-    /** Whether the queue has a barrier, which is a waiter that must not be overtaken (see {@link Resource}). Barriers are always at the front, so only the first waiter is checked. */
+    /**
+     * Whether the queue has a barrier, which is a waiter that must not be overtaken (see {@link Resource}). Barriers
+     * are always at the front, so only the first waiter is checked.
+     */
     boolean hasBarrier(ApplyContext context) {
         return size > 0 && isBarrier(head, context);
     }
@@ -250,7 +261,9 @@ final class WaitQueue {
         return orders[slot] < 0 || context.isBarrier(totalOvertakes - PrefixSums.before(overtakes, slot));
     }
 
-    /** Returns the last barrier (a waiter that must not be overtaken) that is queued before the given order, or null. */
+    /**
+     * Returns the last barrier (a waiter that must not be overtaken) that is queued before the given order, or null.
+     */
     @Nullable
     Claim lastBarrier(ApplyContext context, long order) {
         int slot = Math.min(slotAfter(order - 1), barrierEnd(context)) - 1;
@@ -273,14 +286,20 @@ final class WaitQueue {
         return waiters[node - capacity];
     }
 
-    /** Returns the first barrier (a waiter that must not be overtaken) that cannot be granted from the offered modes or units, or null. */
+    /**
+     * Returns the first barrier (a waiter that must not be overtaken) that cannot be granted from the offered modes or
+     * units, or null.
+     */
     @Nullable
     Claim firstBarrier(ApplyContext context, int offer) {
         Claim first = firstWanted(largest, demand.beyond(offer));
         return first != null && isBarrier(slotOf(first), context) ? first : null;
     }
 
-    /** Returns the slot after the last barrier (a waiter that must not be overtaken). Barriers are at the front of the queue, because a waiter has been overtaken at least as often as any waiter after it. */
+    /**
+     * Returns the slot after the last barrier (a waiter that must not be overtaken). Barriers are at the front of the
+     * queue, because a waiter has been overtaken at least as often as any waiter after it.
+     */
     private int barrierEnd(ApplyContext context) {
         int low = head;
         int high = tail;
@@ -295,10 +314,14 @@ final class WaitQueue {
         return low;
     }
 
-    /** Sets the number of times that the last waiter in the queue was overtaken. When a snapshot is restored, this is called for each waiter in queue order. */
+    /**
+     * Sets the number of times that the last waiter in the queue was overtaken. When a snapshot is restored, this is
+     * called for each waiter in queue order.
+     */
     void restoreOvertakesOfLast(int count) {
         int slot = tail - 1;
-        // A count that is recorded at this slot also applies to all earlier waiters. Their counts are already restored, so subtract the same amount at the previous slot.
+        // A count that is recorded at this slot also applies to all earlier waiters. Their counts are already restored,
+        // so subtract the same amount at the previous slot.
         addOvertakes(slot, count);
         if (slot > 0) {
             addOvertakes(slot - 1, -count);
@@ -354,7 +377,8 @@ final class WaitQueue {
                 summaries[capacity + tail] = oldSummaries[oldWaiters.length + slot];
                 place(waiter);
             }
-            // Copy the overtake counts of empty slots too, because a count at any slot also applies to the earlier waiters.
+            // Copy the overtake counts of empty slots too, because a count at any slot also applies to the earlier
+            // waiters.
             overtakes[tail] += oldOvertakes[slot + 1];
         }
         others.forEach(this::place);

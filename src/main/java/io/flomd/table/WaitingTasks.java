@@ -64,7 +64,8 @@ final class WaitingTasks {
         }
         for (String around = task; around != null; around = TaskName.outerOf(around)) {
             NavigableMap<Long, Claim> waiters = byTask.get(around);
-            // Only the newest waiting request of this task needs an update. Each earlier one was updated when the request after it arrived.
+            // Only the newest waiting request of this task needs an update. Each earlier one was updated when the
+            // request after it arrived.
             Claim last = waiters == null ? null : waiters.lastEntry().getValue();
             if (last != null && last.task != null && waits(around, last)) {
                 int end = last.task.indexOf(TaskName.SEPARATOR, around.length() + 1);

@@ -19,7 +19,8 @@ public final class EscapedText {
     }
 
     /**
-     * Replaces the characters that {@link #of} would escape with question marks. The result therefore contains nothing that needs escaping.
+     * Replaces the characters that {@link #of} would escape with question marks. The result therefore contains nothing
+     * that needs escaping.
      */
     public static String plain(String text) {
         return converted(text, false);

@@ -30,7 +30,8 @@ public final class TextFileDecoder {
     }
 
     /**
-     * Whether the text has quotation marks at both ends. In a file format that has no quoting, the quotation marks would become part of the value, which the user rarely intends.
+     * Whether the text has quotation marks at both ends. In a file format that has no quoting, the quotation marks
+     * would become part of the value, which the user rarely intends.
      */
     public static boolean isQuoted(String text) {
         int last = text.length() - 1;

@@ -29,7 +29,8 @@ public final class TimeWithUnit {
     private TimeWithUnit() {}
 
     /**
-     * Returns the time in milliseconds, or null if the text is not a time. The result is rounded up, so that a very short time does not become 0, which often has a special meaning.
+     * Returns the time in milliseconds, or null if the text is not a time. The result is rounded up, so that a very
+     * short time does not become 0, which often has a special meaning.
      */
     public static @Nullable BigDecimal millis(String word) {
         int end = 0;

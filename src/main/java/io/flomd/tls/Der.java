@@ -41,7 +41,10 @@ public final class Der {
         return out.toByteArray();
     }
 
-    /** Writes the length of an element. A length below 128 takes one byte. A larger length is written as a byte that gives the number of length bytes, followed by those bytes. */
+    /**
+     * Writes the length of an element. A length below 128 takes one byte. A larger length is written as a byte that
+     * gives the number of length bytes, followed by those bytes.
+     */
     private static void writeLength(ByteArrayOutputStream out, int length) {
         if (length < 0x80) {
             out.write(length);

@@ -48,7 +48,10 @@ record AttributeValue(byte[] bytes, int from, int to) {
         return negative ? value : -value;
     }
 
-    /** Returns the value as a number. If the whole value is not a valid 64-bit number, returns {@link LeaseRequestAttributes#NO_NUMBER}. */
+    /**
+     * Returns the value as a number. If the whole value is not a valid 64-bit number, returns
+     * {@link LeaseRequestAttributes#NO_NUMBER}.
+     */
     long exact() {
         try {
             return Long.parseLong(new String(bytes, from, to - from, StandardCharsets.ISO_8859_1));

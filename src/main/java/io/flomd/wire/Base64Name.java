@@ -5,7 +5,8 @@ import java.util.Arrays;
 import java.util.Base64;
 
 /**
- * Decodes resource names from base64 as leniently as the original FLoM does. It skips characters that are not base64, and accepts missing padding and several padded strings in a row.
+ * Decodes resource names from base64 as leniently as the original FLoM does. It skips characters that are not base64,
+ * and accepts missing padding and several padded strings in a row.
  */
 final class Base64Name {
     private static final int SKIPPED = -1;
@@ -43,7 +44,10 @@ final class Base64Name {
         return new String(name, 0, length, StandardCharsets.ISO_8859_1);
     }
 
-    /** Returns an upper bound for the number of decoded bytes. The bound is exact if padding occurs only at the end of the text. */
+    /**
+     * Returns an upper bound for the number of decoded bytes. The bound is exact if padding occurs only at the end of
+     * the text.
+     */
     private static int maxBytes(byte[] text, int from, int to) {
         int end = to;
         while (end > from && to - end < 2 && text[end - 1] == '=') {

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param locks the granted locks in {@link io.flomd.resource.ResourceName#ACQUISITION_ORDER}; empty unless the request
  *     has all of them
- * @param name name of the lock that the request is waiting for or that was refused, with one character per byte; null if missing
+ * @param name name of the lock that the request is waiting for or that was refused, with one character per byte; null
+ *     if missing
  */
 public record CompoundAnswer(List<Granted> locks, @Nullable String name) {
 

@@ -11,8 +11,9 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attributes of a request that asks for several locks or refers to locks that are already held. The receiver must check the values. Such a
- * message has {@code ++} before the name, so that a server that does not know these attributes refuses it.
+ * The attributes of a request that asks for several locks or refers to locks that are already held. The receiver must
+ * check the values. Such a message has {@code ++} before the name, so that a server that does not know these attributes
+ * refuses it.
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  *

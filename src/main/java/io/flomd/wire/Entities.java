@@ -73,7 +73,10 @@ final class Entities {
         return character;
     }
 
-    /** Returns the code point of a numeric character reference such as {@code #65}. If the name is not such a reference, returns 0, which is not a valid XML character. */
+    /**
+     * Returns the code point of a numeric character reference such as {@code #65}. If the name is not such a reference,
+     * returns 0, which is not a valid XML character.
+     */
     private static int numbered(String name, int digits, int radix) {
         try {
             // Reject a plus sign explicitly, because Integer.parseInt would accept it.

@@ -26,7 +26,8 @@ final class FastRequestParser {
     private byte[] session = Bytes.ascii("<session peerid=\"\"/>");
 
     /**
-     * Parses the message at the start of the range. Returns null if the message is incomplete or not in the exact form that this parser expects. After a successful call, {@link #end} returns the index after the message.
+     * Parses the message at the start of the range. Returns null if the message is incomplete or not in the exact form
+     * that this parser expects. After a successful call, {@link #end} returns the index after the message.
      */
     @Nullable
     FlomMessage read(byte[] array, int from, int to) {
@@ -129,7 +130,8 @@ final class FastRequestParser {
         while (at < limit && bytes[at] >= '0' && bytes[at] <= '9' && at - first < MAX_DIGITS) {
             value = value * 10 + bytes[at++] - '0';
         }
-        // Check only that there was at least one digit. If there are too many digits, the caller notices, because it expects the closing quote next.
+        // Check only that there was at least one digit. If there are too many digits, the caller notices, because it
+        // expects the closing quote next.
         unexpected |= at == first;
         return value;
     }

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A message of the FLoM protocol, level 3, with one record for each verb and step.
  *
- * <p>The parser has checked that numbers fit in 32 bits. The receiver must check whether a lock mode or quantity is valid.
+ * <p>The parser has checked that numbers fit in 32 bits. The receiver must check whether a lock mode or quantity is
+ * valid.
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */
@@ -277,7 +278,9 @@ public sealed interface FlomMessage {
     }
 
     /**
-     * ping_8 (server to client) or ping_16 (client to server): defined, but not used by the original programs. flomd sends ping_8 to tell a client that has no lease why it has lost a lock. This is safe because the original clients ignore the message.
+     * ping_8 (server to client) or ping_16 (client to server): defined, but not used by the original programs. flomd
+     * sends ping_8 to tell a client that has no lease why it has lost a lock. This is safe because the original clients
+     * ignore the message.
      *
      * @param loss kind and reason of the loss; null if missing
      * @param name bytes of the lost lock's name, each as one character; null if missing

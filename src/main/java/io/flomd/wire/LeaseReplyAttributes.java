@@ -28,7 +28,10 @@ public record LeaseReplyAttributes(
      * connections without a lease.
      */
     public static final String OTHER_CONNECTION = "other-connection";
-    /** Refused because the request refers to a held lock, such as its parent, and that lock does not exist or does not allow the request. */
+    /**
+     * Refused because the request refers to a held lock, such as its parent, and that lock does not exist or does not
+     * allow the request.
+     */
     public static final String NOT_COVERED = "not-covered";
 
     /** The parent lock of the request was released, has expired or was revoked. */

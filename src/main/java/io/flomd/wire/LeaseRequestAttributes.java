@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  *
  * @param secret secret of the lease, or null to use the lease that this connection named last
- * @param ttlMillis how long the lease stays open without a heartbeat. A positive value opens the lease if necessary, 0 closes the lease, and null only renews it
+ * @param ttlMillis how long the lease stays open without a heartbeat. A positive value opens the lease if necessary, 0
+ *     closes the lease, and null only renews it
  * @param request number of the request in its lease; 0 if the message concerns only the lease
  * @param limitMillis maximum time that the request may wait
  * @param holdMillis time after which the lock ends by itself

@@ -40,7 +40,8 @@ enum MarkupName {
     POSITION,
     WARNING,
     /**
-     * The constants from here to {@code REASON}, and {@code DETACHED}, are attributes of leases; see {@link LeaseRequestAttributes} and {@link LeaseReplyAttributes}.
+     * The constants from here to {@code REASON}, and {@code DETACHED}, are attributes of leases; see
+     * {@link LeaseRequestAttributes} and {@link LeaseReplyAttributes}.
      */
     LEASE,
     TTL,

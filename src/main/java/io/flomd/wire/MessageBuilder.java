@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds a message from its markup, which {@link MarkupParser} passes on in order.
  *
- * <p>Ignores unknown attributes, because they may be extensions. The elements {@code network} and {@code shutdown} are an exception, and allow no unknown attributes.
- * Ignores unknown elements without attributes, and known elements of other messages. If something is repeated, the last
- * value counts.
+ * <p>Ignores unknown attributes, because they may be extensions. The elements {@code network} and {@code shutdown} are
+ * an exception, and allow no unknown attributes. Ignores unknown elements without attributes, and known elements of
+ * other messages. If something is repeated, the last value counts.
  */
 final class MessageBuilder {
     static final int PROTOCOL_LEVEL = 3;
@@ -56,7 +56,10 @@ final class MessageBuilder {
         }
     }
 
-    /** The attributes that have been read so far. Until the message type is known, these are the attributes of the {@code msg} element. */
+    /**
+     * The attributes that have been read so far. Until the message type is known, these are the attributes of the
+     * {@code msg} element.
+     */
     private final Map<MarkupName, AttributeValue> values = new EnumMap<>(MarkupName.class);
 
     private MarkupName element = UNKNOWN;

@@ -9,7 +9,8 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes messages byte for byte like the original FLoM programs, including the order of attributes and superfluous blanks.
+ * Writes messages byte for byte like the original FLoM programs, including the order of attributes and superfluous
+ * blanks.
  *
  * <p>Unlike the original, it escapes texts. Extensions of flomd come last in their element, and only if they are used.
  *
@@ -132,7 +133,8 @@ public final class MessageWriter {
     }
 
     private static void lockRequest(ByteSink sink, FlomMessage.LockRequest request) {
-        // A leading '?' asks who holds a lock. Strip it to determine the resource type, because the query is sent with the attributes of that type.
+        // A leading '?' asks who holds a lock. Strip it to determine the resource type, because the query is sent with
+        // the attributes of that type.
         String text = request.name();
         ResourceName name = ResourceName.ofBytesAsText(text.startsWith("?") ? text.substring(1) : text);
         // An invalid name is sent as it is, and the server refuses it.

@@ -3,8 +3,8 @@ package io.flomd.wire;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of a lock request that are flomd's extensions of the FLoM protocol. The receiver must check the values. A message with options has a
- * {@code +} before the name, so that a server that does not know them refuses it.
+ * The options of a lock request that are flomd's extensions of the FLoM protocol. The receiver must check the values. A
+ * message with options has a {@code +} before the name, so that a server that does not know them refuses it.
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  *

@@ -28,7 +28,8 @@ final class Utf8 {
             }
         }
         try {
-            // Use a CharsetDecoder, because it reports malformed input. The String constructor would silently replace it.
+            // Use a CharsetDecoder, because it reports malformed input. The String constructor would silently replace
+            // it.
             StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes, from, to - from));
         } catch (CharacterCodingException e) {
             throw new MalformedMessageException(NOT_XML, "a message that is not UTF-8");
@@ -40,7 +41,8 @@ final class Utf8 {
         int i = from;
         for (; i <= to - Long.BYTES; i += Long.BYTES) {
             long eight = (long) LONGS.get(bytes, i);
-            // Test eight bytes at once. A non-ASCII byte has its highest bit set already, and a NUL byte has it set after 1 is subtracted.
+            // Test eight bytes at once. A non-ASCII byte has its highest bit set already, and a NUL byte has it set
+            // after 1 is subtracted.
             if (((eight | (eight - EACH_LOWEST_BIT)) & EACH_HIGHEST_BIT) != 0) {
                 return false;
             }

@@ -32,7 +32,8 @@ class GlobTest {
 
     @Test
     void detectsWhetherAnyTextWithGivenPrefixCanMatch() {
-        // Suffixes of up to four characters are enough. If a four-character pattern matches the text plus any suffix, it also matches the text plus a suffix of at most four characters.
+        // Suffixes of up to four characters are enough. If a four-character pattern matches the text plus any suffix,
+        // it also matches the text plus a suffix of at most four characters.
         List<String> ends = words("ab", 4);
         for (String pattern : words("ab*?", 4)) {
             if (pattern.isEmpty()) {

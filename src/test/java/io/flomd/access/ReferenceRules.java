@@ -14,7 +14,10 @@ import java.util.stream.Collectors;
 
 /** A slow but obviously correct implementation of the access rules, against which the tests compare the real one. */
 record ReferenceRules(List<String> texts) {
-    /** Returns the decision of the first matching rule. The decision identifies that rule by its index. If no rule matches, the request is allowed. */
+    /**
+     * Returns the decision of the first matching rule. The decision identifies that rule by its index. If no rule
+     * matches, the request is allowed.
+     */
     AccessDecision decide(AccessRequest request) {
         for (int i = 0; i < texts.size(); i++) {
             List<String> words = List.of(texts.get(i).split(" "));

@@ -19,7 +19,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Checks that listings of many locks are complete, that they are produced in small steps, and that their cost grows linearly with the number of locks. */
+/**
+ * Checks that listings of many locks are complete, that they are produced in small steps, and that their cost grows
+ * linearly with the number of locks.
+ */
 class ListingTest {
     private static final int MANY = 20_000;
 

@@ -84,7 +84,8 @@ class SlowReaderTest {
     @Test
     void stopsReadingTableWhileClientDoesNotReadResponse() throws IOException {
         Socket slow = begin("/locks");
-        // The client does not read, so the server must stop reading the table early. The whole listing is larger than 10 MB, and the server may buffer at most 1 MB in addition to the socket buffers.
+        // The client does not read, so the server must stop reading the table early. The whole listing is larger than
+        // 10 MB, and the server may buffer at most 1 MB in addition to the socket buffers.
         await().during(Duration.ofSeconds(1)).atMost(LONG).until(() -> locks.claims.get() < RESOURCES / 6);
         assertThat(locks.threads).allMatch(name -> name.startsWith("looks-at-locks"));
         byte[] rest = slow.getInputStream().readAllBytes();
@@ -113,7 +114,8 @@ class SlowReaderTest {
         assertThat(answer("/other")).startsWith("HTTP/1.1 404 ");
         second.close();
         await().atMost(LONG).until(() -> answer("/locks/r").startsWith("HTTP/1.1 404 "));
-        // A listing counts towards the limit of concurrent listings until the server has closed its connection. The client cannot observe that moment, so retry.
+        // A listing counts towards the limit of concurrent listings until the server has closed its connection. The
+        // client cannot observe that moment, so retry.
         await().atMost(LONG).until(() -> answer("/locks/none").startsWith("HTTP/1.1 404 "));
     }
 

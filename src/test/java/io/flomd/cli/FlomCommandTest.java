@@ -280,7 +280,8 @@ class FlomCommandTest {
         "UnicastAddress=192.0.2.1, -s/tmp/none, SocketName='/tmp/none'",
         "SocketName=/tmp/none, -a192.0.2.1, UnicastAddress='192.0.2.1'"
     })
-    void prefersServerFromCommandLineOverConfigurationFile(String inFile, String option, String shown) throws IOException {
+    void prefersServerFromCommandLineOverConfigurationFile(String inFile, String option, String shown)
+            throws IOException {
         Files.writeString(dir.resolve("flom.conf"), "[Daemon]\n" + inFile + "\nLifespan=0\n");
         CommandRun run = CommandRun.in(dir, Map.of(), "-V", option);
         assertThat(run.out()).contains("[Daemon]/" + shown + "\n").doesNotContain(inFile.replace("=", "='"));

@@ -55,7 +55,8 @@ class LeaseOptionsTest {
                 "--take=10s --lease | 10000 | 0 | 0",
                 "--take=10m --keep=1h | 30000 | 3600000 | 0",
             })
-    void usesDefaultLeaseWhenHoldOrKeepOptionIsGiven(String args, long lease, long keep, long hold) throws CommandFailure {
+    void usesDefaultLeaseWhenHoldOrKeepOptionIsGiven(String args, long lease, long keep, long hold)
+            throws CommandFailure {
         CommandSettings settings = read(args);
         assertThat(List.of((long) settings.leaseMillis, settings.keepMillis, settings.holdMillis))
                 .containsExactly(lease, keep, hold);

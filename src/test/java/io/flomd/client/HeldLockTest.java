@@ -32,8 +32,8 @@ class HeldLockTest extends ClientFixture {
     }
 
     /**
-     * The test synchronizes on the first lock object, to check that this does not delay reporting the loss of the
-     * other locks.
+     * The test synchronizes on the first lock object, to check that this does not delay reporting the loss of the other
+     * locks.
      */
     @Test
     void exposesLossDetailsAsSoonAsLockIsNoLongerHeld() throws InterruptedException {

@@ -47,7 +47,8 @@ class ReleasedProgramsIT {
 
     @ParameterizedTest
     @MethodSource("programs")
-    void programWrittenForEarlierReleaseStillPrintsSameOutput(Program program) throws IOException, InterruptedException {
+    void programWrittenForEarlierReleaseStillPrintsSameOutput(Program program)
+            throws IOException, InterruptedException {
         try (TestServer server = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 100))) {
             Process process = new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin", "java")

@@ -49,8 +49,7 @@ class SettingsFileTest {
         "server.max-connections, 10.000, 'auto, or 1 to 1000000'",
         "daemon.unicast-port, 1:30, 0 to 65535"
     })
-    void rejectsNumberThatContainsSeparators(
-            String key, String value, String allowed, CapturedOutput output) {
+    void rejectsNumberThatContainsSeparators(String key, String value, String allowed, CapturedOutput output) {
         String[] names = key.split("\\.", 2);
         String text = "flom:\n  " + names[0] + ":\n    " + names[1] + ": " + value + "\n";
         assertThatThrownBy(() -> start("a.yml", text, StandardCharsets.UTF_8)).isNotNull();
@@ -180,7 +179,8 @@ class SettingsFileTest {
                     cluster.data-directory   | '/var/lib/flomd'       | without quotes around it
                     cluster.data-directory   | /var/lib/flomd # disk  | without a comment behind it
                     """)
-    void rejectsEnvironmentValueThatContainsQuotesOrComment(String key, String value, String cause, CapturedOutput output) {
+    void rejectsEnvironmentValueThatContainsQuotesOrComment(
+            String key, String value, String cause, CapturedOutput output) {
         String variable = "FLOM_" + key.replace('.', '_').replace('-', '_').toUpperCase(Locale.ROOT);
         assertThatThrownBy(() -> Bound.run(Map.of(variable, value))).isNotNull();
         assertThat(output).contains("flom." + key + " = ", variable, cause);

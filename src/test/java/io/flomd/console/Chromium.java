@@ -64,7 +64,10 @@ final class Chromium implements AutoCloseable {
         return open(new Browser.NewContextOptions().setViewportSize(1440, 900));
     }
 
-    /** Closes all pages. Each open page occupies an event stream, and the service allows only a limited number of streams. */
+    /**
+     * Closes all pages. Each open page occupies an event stream, and the service allows only a limited number of
+     * streams.
+     */
     void closePages() {
         for (BrowserContext context : List.copyOf(browser.contexts())) {
             // Remove the stubbed routes first, because their handlers would fail on a closed page.

@@ -25,7 +25,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("system")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsoleIT extends ConsoleFixture {
-    /** The number of attempts at a timing measurement. The test needs several, because a busy machine slows down only some attempts, whereas a slow page slows down all of them. */
+    /**
+     * The number of attempts at a timing measurement. The test needs several, because a busy machine slows down only
+     * some attempts, whereas a slow page slows down all of them.
+     */
     private static final int ROUNDS = 5;
 
     @Test

@@ -9,7 +9,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 
-/** Takes screenshots of the console while a real service serves the clients of a {@link WorkingDay}. It captures every page and dialog at widths of 1280 and 390 pixels, in the light and dark themes. It also replaces the pictures in the manual. Run it with {@code src/test/scripts/console-pictures.sh}. */
+/**
+ * Takes screenshots of the console while a real service serves the clients of a {@link WorkingDay}. It captures every
+ * page and dialog at widths of 1280 and 390 pixels, in the light and dark themes. It also replaces the pictures in the
+ * manual. Run it with {@code src/test/scripts/console-pictures.sh}.
+ */
 public final class ConsolePictures {
     private static final int DESK = 1280;
     private static final int PHONE = 390;

@@ -13,12 +13,18 @@ import org.junit.jupiter.api.Test;
 @Tag("release")
 class ManyResourcesIT extends ConsoleFixture {
     private static final int COUNT = 100_000;
-    /** The number of attempts at a timing measurement. The test needs several, because a busy machine slows down only some attempts, whereas a slow page slows down all of them. */
+    /**
+     * The number of attempts at a timing measurement. The test needs several, because a busy machine slows down only
+     * some attempts, whereas a slow page slows down all of them.
+     */
     private static final int ROUNDS = 5;
 
     private static final double MAX_FRAME_MILLIS = 200;
 
-    /** This test starts its own service. In the shared service, releasing so many locks would push out of the event history the events that the next test expects. */
+    /**
+     * This test starts its own service. In the shared service, releasing so many locks would push out of the event
+     * history the events that the next test expects.
+     */
     @Test
     void staysResponsiveWhenFilteringAndScrollingManyResources() {
         try (ServiceWithClients many = new ServiceWithClients()) {

@@ -19,12 +19,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the console when its data is incomplete or the server is unreachable. The console must not show false information, and must keep showing the last known state.
+ * Tests the console when its data is incomplete or the server is unreachable. The console must not show false
+ * information, and must keep showing the last known state.
  */
 @Tag("system")
 @Tag("together")
 class OutageIT extends ConsoleFixture {
-    /** A duration in milliseconds. If the server is silent for this long, the console has certainly marked it as unresponsive. */
+    /**
+     * A duration in milliseconds. If the server is silent for this long, the console has certainly marked it as
+     * unresponsive.
+     */
     private static final int SILENCE = 5_000;
 
     @Test

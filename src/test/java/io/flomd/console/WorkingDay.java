@@ -57,7 +57,10 @@ final class WorkingDay implements AutoCloseable {
         leaveGap(Duration.ofSeconds(8));
     }
 
-    /** Runs the nightly job on {@code host}. Meanwhile, {@code other} tries to run the same job and finds the lock taken. */
+    /**
+     * Runs the nightly job on {@code host}. Meanwhile, {@code other} tries to run the same job and finds the lock
+     * taken.
+     */
     private void nightly(String host, String other, int seconds) throws IOException, InterruptedException {
         String options = "-r /cron/nightly -o 0 --keep=" + (seconds + 4) + "s";
         RunningProcess job = start("root@" + host, "nightly.sh", seconds, options, "nightly backup");

@@ -20,7 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Sends arbitrary datagrams to the discovery handler. A valid query must get exactly one reply, addressed to its sender. Any other datagram must count as malformed, and the socket must stay open. */
+/**
+ * Sends arbitrary datagrams to the discovery handler. A valid query must get exactly one reply, addressed to its
+ * sender. Any other datagram must count as malformed, and the socket must stay open.
+ */
 class DatagramFuzzTest extends FuzzHarness {
     private static final InetSocketAddress GROUP = new InetSocketAddress("239.255.0.1", 28_015);
     private static final InetSocketAddress CLIENT = new InetSocketAddress("192.0.2.77", 40_000);

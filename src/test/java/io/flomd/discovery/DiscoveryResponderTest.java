@@ -120,7 +120,8 @@ class DiscoveryResponderTest {
             for (int first = 0; first < 256; first++) {
                 client.send(new byte[] {(byte) first, (byte) 0xff, (byte) 0xc0, '<', (byte) first});
                 if (first % 16 == 15) {
-                    int sent = first + 1; // Wait for the server to catch up, so that its socket buffer does not overflow.
+                    int sent =
+                            first + 1; // Wait for the server to catch up, so that its socket buffer does not overflow.
                     await().until(() -> server.outcomes(MALFORMED) == sent);
                 }
             }

@@ -14,7 +14,10 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that the responder joins and leaves the multicast group as network interfaces appear and disappear, with both epoll and NIO. */
+/**
+ * Tests that the responder joins and leaves the multicast group as network interfaces appear and disappear, with both
+ * epoll and NIO.
+ */
 class GroupMembershipTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

@@ -136,7 +136,10 @@ class QueryHandlerTest {
         channel.finishAndReleaseAll();
     }
 
-    /** One system call can read more datagrams than the rate limit allows. The next pause must then be longer to make up for the excess. */
+    /**
+     * One system call can read more datagrams than the rate limit allows. The next pause must then be longer to make up
+     * for the excess.
+     */
     @Test
     void pausesLongerAfterReadingMoreDatagramsThanAllowed() throws Exception {
         EmbeddedChannel channel =

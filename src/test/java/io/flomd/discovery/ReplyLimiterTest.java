@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 
 class ReplyLimiterTest {
     private static final long SECOND = 1_000_000_000L;
-    private static final long START = Long.MAX_VALUE - SECOND / 2; // START is close to Long.MAX_VALUE, so that the tests cover an overflow of System.nanoTime().
+    private static final long START = Long.MAX_VALUE
+            - SECOND / 2; // START is close to Long.MAX_VALUE, so that the tests cover an overflow of System.nanoTime().
 
     @Test
     void limitsRepliesPerSource() throws Exception {

@@ -60,7 +60,10 @@ final class TestResponder implements AutoCloseable {
         responder.stop();
     }
 
-    /** Responder settings for tests. By default, they use a free port on the loopback interface and generous rate limits. */
+    /**
+     * Responder settings for tests. By default, they use a free port on the loopback interface and generous rate
+     * limits.
+     */
     static final class Settings {
         private String group = "239.255.0.1";
         private int port;

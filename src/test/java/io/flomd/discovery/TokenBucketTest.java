@@ -6,7 +6,8 @@ import org.junit.jupiter.api.Test;
 
 class TokenBucketTest {
     private static final long MILLI = 1_000_000;
-    private static final long START = Long.MAX_VALUE - 20 * MILLI; // START is close to Long.MAX_VALUE, so that the tests cover an overflow of System.nanoTime().
+    private static final long START = Long.MAX_VALUE
+            - 20 * MILLI; // START is close to Long.MAX_VALUE, so that the tests cover an overflow of System.nanoTime().
 
     private final TokenBucket limit = new TokenBucket(100, 5, START);
 

@@ -32,8 +32,8 @@ class DocsIT {
     }
 
     /**
-     * Returns the pages to run. If {@code -Dsystem.tests.follow} is set, the result omits the pages that {@link
-     * DocsSystemIT} will run completely.
+     * Returns the pages to run. If {@code -Dsystem.tests.follow} is set, the result omits the pages that
+     * {@link DocsSystemIT} will run completely.
      */
     static List<String> pages() {
         List<String> later = Boolean.getBoolean("system.tests.follow") ? LivePage.pages(false) : List.of();

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how the embedded server handles connections. */
 class EmbeddedServerTest {
-    /** A number of requests that is large enough that the server is still handling them after the client has finished sending. */
+    /**
+     * A number of requests that is large enough that the server is still handling them after the client has finished
+     * sending.
+     */
     private static final int REQUESTS = 2_000;
 
     private final EmbeddedServer server = new EmbeddedServer();

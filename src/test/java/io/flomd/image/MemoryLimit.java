@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A control group with a memory limit. If this process is not allowed to create control groups, the JVM gets {@code
- * -XX:MaxRAM} instead. That option makes the JVM size its heap as it would under the limit.
+ * A control group with a memory limit. If this process is not allowed to create control groups, the JVM gets
+ * {@code -XX:MaxRAM} instead. That option makes the JVM size its heap as it would under the limit.
  */
 final class MemoryLimit implements AutoCloseable {
     private static final Path CGROUPS = Path.of("/sys/fs/cgroup");

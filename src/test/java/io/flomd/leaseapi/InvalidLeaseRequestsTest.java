@@ -21,7 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that an invalid request is refused with an error that names the invalid parameter. The request must have no effect and must not disturb other clients. */
+/**
+ * Checks that an invalid request is refused with an error that names the invalid parameter. The request must have no
+ * effect and must not disturb other clients.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class InvalidLeaseRequestsTest {

@@ -69,7 +69,10 @@ class LeaseClientDisconnectTest {
         return server.askLease(secrets.get(i % LEASES), "PUT", "/locks/" + (i + 1), form(i));
     }
 
-    /** Sends a request and disconnects. For half of the requests, the client disconnects immediately. For the other half, it disconnects when the response starts to arrive. */
+    /**
+     * Sends a request and disconnects. For half of the requests, the client disconnects immediately. For the other
+     * half, it disconnects when the response starts to arrive.
+     */
     private void askAndGo(int i) {
         try (Socket socket = server.beginToAskLease(secrets.get(i % LEASES), "PUT", "/locks/" + (i + 1), form(i))) {
             if (i / LEASES % 2 == 0) {

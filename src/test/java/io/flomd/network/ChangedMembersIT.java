@@ -62,7 +62,8 @@ class ChangedMembersIT {
 
     @ParameterizedTest(name = "-Dseed={0}")
     @MethodSource("seeds")
-    void clusterNeverSplitsDuringRandomFaultsAndMembershipChanges(long seed, @TempDir Path root) throws InterruptedException {
+    void clusterNeverSplitsDuringRandomFaultsAndMembershipChanges(long seed, @TempDir Path root)
+            throws InterruptedException {
         SplittableRandom source = new SplittableRandom(seed);
         int maxLevel = source.nextInt(4) == 0 ? LOWEST_LEVEL : LockTable.NEWEST_LEVEL;
         try (ClusterOperator operator = new ClusterOperator(root, maxLevel, source.split())) {

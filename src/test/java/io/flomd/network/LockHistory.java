@@ -36,7 +36,7 @@ final class LockHistory {
      * Returns a description of every violation.
      *
      * @param stoodStill tests whether the node of the earlier hold was frozen when the later hold began. In that case
-     * the overlap is allowed, because the earlier holder could not learn that it had lost the lock
+     *     the overlap is allowed, because the earlier holder could not learn that it had lost the lock
      */
     synchronized List<String> faults(BiPredicate<Hold, Hold> stoodStill) {
         List<String> faults = new ArrayList<>();

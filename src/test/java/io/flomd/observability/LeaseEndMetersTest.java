@@ -63,7 +63,10 @@ class LeaseEndMetersTest {
         assertThat(log).doesNotContain("has vanished");
     }
 
-    /** A restored snapshot may lack leases that ended in the skipped part of the log, and observers are never told that those leases ended. */
+    /**
+     * A restored snapshot may lack leases that ended in the skipped part of the log, and observers are never told that
+     * those leases ended.
+     */
     @Test
     void forgetsKnownClientsWhenSnapshotIsRestored(CapturedOutput log) {
         ReplicatedStateMachine[] machine = new ReplicatedStateMachine[1];

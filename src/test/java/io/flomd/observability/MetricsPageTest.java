@@ -14,7 +14,9 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringBootVersion;
 
-/** Checks that src/docs/metrics.md matches {@link LockMeters}. Run with {@code -Dgolden=write} to regenerate the page. */
+/**
+ * Checks that src/docs/metrics.md matches {@link LockMeters}. Run with {@code -Dgolden=write} to regenerate the page.
+ */
 public class MetricsPageTest {
     private static final Path PAGE = Path.of("src", "docs", "metrics.md");
     private static final String HEAD = """

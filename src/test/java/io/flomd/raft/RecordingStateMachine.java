@@ -43,7 +43,7 @@ class RecordingStateMachine implements ReplicatedStateMachine {
 
     /**
      * @param removals the reason for the removal of each member; all nodes of a cluster share this map, because the
-     * real state machine replicates it
+     *     real state machine replicates it
      */
     RecordingStateMachine(Map<String, String> removals) {
         this.removals = removals;

@@ -25,8 +25,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Represents one run of the {@code flom} command inside the test's JVM, either with a child process or with {@code
- * --take}.
+ * Represents one run of the {@code flom} command inside the test's JVM, either with a child process or with
+ * {@code --take}.
  */
 final class CommandParty implements Party {
     /**

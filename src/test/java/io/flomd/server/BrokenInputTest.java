@@ -18,7 +18,8 @@ import org.junit.jupiter.api.TestInstance;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Sends the server every input that crashed or hung the original FLoM daemon. The server must disconnect the sender, a client that holds a lock must keep that lock, and another client must still be able to lock and unlock.
+ * Sends the server every input that crashed or hung the original FLoM daemon. The server must disconnect the sender, a
+ * client that holds a lock must keep that lock, and another client must still be able to lock and unlock.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BrokenInputTest {
@@ -131,7 +132,8 @@ class BrokenInputTest {
         long start = System.nanoTime();
         assertThat(other.lock("free")).contains("<answer rc=\"0\"/>");
         other.unlock("free");
-        // The server does not answer an unlock. Send another request on the same connection, because its answer proves that the unlock was handled.
+        // The server does not answer an unlock. Send another request on the same connection, because its answer proves
+        // that the unlock was handled.
         assertThat(other.send(TestClient.lockMessage("free", 5, false)).receive())
                 .contains("<answer rc=\"0\"/>");
         long nanos = System.nanoTime() - start;
@@ -179,7 +181,10 @@ class BrokenInputTest {
         return inputs;
     }
 
-    /** Whether the original daemon closed the connection without answering this recorded input. Requests with a timestamp format that is too coarse do not count, because flomd does answer those. */
+    /**
+     * Whether the original daemon closed the connection without answering this recorded input. Requests with a
+     * timestamp format that is too coarse do not count, because flomd does answer those.
+     */
     private static boolean isMalformed(JsonNode probe) {
         return probe.get("received").get(0).asString().equals("<EOF>")
                 && !probe.get("name").asString().startsWith("NAME");

@@ -30,8 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Disconnects clients in every way and at every stage of a connection, and checks that the server retains nothing.
- * Use {@code -Dclients=1000} to test more clients, and {@code -Dseed=7} to repeat a run.
+ * Disconnects clients in every way and at every stage of a connection, and checks that the server retains nothing. Use
+ * {@code -Dclients=1000} to test more clients, and {@code -Dseed=7} to repeat a run.
  */
 @Tag("slow")
 class ConnectionCleanupTest {

@@ -17,7 +17,10 @@ class ConnectionHeapTest {
      * measured.
      */
     private static final int MAX_BYTES_OF_A_CONNECTION = 16_384;
-    /** The maximum memory that a connection may retain after it has received a burst of data. The limit is smaller than the smallest read buffer, so a retained buffer fails the test. */
+    /**
+     * The maximum memory that a connection may retain after it has received a burst of data. The limit is smaller than
+     * the smallest read buffer, so a retained buffer fails the test.
+     */
     private static final int MAX_BYTES_KEPT_OF_WHAT_WAS_SENT = 1024;
 
     @Test
@@ -27,7 +30,8 @@ class ConnectionHeapTest {
         try (TestServer server = new TestServer()) {
             List<TestClient> clients = new ArrayList<>();
             try (TestClient first = new TestClient(server.address())) {
-                // Warm up before measuring, so that classes are loaded and the buffers that all connections share exist.
+                // Warm up before measuring, so that classes are loaded and the buffers that all connections share
+                // exist.
                 first.lock("first");
                 sendAndAwait(first, blanks);
             }
@@ -47,7 +51,10 @@ class ConnectionHeapTest {
         }
     }
 
-    /** Sends whitespace and a lock request with an invalid name, and waits for the refusal. Neither input should make the server retain any memory. */
+    /**
+     * Sends whitespace and a lock request with an invalid name, and waits for the refusal. Neither input should make
+     * the server retain any memory.
+     */
     private static void sendAndAwait(TestClient client, byte[] blanks) {
         assertThat(client.send(blanks).lock("no name!")).contains("rc=\"-14\"");
     }

@@ -21,7 +21,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 
-/** Sends arbitrary input to the server. The client must receive only well-formed messages, and after it disconnects, the server must retain nothing except leases. */
+/**
+ * Sends arbitrary input to the server. The client must receive only well-formed messages, and after it disconnects, the
+ * server must retain nothing except leases.
+ */
 class ConversationFuzzTest extends FuzzHarness {
     private static final int CLIENT_LIMIT_BYTES = 1_023;
     private static final String LEASE = "0123456789-abcdefghijk";

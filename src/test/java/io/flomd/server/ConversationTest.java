@@ -350,7 +350,10 @@ class ConversationTest {
             return conversation.wantsBytes();
         }
 
-        /** Returns a short description of each answer that has arrived since the last call. If the connection was closed, the list includes that event too. */
+        /**
+         * Returns a short description of each answer that has arrived since the last call. If the connection was
+         * closed, the list includes that event too.
+         */
         List<String> answers() {
             List<String> news = List.copyOf(shown);
             shown.clear();

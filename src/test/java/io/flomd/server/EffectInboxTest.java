@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 class EffectInboxTest {
     private static final int EFFECTS = 20_000;
 
-    /** Several threads take turns adding effects, in the same way that the engine's threads do while they hold the engine's lock. */
+    /**
+     * Several threads take turns adding effects, in the same way that the engine's threads do while they hold the
+     * engine's lock.
+     */
     @Test
     void deliversEffectsFromManyThreadsInOrderOnOneThread() throws Exception {
         ExecutorService loop = Executors.newSingleThreadExecutor();

@@ -128,7 +128,10 @@ class FlomServerTest {
         }
     }
 
-    /** Checks that the server disconnects a client that does not read its answers, and that {@code left} connections remain open afterwards. */
+    /**
+     * Checks that the server disconnects a client that does not read its answers, and that {@code left} connections
+     * remain open afterwards.
+     */
     private static void requireOverflow(TestServer server, String offence, int left) {
         // With a tiny receive buffer, answers soon pile up in the server.
         try (TestClient greedy = new TestClient(server.address(), 1)) {

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class IoUringTest {
-    /** The minimum number of tests that must run. If fewer run, the pattern that selects the test classes probably misses one of them. */
+    /**
+     * The minimum number of tests that must run. If fewer run, the pattern that selects the test classes probably
+     * misses one of them.
+     */
     private static final int MIN_TESTS = 150;
 
     @Test

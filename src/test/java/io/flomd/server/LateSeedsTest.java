@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
  * Runs the protocol rule tests, the recorded conversations and the malformed inputs with an engine that answers after
  * random delays, once for each seed.
  *
- * <p>{@code -Dlate.seeds=1000} sets the number of seeds, and {@code -Dlate.first=0} sets the first seed. {@code -Dlate=7} runs only that seed.
+ * <p>{@code -Dlate.seeds=1000} sets the number of seeds, and {@code -Dlate.first=0} sets the first seed.
+ * {@code -Dlate=7} runs only that seed.
  */
 @Tag("slow")
 @Tag("release")
@@ -19,7 +20,10 @@ class LateSeedsTest {
     /** System property from which {@link TestServer} reads the seed. */
     private static final String SEED = "late";
 
-    /** The minimum number of tests that must run for each seed. If fewer run, the pattern that selects the test classes probably misses one of them. */
+    /**
+     * The minimum number of tests that must run for each seed. If fewer run, the pattern that selects the test classes
+     * probably misses one of them.
+     */
     private static final int MIN_TESTS = 200;
 
     @Test

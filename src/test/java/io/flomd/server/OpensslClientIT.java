@@ -82,7 +82,10 @@ class OpensslClientIT {
         return connect(files, words.toArray(String[]::new));
     }
 
-    /** Sends a lock request and returns the answer. If the server closes the connection instead, returns an empty string. */
+    /**
+     * Sends a lock request and returns the answer. If the server closes the connection instead, returns an empty
+     * string.
+     */
     private static String lock(Process client) throws IOException {
         try {
             OutputStream out = client.getOutputStream();

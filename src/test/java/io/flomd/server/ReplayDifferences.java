@@ -8,36 +8,53 @@ import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 
-/** Lists the cases in which flomd deliberately answers differently from the recordings of the original FLoM server. See src/docs/differences.md. */
+/**
+ * Lists the cases in which flomd deliberately answers differently from the recordings of the original FLoM server. See
+ * src/docs/differences.md.
+ */
 final class ReplayDifferences {
     private static final String SESSION = "<session peerid=\"" + TestServer.PEER_ID + "\"/>";
 
-    /** The answers that flomd sends instead of the recorded ones. The outer key is the name of the recording, and the inner key is the zero-based index of the original server's message. Each answer has the form {@code connection:step/rc} or {@code connection:FIN}. */
+    /**
+     * The answers that flomd sends instead of the recorded ones. The outer key is the name of the recording, and the
+     * inner key is the zero-based index of the original server's message. Each answer has the form
+     * {@code connection:step/rc} or {@code connection:FIN}.
+     */
     private static final Map<String, Map<Integer, List<String>>> INSTEAD = Map.ofEntries(
             // flomd refuses a request that would have to wait for a lock that the same connection holds.
             Map.entry("relock_same_connection_EX", Map.of(2, List.of("1:16/4"))),
-            // When a connection closes, flomd releases all its locks, even if the connection acquired the same lock twice in the same mode.
+            // When a connection closes, flomd releases all its locks, even if the connection acquired the same lock
+            // twice in the same mode.
             Map.entry("relock_PR_disconnect_leak_BUG", Map.of(3, List.of("1:FIN", "2:24/0"))),
-            // flomd tracks each of a connection's locks by its resource name, so it knows that `two` is still held and `one` is free.
+            // flomd tracks each of a connection's locks by its resource name, so it knows that `two` is still held and
+            // `one` is free.
             Map.entry("second_resource_same_connection_BUG", Map.of(2, List.of("2:16/4"), 3, List.of("3:16/0"))),
             // If the total of a numeric resource does not fit into 32 bits, flomd rejects the name as invalid.
             Map.entry("numeric_overflow", Map.of(0, List.of("1:16/-14"), 1, List.of("2:16/-14"))),
-            // If a client requests a negative quantity, flomd closes the connection and leaves the numeric resource unchanged.
+            // If a client requests a negative quantity, flomd closes the connection and leaves the numeric resource
+            // unchanged.
             Map.entry(
                     "numeric_negative_quantity_BUG",
                     Map.of(0, List.of("1:FIN"), 1, List.of("2:16/0"), 2, List.of("3:16/4"))),
-            // When a connection closes, flomd releases its locks on hierarchical paths, no matter which path was locked first in the tree.
+            // When a connection closes, flomd releases its locks on hierarchical paths, no matter which path was locked
+            // first in the tree.
             Map.entry("hier_crash_leak_BUG", Map.of(3, List.of("3:16/0"))),
             // An unlock releases only the path that it names.
             Map.entry("hier_unlock_descendant_releases_ancestor_BUG", Map.of(2, List.of())),
-            // When flomd refuses a request that is already waiting, it uses protocol step 32, because the original client accepts no other step at that point.
+            // When flomd refuses a request that is already waiting, it uses protocol step 32, because the original
+            // client accepts no other step at that point.
             Map.entry("create_no_numeric_impossible_BUG", Map.of(2, List.of("1:32/6"))),
-            // If a timestamp format is too coarse, flomd sends an error before it closes the connection. The original server only closes the connection.
+            // If a timestamp format is too coarse, flomd sends an error before it closes the connection. The original
+            // server only closes the connection.
             Map.entry("timestamp_invalid_format", Map.of(0, List.of("1:16/-14", "1:FIN"))),
             // A message that is not XML causes an orderly close of its connection.
             Map.entry("trailing_nul", Map.of(1, List.of("1:FIN"))));
 
-    /** Recordings in which two connections sent a message at the same moment, and the server handled the messages in the opposite order from the recorded one. Each value lists two connections: the one that was recorded first, and the one that the server handled first. */
+    /**
+     * Recordings in which two connections sent a message at the same moment, and the server handled the messages in the
+     * opposite order from the recorded one. Each value lists two connections: the one that was recorded first, and the
+     * one that the server handled first.
+     */
     private static final Map<String, List<String>> REALLY_FIRST = Map.of(
             "hier_unlock_ancestor_noop", List.of("1", "2"),
             "timestamp_seconds_unique", List.of("4", "3"));
@@ -66,7 +83,9 @@ final class ReplayDifferences {
         return inCertainOrder(transcript.name(), events);
     }
 
-    /** Corrects the order of events that were recorded at the same moment, so that each answer comes after its request. */
+    /**
+     * Corrects the order of events that were recorded at the same moment, so that each answer comes after its request.
+     */
     private static List<Event> inCertainOrder(String name, List<Event> recorded) {
         List<Event> left = new LinkedList<>(recorded);
         List<Event> ordered = new ArrayList<>();

@@ -196,7 +196,8 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
         });
         Long late = Long.getLong("late");
         LockEngine served = decorator.apply(late == null ? engine : new LateEngine(engine, late));
-        // Take the port from FreePorts instead of binding to port 0. The operating system could give a port that it chose itself to another test's server as soon as this server is closed.
+        // Take the port from FreePorts instead of binding to port 0. The operating system could give a port that it
+        // chose itself to another test's server as soon as this server is closed.
         ServerSettings placed = settings.port() == 0 ? with(settings, "port", FreePorts.one()) : settings;
         server = new FlomServer(
                 Boolean.getBoolean("io_uring") ? with(placed, "transport", SocketTransport.IO_URING) : placed,

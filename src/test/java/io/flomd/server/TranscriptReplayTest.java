@@ -22,7 +22,10 @@ import org.junit.jupiter.api.TestFactory;
  * {@link ReplayDifferences}.
  */
 class TranscriptReplayTest {
-    /** Recordings that are not replayed, because other tests cover them. They contain measurements, UDP discovery, or clients that connect during a shutdown. */
+    /**
+     * Recordings that are not replayed, because other tests cover them. They contain measurements, UDP discovery, or
+     * clients that connect during a shutdown.
+     */
     private static final Set<String> NOT_REPLAYED = Set.of(
             "discover_explicit_address",
             "discover_hostname_localhost",
@@ -36,7 +39,10 @@ class TranscriptReplayTest {
     /** 2026-11-23 02:52:00 UTC, the minute in which the timestamps were recorded. */
     private static final long RECORDED_MINUTE_MICROS = 1_795_402_320_000_000L;
 
-    /** The clock settings for each recording. Each inner key is an offset into the recording, in milliseconds. From that offset on, the clock shows the mapped number of seconds after {@code RECORDED_MINUTE_MICROS}. */
+    /**
+     * The clock settings for each recording. Each inner key is an offset into the recording, in milliseconds. From that
+     * offset on, the clock shows the mapped number of seconds after {@code RECORDED_MINUTE_MICROS}.
+     */
     private static final Map<String, Map<Long, Double>> CLOCKS = Map.of(
             "timestamp_seconds_unique", Map.of(0L, 19.828),
             "timestamp_tenths_slots", Map.of(0L, 22.322),
@@ -114,7 +120,11 @@ class TranscriptReplayTest {
         }
     }
 
-    /** Sends a message and, in two cases, waits until the server has handled it. The first case is an unlock, which has no answer. The second is a request whose answer contains a timestamp, because that lock must be granted before the test advances the clock. */
+    /**
+     * Sends a message and, in two cases, waits until the server has handled it. The first case is an unlock, which has
+     * no answer. The second is a request whose answer contains a timestamp, because that lock must be granted before
+     * the test advances the clock.
+     */
     private static void sendAndSettle(TestClient client, String text, TestServer server, boolean tellsTime) {
         long before = requests(server);
         client.send(text);

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the detection of vanished peers with a manual clock. A peer counts as vanished if it has not acknowledged data and has been silent for 8 seconds. */
+/**
+ * Tests the detection of vanished peers with a manual clock. A peer counts as vanished if it has not acknowledged data
+ * and has been silent for 8 seconds.
+ */
 class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
     private long nowMillis;
     private long lastPacketMillis;

@@ -23,7 +23,10 @@ class UnreadAnswersTest {
         assumeTrue(Epoll.isAvailable(), "the native transport is not available: " + Epoll.unavailabilityCause());
     }
 
-    /** Creates a server that times out a client after two seconds. The limit for unread answers is so high that the tests never reach it. */
+    /**
+     * Creates a server that times out a client after two seconds. The limit for unread answers is so high that the
+     * tests never reach it.
+     */
     private static TestServer server() {
         ServerSettings settings =
                 TestServer.with(TestServer.settings("127.0.0.1"), "keepalive", new ServerSettings.Keepalive(1, 1, 1));
@@ -45,7 +48,10 @@ class UnreadAnswersTest {
         });
     }
 
-    /** Returns the recorded connection events. Events about paused requests are omitted, because their number depends on the engine's timing. */
+    /**
+     * Returns the recorded connection events. Events about paused requests are omitted, because their number depends on
+     * the engine's timing.
+     */
     private static List<String> outcomes(TestServer server) {
         return server.seen.stream()
                 .filter(text -> !text.equals("requests held"))

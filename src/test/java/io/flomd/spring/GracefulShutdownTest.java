@@ -44,8 +44,7 @@ class GracefulShutdownTest {
      */
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false"})
-    void keepsLockWhileShutdownWaitsForRunningJob(boolean hasOwnThread, boolean awaitsTermination)
-            throws Exception {
+    void keepsLockWhileShutdownWaitsForRunningJob(boolean hasOwnThread, boolean awaitsTermination) throws Exception {
         Job job = new Job();
         try (TestServer server = new TestServer(Instance.LEASES);
                 Instance other = new Instance(server.address().getPort(), Duration.ofSeconds(30))) {

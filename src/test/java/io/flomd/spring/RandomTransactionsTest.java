@@ -36,8 +36,8 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 
 /**
- * Runs random programs of locked and transactional method calls against a real server and database. {@code
- * -Dfault=WAIT_FOR_ITSELF} restricts the check to that one {@link TransactionRun.Fault}.
+ * Runs random programs of locked and transactional method calls against a real server and database.
+ * {@code -Dfault=WAIT_FOR_ITSELF} restricts the check to that one {@link TransactionRun.Fault}.
  */
 class RandomTransactionsTest {
     private static final int PROGRAMS = 300;

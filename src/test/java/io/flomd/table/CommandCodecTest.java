@@ -230,8 +230,8 @@ class CommandCodecTest {
     }
 
     /**
-     * A corrupt length field, even with a value of two billion, must cause nothing worse than an {@link
-     * IllegalArgumentException}.
+     * A corrupt length field, even with a value of two billion, must cause nothing worse than an
+     * {@link IllegalArgumentException}.
      */
     @Test
     void decodesOrCleanlyRejectsCorruptedBytes() {

@@ -18,10 +18,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs script files that list commands and their expected effects. There is one script for each type of resource.
  * {@code -Dgolden=write} rewrites the expected effects, so that you can review the differences.
  *
- * <p>Lines of a script: {@code 1 opens}, {@code 1 locks a PR}, with {@code x3} for a quantity and the options {@code
- * nowait}, {@code nocreate} and {@code for 5000} (milliseconds unused); {@code 1 unlocks a}, with {@code rollback};
- * {@code 1 closes}; {@code revoke 1 why}, {@code take 1 a 2 why} (request 2 of session 1); {@code pass 1500}
- * (milliseconds). Lines with {@code #} are comments.
+ * <p>Lines of a script: {@code 1 opens}, {@code 1 locks a PR}, with {@code x3} for a quantity and the options
+ * {@code nowait}, {@code nocreate} and {@code for 5000} (milliseconds unused); {@code 1 unlocks a}, with
+ * {@code rollback}; {@code 1 closes}; {@code revoke 1 why}, {@code take 1 a 2 why} (request 2 of session 1);
+ * {@code pass 1500} (milliseconds). Lines with {@code #} are comments.
  *
  * <p>Leases are identified by letters: {@code A opens 30} (time to live in seconds), {@code A renews}, {@code A locks 1
  * a PR}, with the number of the request, the options above, and {@code wait 5}, {@code hold 5} and {@code keep 5}

@@ -14,8 +14,8 @@ import java.util.Random;
 import java.util.zip.CRC32;
 
 /**
- * Checks that any input, with or without a valid header, is either restored as a table or rejected with {@link
- * IllegalArgumentException}. A restored table must survive another snapshot and restore unchanged.
+ * Checks that any input, with or without a valid header, is either restored as a table or rejected with
+ * {@link IllegalArgumentException}. A restored table must survive another snapshot and restore unchanged.
  */
 class SnapshotFuzzTest extends FuzzHarness {
     @Override

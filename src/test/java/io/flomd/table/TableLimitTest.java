@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Checks that each limit admits exactly the configured number of requests, and that the next request gets the {@link
- * Refusal} that is specific to that limit.
+ * Checks that each limit admits exactly the configured number of requests, and that the next request gets the
+ * {@link Refusal} that is specific to that limit.
  */
 class TableLimitTest {
     /** The value to which each limit is set. The last request that {@link #requests} returns exceeds it. */

@@ -20,7 +20,9 @@ import org.springframework.http.HttpStatus;
 import reactor.core.publisher.Mono;
 import tools.jackson.databind.JsonNode;
 
-/** Checks that parameters in headers and bodies are parsed like query parameters and produce the same error messages. */
+/**
+ * Checks that parameters in headers and bodies are parsed like query parameters and produce the same error messages.
+ */
 class ApiBodyTest {
     private static final String KEY = "Test-Key";
     private static final ApiParameter<String> HEADER =

@@ -39,7 +39,10 @@ class HttpConnectionLimiterTest {
         });
     }
 
-    /** Returns a fake channel whose pipeline still contains the handler. This simulates what another thread sees just before the connection closes. */
+    /**
+     * Returns a fake channel whose pipeline still contains the handler. This simulates what another thread sees just
+     * before the connection closes.
+     */
     private static Channel seenBefore(ChannelHandler handler) {
         Object pipeline = Proxy.newProxyInstance(
                 Channel.class.getClassLoader(),

@@ -9,7 +9,10 @@ import org.springframework.web.util.pattern.PathPatternParser;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Compares HTTP responses with their OpenAPI description. It checks the status code, the problem type of an error, and each JSON property. */
+/**
+ * Compares HTTP responses with their OpenAPI description. It checks the status code, the problem type of an error, and
+ * each JSON property.
+ */
 public final class OpenApiValidator {
     private final List<ApiRoute> routes;
     private final JsonNode document;

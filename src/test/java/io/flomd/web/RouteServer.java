@@ -23,7 +23,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * An HTTP server for routes that a test defines. Requests reach the routes on a worker thread, which also happens in production if a request had to wait for a token file to be read.
+ * An HTTP server for routes that a test defines. Requests reach the routes on a worker thread, which also happens in
+ * production if a request had to wait for a token file to be read.
  */
 public final class RouteServer implements AutoCloseable {
     public static final String WORKER = "routes-test";

@@ -38,8 +38,8 @@ final class ResourceOverview implements Overview<ResourceRow> {
     /** Resources that the journal has reported as changed. */
     private final Set<ResourceName> reported;
     /**
-     * Resources that the journal has not reported as changed, but that are read again because they are {@linkplain
-     * ResourceRow#linked linked} to a changed resource.
+     * Resources that the journal has not reported as changed, but that are read again because they are
+     * {@linkplain ResourceRow#linked linked} to a changed resource.
      */
     private final Set<ResourceName> linked = new HashSet<>();
 

@@ -9,7 +9,11 @@ public final class AddressChanges {
 
     private AddressChanges() {}
 
-    /** Returns the voters with a priority that makes Ratis treat the configuration as changed. If the set of voters is unchanged, the priority is toggled between 0 and 1. All voters get the same priority, so that any of them can be elected. */
+    /**
+     * Returns the voters with a priority that makes Ratis treat the configuration as changed. If the set of voters is
+     * unchanged, the priority is toggled between 0 and 1. All voters get the same priority, so that any of them can be
+     * elected.
+     */
     public static List<RaftPeer> makeVisible(RaftConfiguration now, List<RaftPeer> voters) {
         boolean isSame = voters.size() == now.getCurrentPeers().size()
                 && voters.stream().allMatch(voter -> now.getPeer(voter.getId()) != null);

@@ -12,7 +12,8 @@ import org.apache.ratis.util.TimeDuration;
 
 /**
  * Increases the election timeout after each failed election, until a leader is elected. A node must write its vote to
- * disk before the vote counts, and Ratis 3.3.0 restarts an election after a fixed time. Without this class, no election could succeed if the disks needed longer than that fixed time. Not thread-safe.
+ * disk before the vote counts, and Ratis 3.3.0 restarts an election after a fixed time. Without this class, no election
+ * could succeed if the disks needed longer than that fixed time. Not thread-safe.
  */
 public final class ElectionTimeout {
     /** The upper limit for the election timeout, which is also the timeout of a vote request. */
@@ -49,13 +50,15 @@ public final class ElectionTimeout {
         if (lastTerm < 0 || info.getLeaderId() != null) {
             lastTerm = info.getCurrentTerm();
         }
-        // Count the elections by how much the term has grown. An attempt that fails in the pre-vote phase does not increase the term, so it is not counted.
+        // Count the elections by how much the term has grown. An attempt that fails in the pre-vote phase does not
+        // increase the term, so it is not counted.
         long elections = 1 + info.getCurrentTerm() - lastTerm;
         long millis = Math.min(MAX_MILLIS, elections * usualMillis);
         boolean isLonger = millis > usualMillis;
         if (isLonger) {
             RaftProperties settings = division.getRaftServer().getProperties();
-            // Raise the maximum before the minimum. Ratis may read both values between these two calls, and must not see a minimum that exceeds the maximum.
+            // Raise the maximum before the minimum. Ratis may read both values between these two calls, and must not
+            // see a minimum that exceeds the maximum.
             RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(settings, time(millis));
             RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(settings, time(millis / 2));
         }

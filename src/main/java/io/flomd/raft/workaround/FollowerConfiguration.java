@@ -16,8 +16,9 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * Ensures that a follower always uses the last configuration in its log. Ratis 3.3.0 can forget a configuration even though its entry is still in the log, and the leader does not send that entry again. The follower then uses outdated voters and
- * addresses until its next start. This happens in three cases:
+ * Ensures that a follower always uses the last configuration in its log. Ratis 3.3.0 can forget a configuration even
+ * though its entry is still in the log, and the leader does not send that entry again. The follower then uses outdated
+ * voters and addresses until its next start. This happens in three cases:
  *
  * <ul>
  *   <li>The configuration arrives with entries that replace those of an earlier leader.
@@ -54,7 +55,10 @@ record FollowerConfiguration(RaftServer server) {
         return server.appendEntriesAsync(heartbeat).thenApply(reply -> asReplyToEntries(reply, last));
     }
 
-    /** If the stored entry is a configuration, makes Ratis use it as the current configuration. Ratis has no public method for this. */
+    /**
+     * If the stored entry is a configuration, makes Ratis use it as the current configuration. Ratis has no public
+     * method for this.
+     */
     private static void adopt(RaftServer.Division follower, LogEntryProto entry) {
         if (!entry.hasConfigurationEntry()) {
             return;
@@ -82,7 +86,10 @@ record FollowerConfiguration(RaftServer server) {
         return converted.build();
     }
 
-    /** Passes a snapshot chunk to Ratis. If the configuration in the request is outdated, it is removed from the request first. */
+    /**
+     * Passes a snapshot chunk to Ratis. If the configuration in the request is outdated, it is removed from the request
+     * first.
+     */
     InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
         RaftServer.Division follower = division(request.getServerRequest());
         boolean isFromFormerLeader =

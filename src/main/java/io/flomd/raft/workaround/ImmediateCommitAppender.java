@@ -56,7 +56,11 @@ final class ImmediateCommitAppender extends GrpcLogAppender {
         notifyLogAppender();
     }
 
-    /** Returns the time until the next heartbeat. If a new commit index must be sent and there is no entry to send it with, returns 0 so that a heartbeat carries it immediately. This is not done while entries are in flight, because Ratis cannot send the index then. */
+    /**
+     * Returns the time until the next heartbeat. If a new commit index must be sent and there is no entry to send it
+     * with, returns 0 so that a heartbeat carries it immediately. This is not done while entries are in flight, because
+     * Ratis cannot send the index then.
+     */
     @Override
     public long getHeartbeatWaitTimeMs() {
         boolean hasUnsentCommit = commitToSend > sentCommit;
@@ -108,7 +112,9 @@ final class ImmediateCommitAppender extends GrpcLogAppender {
     }
 
     /**
-     * Whether the follower has stopped responding for the given time. Entries and heartbeats use separate connections, and either connection can fail alone, so both are checked. The timeout for entries is {@link #DISK_TIMEOUT_FACTOR} times as long, because the follower's disk may be slow.
+     * Whether the follower has stopped responding for the given time. Entries and heartbeats use separate connections,
+     * and either connection can fail alone, so both are checked. The timeout for entries is
+     * {@link #DISK_TIMEOUT_FACTOR} times as long, because the follower's disk may be slow.
      */
     boolean isSilentFor(Duration time) {
         return getFollower().getLastRpcResponseTime().elapsedTimeMs() >= time.toMillis()
@@ -143,7 +149,8 @@ final class ImmediateCommitAppender extends GrpcLogAppender {
 
         @Override
         public void signal() {
-            // Keep at most one permit. Otherwise permits would accumulate after the follower has been removed, because no thread consumes them then.
+            // Keep at most one permit. Otherwise permits would accumulate after the follower has been removed, because
+            // no thread consumes them then.
             signals.drainPermits();
             signals.release();
         }

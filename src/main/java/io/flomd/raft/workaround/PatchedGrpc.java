@@ -10,12 +10,16 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
-/** A variant of the gRPC transport of Ratis 3.3.0 that installs three workarounds: {@link ImmediateCommitAppender}, {@link SequentialAppends} and {@link FollowerConfiguration}. Ratis instantiates this class by reflection. */
+/**
+ * A variant of the gRPC transport of Ratis 3.3.0 that installs three workarounds: {@link ImmediateCommitAppender},
+ * {@link SequentialAppends} and {@link FollowerConfiguration}. Ratis instantiates this class by reflection.
+ */
 public final class PatchedGrpc implements RpcType {
     private static final String FOLLOWERS = Followers.class.getName();
 
     /**
-     * Puts the {@link Followers} into the parameters that Ratis passes to {@link #newFactory}, so that the factory can register each new log appender there.
+     * Puts the {@link Followers} into the parameters that Ratis passes to {@link #newFactory}, so that the factory can
+     * register each new log appender there.
      */
     public static void register(Parameters parameters, Followers followers) {
         parameters.put(FOLLOWERS, followers, Followers.class);

@@ -29,7 +29,8 @@ public final class AppendList<T extends AppendList.Entry> implements Iterable<T>
     private int size;
 
     /**
-     * The array slot of an entry is its index plus this offset. When all entries move within the array, only the offset changes, and not the index of each entry.
+     * The array slot of an entry is its index plus this offset. When all entries move within the array, only the offset
+     * changes, and not the index of each entry.
      */
     private int offset;
 
@@ -39,7 +40,8 @@ public final class AppendList<T extends AppendList.Entry> implements Iterable<T>
     }
 
     /**
-     * Inserts the entries, which must be sorted, at their positions in the list. If they belong before existing entries, inserting the whole batch takes about linear time.
+     * Inserts the entries, which must be sorted, at their positions in the list. If they belong before existing
+     * entries, inserting the whole batch takes about linear time.
      */
     public void add(List<T> added, ToLongFunction<T> numberOf) {
         if (size == 0 || numberOf.applyAsLong(added.get(0)) >= numberOf.applyAsLong(at(end - 1))) {

@@ -54,7 +54,8 @@ public final class DeadlineQueue<T extends DeadlineQueue.Item> {
     }
 
     /**
-     * Removes the items that are due, in order of deadline, and runs the action for each. The action returns the amount of work that it has done, and the loop stops when the total reaches {@code maxWork}.
+     * Removes the items that are due, in order of deadline, and runs the action for each. The action returns the amount
+     * of work that it has done, and the loop stops when the total reaches {@code maxWork}.
      */
     @SuppressWarnings("unchecked") // only items of type T are added
     public void runDue(long nowMicros, int maxWork, ToIntFunction<T> action) {

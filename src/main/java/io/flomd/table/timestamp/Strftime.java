@@ -234,7 +234,9 @@ final class Strftime {
         };
     }
 
-    /** Returns the maximum number of bytes that a conversion code produces in a reply, for dates up to the year 9999. */
+    /**
+     * Returns the maximum number of bytes that a conversion code produces in a reply, for dates up to the year 9999.
+     */
     private static int maxLength(char code) {
         return switch (code) {
             case '%', 'u', 'w' -> 1;
@@ -262,7 +264,10 @@ final class Strftime {
         };
     }
 
-    /** Appends a UTC offset such as {@code +0530}. As in glibc, the sign and the digits are each padded to the full width. */
+    /**
+     * Appends a UTC offset such as {@code +0530}. As in glibc, the sign and the digits are each padded to the full
+     * width.
+     */
     private static void appendOffset(StringBuilder out, int seconds, Style style) {
         int minutes = Math.abs(seconds) / 60;
         appendPadded(out, seconds < 0 ? "-" : "+", style.width(), style.fill());

@@ -9,7 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Time zone of a table: its UTC offsets and their short names over a span of years. It does not depend on the time zone rules of the host, so all nodes compute the same local times. Immutable.
+ * Time zone of a table: its UTC offsets and their short names over a span of years. It does not depend on the time zone
+ * rules of the host, so all nodes compute the same local times. Immutable.
  */
 public final class TableZone {
     public static final TableZone UTC = new TableZone("UTC", List.of(new Period(Long.MIN_VALUE, 0, "UTC")));

@@ -17,7 +17,10 @@ public final class TimestampFormat {
     private static final int MAX_FRACTION_DIGITS = 6;
     private static final long SECOND = 1_000_000;
     private static final long DAY_SECONDS = 86_400;
-    /** The value of the last digit of a fraction of a second, in microseconds. The array is indexed by the number of digits. */
+    /**
+     * The value of the last digit of a fraction of a second, in microseconds. The array is indexed by the number of
+     * digits.
+     */
     private static final long[] UNITS = {SECOND, 100_000, 10_000, 1_000, 100, 10, 1};
 
     final List<Part> parts = new ArrayList<>();
@@ -105,7 +108,8 @@ public final class TimestampFormat {
     }
 
     /**
-     * Returns a fingerprint of the text for this instant, which is much faster to compute than the text itself. If the format is ambiguous, two instants can have different fingerprints but the same text.
+     * Returns a fingerprint of the text for this instant, which is much faster to compute than the text itself. If the
+     * format is ambiguous, two instants can have different fingerprints but the same text.
      */
     public long fingerprint(long epochMicros, TableZone zone) {
         long second = Math.floorDiv(zone.localMicros(epochMicros), SECOND);
@@ -223,7 +227,8 @@ public final class TimestampFormat {
     }
 
     /**
-     * Returns the index of the conversion letter that follows a percent sign, skipping any flags, width and the modifiers E and O. Returns -1 if there is no known conversion letter.
+     * Returns the index of the conversion letter that follows a percent sign, skipping any flags, width and the
+     * modifiers E and O. Returns -1 if there is no known conversion letter.
      */
     private static int codeAt(String format, int at) {
         int letter = at;

@@ -31,7 +31,8 @@ public record Tokens(List<Source> sources) {
     }
 
     /** Reads the token files once, so that the log reports missing tokens at startup. Does not block. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the result is not needed, because each request reads the token files again
+    @SuppressWarnings(
+            "FutureReturnValueIgnored") // the result is not needed, because each request reads the token files again
     public void reload() {
         rolesOf("");
     }

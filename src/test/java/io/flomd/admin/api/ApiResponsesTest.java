@@ -122,7 +122,10 @@ class ApiResponsesTest {
                 .isEqualTo(tree.get("holders").get(8).get("token"));
     }
 
-    /** A resource name can be passed as a query parameter because some proxies decode slashes in a URL path. Proxies do not change the query. */
+    /**
+     * A resource name can be passed as a query parameter because some proxies decode slashes in a URL path. Proxies do
+     * not change the query.
+     */
     @Test
     void findsPathByNameInQueryParameter() {
         ApiServer.lock(api.session("192.0.2.1:1"), "/shop/a", LockMode.EX);
@@ -177,7 +180,9 @@ class ApiResponsesTest {
                 .isEqualTo(names.isEmpty() ? 0 : names.split(",").length);
     }
 
-    /** The blocking holders must be found even if the requested path is the last one in a large tree of locked paths. */
+    /**
+     * The blocking holders must be found even if the requested path is the last one in a large tree of locked paths.
+     */
     @Test
     void pathResponseIncludesHoldersThatBlockThePath() {
         LockSession others = api.session("192.0.2.1:1");
@@ -487,7 +492,10 @@ class ApiResponsesTest {
         });
     }
 
-    /** This test checks only the operation ids. {@link OpenApiValidator} compares the responses with the OpenAPI description in all other tests. */
+    /**
+     * This test checks only the operation ids. {@link OpenApiValidator} compares the responses with the OpenAPI
+     * description in all other tests.
+     */
     @Test
     void everyRouteHasUniqueOperationId() {
         List<String> ids = new ArrayList<>();

@@ -81,7 +81,10 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
     /** Test-only header that sets the apparent remote address of a request. */
     private static final String PEER = "Test-Peer";
 
-    /** A clock whose monotonic time stands still. With a real clock, a table scan would seem slow on a busy machine, and the overview cache would then return stale lists. */
+    /**
+     * A clock whose monotonic time stands still. With a real clock, a table scan would seem slow on a busy machine, and
+     * the overview cache would then return stale lists.
+     */
     private static final EngineClock SCANS_TAKE_NO_TIME = new EngineClock() {
         @Override
         public long nowMicros() {

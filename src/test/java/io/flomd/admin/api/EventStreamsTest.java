@@ -61,7 +61,10 @@ class EventStreamsTest {
         assertThat(open("b", first - 1).blockFirst(LONG)).doesNotContain("\"resource\":\"a\"");
     }
 
-    /** Covers a client that resumes with an event id that this process does not know, for example one from before a restart or from another node. */
+    /**
+     * Covers a client that resumes with an event id that this process does not know, for example one from before a
+     * restart or from another node.
+     */
     @ParameterizedTest
     @ValueSource(longs = {0, ApiServer.FIRST_EVENT - 2, ApiServer.FIRST_EVENT + 1_000, Long.MAX_VALUE})
     void sendsGapEventWhenLastEventIdIsUnknown(long last) {

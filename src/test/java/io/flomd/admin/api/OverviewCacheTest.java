@@ -16,7 +16,10 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.scheduler.Scheduler;
 
-/** Tests the cache with a manual clock and fake table scans. Each step of a scan reads one row and takes a configurable time. */
+/**
+ * Tests the cache with a manual clock and fake table scans. Each step of a scan reads one row and takes a configurable
+ * time.
+ */
 class OverviewCacheTest implements Scheduler {
     private long nowNanos;
     private long stepNanos = 1_000;

@@ -50,7 +50,10 @@ class ReleaseOutcomeTest {
         return get("/resource?name=" + resource).at("/holders/0/token").asString();
     }
 
-    /** Returns a summary of the revocation preview. For each non-empty list in the preview, the summary has the list's name followed by the names of the clients in it. */
+    /**
+     * Returns a summary of the revocation preview. For each non-empty list in the preview, the summary has the list's
+     * name followed by the names of the clients in it.
+     */
     private String outcome(String token) {
         JsonNode outcome = get("/locks/" + token).get("outcome");
         List<String> lists = new ArrayList<>();
@@ -79,7 +82,10 @@ class ReleaseOutcomeTest {
         assertThat(api.seen).containsOnlyOnce("preview too large");
     }
 
-    /** Clients a, b, c and d make their requests in this order. The test then previews the revocation of client a's lock. */
+    /**
+     * Clients a, b, c and d make their requests in this order. The test then previews the revocation of client a's
+     * lock.
+     */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             x            | x                                         |

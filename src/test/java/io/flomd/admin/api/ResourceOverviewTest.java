@@ -95,11 +95,13 @@ class ResourceOverviewTest {
         Seeds.check(kind == Kind.MANY || kind == Kind.COMPOUND ? TRACES / 50 : TRACES, kind.traces, trace -> {
             Locks locks = new Locks(trace);
             Overview<ResourceRow> known = locks.whole(locks.journal);
-            // The full scan that serves as the reference needs its own journal, because reading a journal's changes clears them.
+            // The full scan that serves as the reference needs its own journal, because reading a journal's changes
+            // clears them.
             Journal other = new Journal(new EffectRingBuffer(), locks.clock, locks.table::counts, 10, 0, limit -> {});
             int commands = 0;
             for (LockCommand command : trace.commands()) {
-                // Skip the trace's Identify commands, because real clients identify themselves only before they request a lock.
+                // Skip the trace's Identify commands, because real clients identify themselves only before they request
+                // a lock.
                 if (!(command instanceof LockCommand.Identify)) {
                     locks.apply(command);
                 }

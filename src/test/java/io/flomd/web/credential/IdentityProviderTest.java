@@ -24,7 +24,10 @@ import org.springframework.security.oauth2.jwt.NimbusReactiveJwtDecoder;
 import org.springframework.security.oauth2.server.resource.authentication.JwtReactiveAuthenticationManager;
 import reactor.core.publisher.Mono;
 
-/** Tests tokens from an identity provider, such as one that is configured under {@code spring.security.oauth2.resourceserver.jwt}. */
+/**
+ * Tests tokens from an identity provider, such as one that is configured under
+ * {@code spring.security.oauth2.resourceserver.jwt}.
+ */
 class IdentityProviderTest {
     @ParameterizedTest
     @CsvSource({

@@ -72,7 +72,10 @@ class TokenGuessLimiterTest {
         assertThat(guesses.beginPause(one)).isEqualTo(PAUSE);
     }
 
-    /** Once the limiter cannot remember more wrong tokens, each further token counts as a new guess every time it is sent. */
+    /**
+     * Once the limiter cannot remember more wrong tokens, each further token counts as a new guess every time it is
+     * sent.
+     */
     @Test
     void remembersLimitedNumberOfWrongTokensPerSource() {
         TokenGuessLimiter many = new TokenGuessLimiter(TokenGuessLimiter.MAX_TOKENS + 2, PAUSE, nanos::get);
