@@ -63,7 +63,7 @@ class QueryHandlerTest {
     }
 
     @Test
-    void sendsAdvertisedAddressToRemoteClients() throws Exception {
+    void repliesToRemoteClientWithConfiguredAdvertisedAddress() throws Exception {
         EmbeddedChannel channel = channel(OWN, "127.0.0.1");
         query(channel, OTHER);
         DatagramPacket reply = channel.readOutbound();
@@ -83,7 +83,7 @@ class QueryHandlerTest {
     }
 
     @Test
-    void logsAndCountsExceptionAndAnswersNextQuery() throws Exception {
+    void answersNextQueryAfterOneQueryFailsWithException() throws Exception {
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         Logger logger = (Logger) LoggerFactory.getLogger(QueryHandler.class);
@@ -138,7 +138,7 @@ class QueryHandlerTest {
 
     /** One system call can read more datagrams than the rate limit allows. The next pause must then be longer to make up for the excess. */
     @Test
-    void pausesLongerAfterReadingMoreDatagramsThanAllowed() throws Exception {
+    void extendsReadPauseWhenDatagramLimitIsExceeded() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withDatagrams(160), OWN);
         call(channel, 18);
@@ -154,7 +154,7 @@ class QueryHandlerTest {
      * At a limit of 1,600 datagrams per second, the burst size is 160. After that, one batch of 16 is read every 10 ms.
      */
     @Test
-    void readsInBatchesAfterBurstIsUsedUp() throws Exception {
+    void pausesReadingUntilRateLimitAllowsFullBatchOfDatagrams() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withDatagrams(1600), OWN);
         query(channel, 144);

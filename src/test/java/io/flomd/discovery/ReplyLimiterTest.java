@@ -11,7 +11,7 @@ class ReplyLimiterTest {
     private static final long START = Long.MAX_VALUE - SECOND / 2; // START is close to Long.MAX_VALUE, so that the tests cover an overflow of System.nanoTime().
 
     @Test
-    void limitsRepliesPerSource() throws Exception {
+    void limitsRepliesPerClientAddress() throws Exception {
         ReplyLimiter limiter = new ReplyLimiter(100, 3, START);
         for (int i = 0; i < 3; i++) {
             assertThat(limiter.allows(source(1), START + i)).isTrue();
@@ -21,7 +21,7 @@ class ReplyLimiterTest {
     }
 
     @Test
-    void limitsRepliesToAllSourcesTogether() throws Exception {
+    void limitsTotalRepliesAcrossAllClientAddresses() throws Exception {
         ReplyLimiter limiter = new ReplyLimiter(5, 3, START);
         for (int i = 0; i < 5; i++) {
             assertThat(limiter.allows(source(i), START)).isTrue();
@@ -44,7 +44,7 @@ class ReplyLimiterTest {
     }
 
     @Test
-    void consumesNoQuotaWhenEitherLimitRefusesQuery() throws Exception {
+    void consumesNoQuotaWhenPerClientOrTotalLimitRefusesQuery() throws Exception {
         ReplyLimiter limiter = new ReplyLimiter(2, 1, START);
         assertThat(limiter.allows(source(1), START)).isTrue();
         assertThat(limiter.allows(source(1), START)).as("limit of the source").isFalse();
@@ -54,7 +54,7 @@ class ReplyLimiterTest {
     }
 
     @Test
-    void doesNotRememberRefusedSources() throws Exception {
+    void doesNotTrackClientAddressWhenItsQueryIsRefused() throws Exception {
         ReplyLimiter limiter = new ReplyLimiter(10, 2, START);
         for (int i = 0; i < 10_000; i++) {
             limiter.allows(source(i), START);
@@ -65,7 +65,7 @@ class ReplyLimiterTest {
     }
 
     @Test
-    void boundsNumberOfRememberedSources() throws Exception {
+    void tracksBoundedNumberOfClientAddressesDuringFlood() throws Exception {
         ReplyLimiter limiter = new ReplyLimiter(10, 1, START);
         for (int i = 0; i < 60_000; i++) {
             limiter.allows(source(i), START + i * (SECOND / 1000));

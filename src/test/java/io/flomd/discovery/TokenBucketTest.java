@@ -11,7 +11,7 @@ class TokenBucketTest {
     private final TokenBucket limit = new TokenBucket(100, 5, START);
 
     @Test
-    void allowsExactlyOneBurstAtOnce() {
+    void refusesTokenAfterBurstCapacityIsUsedUp() {
         for (int i = 0; i < 5; i++) {
             assertThat(limit.allows(START)).isTrue();
             limit.spend(START);

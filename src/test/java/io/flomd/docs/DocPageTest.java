@@ -112,7 +112,7 @@ class DocPageTest {
     }
 
     @Test
-    void extractsCommandsFromLastColumnsOfTable() {
+    void extractsCommandsFromMarkdownTableCells() {
         DocPage.Block table = new DocPage.Block(
                 1,
                 "table",

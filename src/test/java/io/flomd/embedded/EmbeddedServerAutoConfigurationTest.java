@@ -40,7 +40,7 @@ class EmbeddedServerAutoConfigurationTest {
     }
 
     @Test
-    void detectsTestThatRunsOnAnotherThread() {
+    void detectsRunningTestWhenCalledFromBackgroundThread() {
         assertThat(CompletableFuture.supplyAsync(TestThreads::exist, work -> new Thread(work).start())
                         .join())
                 .isTrue();

@@ -25,7 +25,7 @@ class EmbeddedServerTest {
     }
 
     @Test
-    void answersHalfClosedClientAndReleasesItsLocksBeforeClosing() {
+    void answersPendingRequestsAfterClientHalfClosesConnection() {
         try (TestClient client = connect();
                 TestClient next = connect()) {
             String lock = TestClient.lockMessage("a", 5, false);

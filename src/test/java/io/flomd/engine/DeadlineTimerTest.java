@@ -81,7 +81,7 @@ class DeadlineTimerTest {
     }
 
     @Test
-    void firesOnlyWhenSlowClockReachesDeadline() throws InterruptedException {
+    void doesNotFireEarlyWhenClockRunsSlow() throws InterruptedException {
         AtomicLong nowMicros = new AtomicLong();
         AtomicInteger looks = new AtomicInteger();
         // Simulates a very slow clock: each reading advances it by only a tenth of a millisecond.

@@ -62,7 +62,7 @@ class DeadlockDetectorTest {
      * reports the cycle.
      */
     @Test
-    void reportsCycleOnceWithoutResolvingItWhenTasksAreUnknown() {
+    void reportsButDoesNotResolveDeadlockWhenRequestsHaveNoTaskId() {
         LockingThreads threads = new LockingThreads(new Random(1), 8, 1, false, (process, thread) -> null);
         threads.run(Duration.ofSeconds(30));
         assertThat(threads.ended).isEmpty();

@@ -37,7 +37,7 @@ class EngineTimeTest {
     private final StandaloneEngine engine = engine("Europe/Rome", LockLimits.INITIAL);
 
     @Test
-    void settingClockForwardAndBackDelaysNeitherExpiryNorTimestamps() {
+    void keepsDeadlinesOnTimeAfterWallClockJumpsForwardAndBack() {
         wallErrorMicros = 30 * 24 * HOUR;
         LockSession session = open();
         session.acquire(request("r", 5_000));
@@ -71,7 +71,7 @@ class EngineTimeTest {
     }
 
     @Test
-    void ticksOnlyOnceWhileTimestampRequestWaitsOutRepeatedHour() {
+    void doesNotPollWhileTimestampRequestWaitsForDaylightSavingOverlapToEnd() {
         monotonicMicros = HOUR - 1;
         LockSession session = open();
         String name = "_t_%Y%m%d%H%M%S#ffffff[9]";

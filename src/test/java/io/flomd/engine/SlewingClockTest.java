@@ -37,7 +37,7 @@ class SlewingClockTest {
     }
 
     @Test
-    void advancesToGivenTimeOnlyIfThatTimeIsLater() {
+    void movesForwardButNeverBackwardWhenAdvancedExplicitly() {
         long before = clock.nowMicros();
         clock.advanceTo(before - 1);
         assertThat(clock.nowMicros()).isEqualTo(before);

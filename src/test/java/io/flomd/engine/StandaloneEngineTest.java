@@ -159,7 +159,7 @@ class StandaloneEngineTest {
     }
 
     @Test
-    void stopsDeadlinesAndDeliveriesWhenClosed() {
+    void ignoresCommandsAfterEngineIsClosed() {
         AtomicLong nowMicros = new AtomicLong(1_000_000);
         engine.close();
         commands.clear();
@@ -200,7 +200,7 @@ class StandaloneEngineTest {
     }
 
     @Test
-    void rejectsNewerRequestsUntilTableIsUpgraded() {
+    void reportsRequestOptionsAsUnsupportedWhileLockTableIsNotUpgraded() {
         AcquireRequest plain = request(ResourceName.of("a.b"), LockMode.EX);
         AcquireRequest urgent = plain.with(new AcquireOptions(1, null, null, null, false));
         AcquireRequest both = new AcquireRequest(plain.resource(), LockMode.EX, 2, true, true, 0);

@@ -35,7 +35,7 @@ class ZoneNamesIT {
     private record Shown(long second, String offset, String name) {}
 
     @Test
-    void usesSameAbbreviationAsCLibraryWhenOffsetsAgree(@TempDir Path folder) throws Exception {
+    void abbreviatesTimeZoneLikeCLibraryWhenUtcOffsetsAgree(@TempDir Path folder) throws Exception {
         SystemRequirements.requirePrograms("date");
         Path moments = folder.resolve("moments");
         Files.write(

@@ -24,7 +24,7 @@ class FlomConfTest {
     }
 
     @Test
-    void readsSectionsKeysAndValuesWithTheirLines() throws FlomConfException {
+    void readsValuesAndRecordsTheirLineNumbers() throws FlomConfException {
         FlomConf conf = parse("# comment\n\n[Resource]\nName = foo\r\n[Network]\nDiscoveryAttempts=5\n");
         assertThat(conf.text(FlomConfKey.RESOURCE_NAME)).isEqualTo("foo");
         assertThat(conf.integer(FlomConfKey.DISCOVERY_ATTEMPTS)).isEqualTo(5);

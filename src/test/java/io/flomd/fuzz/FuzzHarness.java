@@ -68,7 +68,7 @@ public abstract class FuzzHarness {
 
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
-    void handlesCorpusInputsWhetherIntactTruncatedOrCorrupted() throws Exception {
+    void survivesIntactTruncatedAndCorruptedCorpusInputs() throws Exception {
         Random random = new Random(4711);
         for (byte[] input : corpus()) {
             run(input);

@@ -133,7 +133,7 @@ class FlomdScriptsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"})
-    void userCanSelectAnotherGarbageCollector(String variable) {
+    void usesGarbageCollectorSelectedInEnvironmentVariable(String variable) {
         // The JVM logs its collector at startup, and refuses to start if two collectors are selected.
         List<String> settings = List.of(variable + "=-Xlog:gc\n-XX:+UseParallelGC\n", "SERVER_PORT=0");
         try (RunningProcess service = start(settings)) {
@@ -152,7 +152,7 @@ class FlomdScriptsIT {
     }
 
     @Test
-    void archiveScriptRefusesJarThatIsNotExtracted() throws IOException {
+    void classArchiveScriptFailsWhenJarIsNotExtracted() throws IOException {
         Path jar = Files.copy(Path.of("target", "flomd.jar"), working.resolve("flomd.jar"));
         try (RunningProcess archive = script(working, List.of(), "flomd-archive", jar.toString())) {
             assertThat(archive.awaitEnd(LIMIT)).isEqualTo(1);

@@ -73,7 +73,7 @@ class JournalTest {
     }
 
     @Test
-    void skipsEventIdsWhenRingBufferOverflows() {
+    void leavesGapInEventIdsWhenRingBufferOverflows() {
         long commands = 0;
         while (commands <= EffectRingBuffer.CAPACITY) {
             lock("a");
@@ -85,7 +85,7 @@ class JournalTest {
     }
 
     @Test
-    void reportsTimeFromWhichHistoryIsComplete() {
+    void reportsStartOfCompleteHistoryAfterOldEventsAreDropped() {
         lock("old");
         journal.read();
         assertThat(journal.history(ResourceName.of("old")).completeSinceMicros())
@@ -117,7 +117,7 @@ class JournalTest {
     }
 
     @Test
-    void computesStatisticsPerSecondAndKeepsOneHour() {
+    void keepsRateStatisticsForOneHour() {
         for (int i = 0; i < 50; i++) {
             lock("a");
         }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 
 class ConsoleReporterTest {
     @Test
-    void printsFailuresWithTheirLogAndSkipReasonsButNoPassedTests() {
+    void printsFailedAndSkippedTestsButNotPassedTests() {
         ByteArrayOutputStream console = new ByteArrayOutputStream();
         Samples.run(
                 Mixed.class,

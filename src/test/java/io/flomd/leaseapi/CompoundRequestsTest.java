@@ -48,7 +48,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void grantsAllLocksUnderOneRequestNumberInAnyNameOrder() {
+    void returnsSameLocksWhenRequestIsRepeatedWithNamesReordered() {
         Answer held = put(first, Long.MAX_VALUE, "resource=/b&resource=x.y.z&resource=/a&reason=both");
 
         JsonNode locks = held.body().get("locks");
@@ -86,7 +86,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void keepsOtherLocksAfterRevocationUntilClientDeletesRequest() {
+    void keepsRemainingLocksOfRequestWhenOneLockIsTakenOver() {
         String both = "resource=/a&resource=/b";
         put(first, 1, both);
 
@@ -173,7 +173,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void identifiesOtherClientWhenRequestIsBlockedOrReplaced() {
+    void namesCompetingClientWhenRequestIsBlockedOrReplaced() {
         put(first, 1, "resource=/b&name=worker-1&reason=task-4711");
         String both = "resource=/a&resource=/b";
         String waiting = both + "&wait=1h&poll=0&group=g";
@@ -196,7 +196,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void appliesShorterTtlUnlessRequestIsRepeated() {
+    void shortensLeaseTtlOnNewRequestButNotOnRetry() {
         put(first, 1, "resource=/a");
 
         assertThat(text(server.askLease(first, "POST", "", "ttl=1h"), "/ttlMillis"))

@@ -45,7 +45,7 @@ class LeaseResourcesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"shop.tasks.sync", "nightly.sh", "plain", "a[3]", "/b[3]", "/data/", " ", "_s_n[1]", "100% \n"})
-    void mapsNameToSameResourceAsJavaClientWhenKindIsLock(String text) {
+    void resolvesNameLikeJavaClientWhenKindParameterIsLock(String text) {
         String secret = UUID.randomUUID().toString();
         assertThat(warning(put(secret, text, "kind=lock"))).isEmpty();
         assertThat(server.askLease(secret, "GET", "", "").body().findValuesAsString("resource"))
@@ -76,7 +76,7 @@ class LeaseResourcesTest {
     }
 
     @Test
-    void returnsBothWarningsWhenImplicitSetOverlapsAnotherPool() {
+    void returnsTwoWarningsWhenDottedNameOverlapsSetInUse() {
         put("cam1.cam2.cam3", "kind=set");
         assertThat(warning(put("cam1.cam2.cam3.cam4", ""))).contains("is a set of 4", "is another pool");
     }
@@ -87,7 +87,7 @@ class LeaseResourcesTest {
     }
 
     @Test
-    void allSpellingsOfSemaphoreShareItsPermits() {
+    void sharesPermitsBetweenEquivalentSemaphoreNames() {
         assertThat(warning(put("/teams/red[3]", "kind=semaphore"))).isEmpty();
         assertThat(warning(put("teams/red[3]", ""))).isEmpty();
         assertThat(warning(put(ResourceName.ofSemaphore("teams/red", 3).text(), "")))

@@ -74,7 +74,7 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void waitsAcrossSeveralPollsForLockHeldByTcpClient() throws Exception {
+    void grantsLockToPollingClientAfterTcpClientReleasesIt() throws Exception {
         String secret = UUID.randomUUID().toString();
         try (FlomClient client = server.client()) {
             HeldLock held = client.acquire(LockRequest.of("/wait"));
@@ -126,7 +126,7 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void drainingServerRefusesOnlyNewLeasesAndRequests() {
+    void refusesNewLocksButRenewsLeasesWhileServerDrains() {
         try (ApiServer ending = new ApiServer()) {
             Answer held = ending.askLease(anna, "PUT", "/locks/1", "ttl=1m&resource=/a");
             CompletableFuture<Answer> waiting = CompletableFuture.supplyAsync(
@@ -146,7 +146,7 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void listsAndEndsLeaseThatHoldsNoLocks() {
+    void letsOperatorListAndRevokeLeaseThatHoldsNoLocks() {
         String id = server.askLease(anna, "POST", "", "ttl=1h&name=forgotten-script")
                 .body()
                 .get("session")
@@ -188,7 +188,7 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void explainsBusyResponseWhenSameLeaseHoldsTheLock() {
+    void explainsBusyResponseWhenCallerAlreadyHoldsConflictingLock() {
         server.askLease(anna, "PUT", "/locks/7", "ttl=1m&resource=/own/a");
         for (int i = 0; i < 2; i++) {
             Answer busy = server.askLease(anna, "PUT", "/locks/8", "resource=/own");
@@ -200,7 +200,7 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void releasesLockWhenHoldOrKeepDurationExpires() {
+    void releasesLockAfterDurationGivenInHoldOrKeepParameter() {
         String secret = UUID.randomUUID().toString();
         Answer held = server.askLease(secret, "PUT", "/locks/1", "ttl=1m&resource=/times&hold=300ms&keep=200ms");
         assertThat(held.body().get("endsInMillis").asLong()).isBetween(1L, 300L);

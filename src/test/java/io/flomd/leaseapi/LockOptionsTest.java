@@ -103,7 +103,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void warnsWhenPoolWithSameNameAndOtherSizeIsHeld() {
+    void warnsWhenSemaphoreIsAlreadyHeldWithDifferentPermitCount() {
         assertThat(put(anna, "resource=licences[3]").body().has("warning")).isFalse();
         assertThat(put(ben, "resource=licences[2]").body().get("warning").asString())
                 .contains("'licences[3]' is held, too");

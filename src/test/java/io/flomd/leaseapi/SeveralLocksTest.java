@@ -118,7 +118,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void waitsForLocksInSequenceWithinOneTimeout() {
+    void holdsFirstLockWhileWaitingForSecondLock() {
         put(ben, 1, "resource=/b");
         assertThat(put(anna, 1, "resource=/b&resource=/a&wait=1h&hold=5s&poll=6s")
                         .status())
@@ -307,7 +307,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void servesManyAlternatingSingleAndMultiLockRequestsOnOneLease() {
+    void grantsAlternatingSingleLockAndMultiLockRequests() {
         for (int number = 1; number < 400; number++) {
             String names = number % 2 == 0 ? "resource=/a&resource=/b" : "resource=/a";
             assertThat(put(anna, number, names).status()).as("number " + number).isEqualTo(200);
@@ -316,7 +316,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void remembersHeldRequestAfterManyLaterRequests() {
+    void recognizesRetryOfGrantedRequestAfterManyNewerRequests() {
         put(anna, 2, "resource=/a&resource=/b");
         for (String single : List.of("/b", "/z")) {
             assertThat(put(anna, 2, "resource=" + single).body().get("type").asString())

@@ -112,7 +112,7 @@ class EqualTablesIT {
      */
     @Test
     @Order(1)
-    void nodeHasSameTableAsOthersAfterRestoringSnapshot() {
+    void lockTablesStayEqualAfterNodeRestartsFromSnapshot() {
         for (int round = 0; round < ROUNDS; round++) {
             String name = nodes.names().get(round % nodes.names().size());
             int before = hits(name);

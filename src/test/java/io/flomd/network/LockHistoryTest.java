@@ -36,7 +36,7 @@ class LockHistoryTest {
     }
 
     @Test
-    void allowsOverlapIfEarlierHolderWasOnFrozenNode() {
+    void allowsOverlappingHoldsIfFirstHolderWasOnFrozenNode() {
         assertThat(faults(true, new Hold("n1", 5, 0, 10), new Hold("n2", 7, 9, 20)))
                 .isEmpty();
     }

@@ -97,7 +97,7 @@ class NodeByNodeUpgradeIT {
     }
 
     @Test
-    void rollbackIsPossibleUntilAllNodesAllowNewTableLevel() throws InterruptedException {
+    void allowsRollbackUntilAllNodesEnableNewLockTableVersion() throws InterruptedException {
         startNodes(present);
         next = OtherBuilds.changed("next-release", NextRelease.VERSION, NextRelease.CHANGES);
         for (int i = 1; i < ROUNDS; i++) {
@@ -122,7 +122,7 @@ class NodeByNodeUpgradeIT {
     }
 
     @Test
-    void keepsLeasedLocksWhileTableLevelIsRaised() throws InterruptedException {
+    void keepsLeasedLocksDuringRollingUpgrade() throws InterruptedException {
         startNodes(OtherBuilds.earlier(RELEASE_OF_LEVEL_2));
         level = nodes.level("n1");
         assertThat(level).isLessThan(LockTable.NEWEST_LEVEL);

@@ -235,7 +235,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void perClientLimitDoesNotApplyToMessagesWithoutClient() {
+    void skipsPerClientLimitWhenMessageNamesNoClient() {
         try (BoundedLogging logging = limit(1000, 8)) {
             for (int i = 0; i < 8; i++) {
                 log.warn("Cannot join {} on {}", "239.255.0.1", "pod" + i);
@@ -245,7 +245,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void messagesWithoutArgumentsShareOneLimitPerLogger() {
+    void appliesOneRateLimitPerLoggerWhenMessagesHaveNoArguments() {
         try (BoundedLogging logging = limit(1000, 3)) {
             for (int i = 0; i < 10; i++) {
                 log.warn("bad: " + i);
@@ -268,7 +268,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void doesNotCountMessagesBelowLogLevel() {
+    void doesNotCountDisabledLogMessagesTowardsRateLimit() {
         log.setLevel(Level.ERROR);
         try (BoundedLogging logging = limit(1000, 1)) {
             for (int i = 0; i < 10; i++) {

@@ -54,7 +54,7 @@ class LeaseEndMetersTest {
     }
 
     @Test
-    void doesNotCountExpiredLeaseAsVanishedIfItsLockIsKept(CapturedOutput log) {
+    void reportsNoVanishedClientWhenLockIsMeantToOutliveLease(CapturedOutput log) {
         open(ANNA, "nightly");
         acquire(ANNA, 1, "/backup", 60 * SECOND);
         pass(30);

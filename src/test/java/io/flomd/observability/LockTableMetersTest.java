@@ -68,7 +68,7 @@ class LockTableMetersTest {
     }
 
     @Test
-    void countsFirstAnswersByTypeModeAndOutcome() {
+    void countsRequestsByResourceTypeLockModeAndOutcome() {
         acquire(ANNE, "a", LockMode.PR, true);
         acquire(BERT, "a", LockMode.PR, true);
         acquire(CARL, "a", LockMode.EX, false);
@@ -147,7 +147,7 @@ class LockTableMetersTest {
     }
 
     @Test
-    void countsRefusalsPerLimit() {
+    void countsRefusedRequestsSeparatelyForEachLimit() {
         acquire(ANNE, "a", LockMode.EX, true);
         acquire(BERT, "a", LockMode.EX, true);
         acquire(CARL, "a", LockMode.EX, true);
@@ -164,7 +164,7 @@ class LockTableMetersTest {
     }
 
     @Test
-    void countsPathsThatAreTooDeep() {
+    void countsRefusalWhenResourcePathIsTooDeep() {
         acquire(ANNE, "/a".repeat((int) TableLimit.PATH_LEVELS.initial()), LockMode.EX, true);
         assertThat(limit("max-path-levels")).isZero();
         acquire(ANNE, "/a".repeat((int) TableLimit.PATH_LEVELS.initial() + 1), LockMode.EX, true);

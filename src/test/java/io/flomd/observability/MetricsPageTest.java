@@ -43,7 +43,7 @@ public class MetricsPageTest {
     }
 
     @Test
-    void documentsObservationKeysAndSpringBootVersionInOperatingGuide() throws IOException {
+    void operatingGuideListsAllTracingSpansAndAttributes() throws IOException {
         String page = Files.readString(Path.of("src", "docs", "operating.md"));
         assertThat(page)
                 .contains("`" + LockTrace.WAIT + "`", "`" + LockTrace.HOLD + "`")

@@ -27,7 +27,7 @@ class TableScanGaugesTest {
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
     @Test
-    void countsHoldersAndWaitersOfPathIncludingDescendants() {
+    void includesDescendantPathsInHolderAndWaiterCounts() {
         EngineClock clock = () -> 1_000_000_000;
         LockTable table = new LockTable(LockLimits.INITIAL, TableZone.UTC, 1);
         try (StandaloneEngine engine = new StandaloneEngine(

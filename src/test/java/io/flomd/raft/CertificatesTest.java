@@ -70,7 +70,7 @@ class CertificatesTest {
     }
 
     @Test
-    void replacedCertificatesAffectOnlyNewConnections() throws Exception {
+    void usesRotatedCertificatesOnlyForNewConnections() throws Exception {
         Certificates called = certificates(earlier.files("n1"));
         Certificates caller = certificates(earlier.files("n2"));
         SslContext tls = caller.identity().forLinks();

@@ -170,7 +170,7 @@ class ClusterRecoveryTest {
     }
 
     @Test
-    void restoresBackupOnNodeWithAnotherName() throws Exception {
+    void recoversClusterFromBackupTakenOnDifferentNode() throws Exception {
         try (TestNodes nodes = stoppedCluster()) {
             nodes.copyDisk("n3", "n1");
             nodes.requestRecovery("n1");

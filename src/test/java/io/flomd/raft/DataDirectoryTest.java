@@ -24,7 +24,7 @@ class DataDirectoryTest {
     private Path root;
 
     @Test
-    void refusesDirectoryThatIsInUseOrHasAnotherOwner() throws IOException {
+    void refusesDirectoryThatIsInUseOrContainsForeignData() throws IOException {
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             try (DataDirectory open = DataDirectory.open(nodes.settings("n1"))) {
                 open.store(open.record().prepared(new UUID(1, 2), List.of()).member());
@@ -156,7 +156,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void movesLegacyLogOnlyWhenNodeBecomesMember() throws IOException {
+    void migratesLogFromEarlierReleaseOnlyWhenNodeBecomesMember() throws IOException {
         UUID cluster = new UUID(1, 2);
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             Path earlierLog = root.resolve("n1/log/" + cluster);

@@ -94,7 +94,7 @@ class ImmediateCommitAppenderTest {
      * entry are lost, the leader therefore cannot rely on a later entry to detect the loss.
      */
     @Test
-    void leaderResendsFirstEntryWhenAcknowledgementsAreLost() throws Exception {
+    void commitsFirstLogEntryEvenIfAcknowledgementsAreLost() throws Exception {
         Set<String> lost = ConcurrentHashMap.newKeySet();
         ThreadLocal<Boolean> hasEntries = ThreadLocal.withInitial(() -> false);
         try (TestNodes nodes = TestNodes.throughRelays(root, 3, null)) {

@@ -121,7 +121,7 @@ class LogRecoveryTest {
      * earlier sectors are on disk.
      */
     @Test
-    void reportsDamageWhenEarlierRecordHasUnwrittenSector() throws IOException {
+    void reportsDamageWhenUnwrittenSectorPrecedesLastRecord() throws IOException {
         WrittenLog log = new WrittenLog(3, 2_000, 3_000, 2_000);
         for (int from = SECTOR_BYTES; from + SECTOR_BYTES <= log.last(); from += SECTOR_BYTES) {
             int at = from < log.offsets[1] ? log.offsets[0] : log.offsets[1];
@@ -171,7 +171,7 @@ class LogRecoveryTest {
     }
 
     @Test
-    void acceptsNewFileWithIncompleteHeader() throws IOException {
+    void acceptsEmptyLogFileWhenHeaderIsPartlyWritten() throws IOException {
         for (int length = 0; length <= HEADER_BYTES; length++) {
             byte[] begun = Arrays.copyOf(new WrittenLog(6, 190).bytes, length);
             write("log_inprogress_0", Arrays.copyOf(begun, PREALLOCATED));

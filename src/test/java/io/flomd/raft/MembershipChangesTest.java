@@ -100,7 +100,7 @@ class MembershipChangesTest {
      * during that time.
      */
     @Test
-    void cancelsAdditionWhenNewNodeLosesItsDisk() throws Exception {
+    void abortsAddingNodeWhenItLosesItsDiskWhileJoining() throws Exception {
         NodeHandshake empty = StubNode.handshake(NodeRecord.empty("n4@04"));
         AtomicReference<NodeHandshake> answer = new AtomicReference<>(empty);
         UnaryOperator<byte[]> joinAndLoseDisk = leader -> {
@@ -158,7 +158,7 @@ class MembershipChangesTest {
     }
 
     @Test
-    void refusesToAddMismatchedOrDuplicateNode() throws Exception {
+    void refusesToAddIncompatibleOrDuplicateNode() throws Exception {
         AtomicReference<NodeHandshake> answer = new AtomicReference<>();
         try (StubNode stub = new StubNode(0, other -> answer.get());
                 TestNodes nodes = new TestNodes(root, 1, null).startAll()) {

@@ -70,7 +70,7 @@ class MembershipManagerTest {
     }
 
     @Test
-    void doesNotBootstrapAloneWhenFormerClusterContactsEmptyNode() throws Exception {
+    void wipedNodeDoesNotBootstrapWhenItsFormerClusterContactsIt() throws Exception {
         try (TestNodes nodes = foundedByOne()) {
             grow(nodes);
             nodes.stop("n1");
@@ -108,7 +108,7 @@ class MembershipManagerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void replacesMemberWhenSuccessorIsAddedAtNewAddress(boolean isLost) throws Exception {
+    void replacesMemberWhenNodeWithItsNameIsAddedAtNewAddress(boolean isLost) throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -213,7 +213,7 @@ class MembershipManagerTest {
     }
 
     @Test
-    void restartsWithTwoConfiguredMembersAfterThirdIsRemoved() throws Exception {
+    void restartsAsTwoNodeClusterAfterThirdNodeIsRemoved() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");

@@ -116,7 +116,7 @@ class NodeLinkTest {
 
     /** The server permits one keepalive per second, and a real link sends one every ten seconds. */
     @Test
-    void serverAcceptsOneKeepalivePerSecond() throws Exception {
+    void serverAnswersKeepalivePingsSentEverySecond() throws Exception {
         try (StubNode node = new StubNode("127.0.0.1", 0, null, "yes");
                 PingingClient client = new PingingClient(node.port())) {
             for (int i = 0; i < 6; i++) {

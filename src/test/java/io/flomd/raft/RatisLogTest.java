@@ -154,7 +154,7 @@ class RatisLogTest {
     }
 
     @Test
-    void commitsEntriesAfterLeaderStops() throws Exception {
+    void keepsCommittingEntriesAfterLeaderFailover() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("one");
             String gone = nodes.leader();
@@ -211,7 +211,7 @@ class RatisLogTest {
     }
 
     @Test
-    void startsWhenSamePortIsInUseOnAnotherAddress() throws Exception {
+    void startsWhenItsPortIsInUseOnlyOnDifferentIpAddress() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null);
                 ServerSocket other =
                         new ServerSocket(nodes.settings("n1").listenPort(), 1, InetAddress.getByName("127.0.0.2"))) {

@@ -61,7 +61,7 @@ class RatisSettingsTest {
     }
 
     @Test
-    void requestTimeoutCoversLongestElection() {
+    void requestTimeoutIsAtLeastMaximumElectionTimeout() {
         assertThat(RaftServerConfigKeys.Rpc.requestTimeout(settings).toLong(TimeUnit.MILLISECONDS))
                 .isGreaterThanOrEqualTo(ElectionTimeout.MAX_MILLIS);
     }

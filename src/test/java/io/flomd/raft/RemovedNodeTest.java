@@ -157,7 +157,7 @@ class RemovedNodeTest {
     }
 
     @Test
-    void continuesRemovalWhenForwardingNodeStops() throws Exception {
+    void completesRemovalWhenFollowerThatForwardedRequestStops() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -216,7 +216,7 @@ class RemovedNodeTest {
      * add a removed node must therefore leave the voter with that id in the cluster.
      */
     @Test
-    void keepsVoterWithSameIdWhenRemovedNodeIsAddedAgain() throws Exception {
+    void refusesToAddRemovedNodeThatSharesIdWithActiveMember() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -375,7 +375,7 @@ class RemovedNodeTest {
     }
 
     @Test
-    void treatsLogClosedByRatisAsFatalUnlessNodeWasRemoved() throws Exception {
+    void reportsFatalErrorWhenRatisClosesLogOfActiveMember() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
             nodes.leader();
 
