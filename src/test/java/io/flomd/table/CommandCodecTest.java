@@ -96,7 +96,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void samplesCoverEveryCommandType() {
+    void testSamplesIncludeEveryCommandType() {
         Stream<Class<?>> kinds = Arrays.stream(LockCommand.class.getPermittedSubclasses())
                 .flatMap(kind -> kind.isRecord() ? Stream.of(kind) : Arrays.stream(kind.getPermittedSubclasses()));
         assertThat(oneOfEachKind()).extracting(Object::getClass).containsAll(kinds.toList());
@@ -210,7 +210,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void commandsOfRandomTracesSurviveRoundTrip() {
+    void randomCommandsSurviveRoundTrip() {
         Seeds.check(
                 TRACES,
                 LeaseTraces::mixed,
@@ -220,7 +220,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void compoundRequestsOfRandomTracesSurviveRoundTrip() {
+    void randomCompoundRequestsSurviveRoundTrip() {
         Seeds.check(
                 TRACES / 10,
                 CompoundTraces::of,

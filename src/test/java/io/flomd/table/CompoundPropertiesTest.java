@@ -26,7 +26,7 @@ class CompoundPropertiesTest {
     private static final int TRACES = 300;
 
     @Test
-    void keepsInvariantsAndMatchesRestoredTableOnRandomTraces() {
+    void keepsInvariantsOnRandomCompoundRequests() {
         Seeds.check(TRACES, CompoundTraces::withDeadlocks, CompoundPropertiesTest::checkWithReplica);
     }
 

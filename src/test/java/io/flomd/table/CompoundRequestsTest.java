@@ -36,7 +36,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void acceptsAtMostSixteenParts() {
+    void acceptsAtMostSixteenLocksPerRequest() {
         assertThat(clients.connect(Wish.of(names(Compound.MAX_PARTS))).locks()).hasSize(16);
         assertThatThrownBy(() -> Wish.of(names(Compound.MAX_PARTS + 1)).request())
                 .hasMessage("a request has 17 locks, allowed are 1 to 16");
@@ -47,7 +47,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void rejectsOverlappingParts() {
+    void rejectsRequestWithDuplicateOrNestedResourceNames() {
         assertThatThrownBy(() -> Wish.of("a", "a PR").request()).hasMessageContaining("named twice");
         assertThatThrownBy(() -> Wish.of("/a/b", "/a-b", "/a").request()).hasMessageContaining("'/a' contains '/a/b'");
     }
@@ -60,7 +60,7 @@ class CompoundRequestsTest {
 
     @Test
     @Rule("LK-369")
-    void releasesAllPartsWhenRequestFails() {
+    void releasesAlreadyAcquiredLocksWhenRequestFails() {
         clients.connect(Wish.of("z"));
         LockTimes kept = new LockTimes(0, 0, 60 * SECOND);
         Client busy = clients.lease(Wish.of("a", "z").withoutWaiting(), kept);
@@ -141,7 +141,7 @@ class CompoundRequestsTest {
      * waiting for that resource.
      */
     @Test
-    void replacesWaiterOfSameGroupWhenAnyResourceNameMatches() {
+    void replacesWaiterWhenNewRequestSharesItsGroupAndAnyResource() {
         clients.connect(Wish.of("a", "b"));
         Client sharing = clients.connect(Wish.of("a", "z").group("deploy"));
         Client other = clients.connect(Wish.of("a", "y").group("deploy"));
@@ -155,7 +155,7 @@ class CompoundRequestsTest {
 
     @Test
     @Rule("LK-372")
-    void incompleteRequestYieldsToHigherPriorityAtMostSixteenTimes() {
+    void preemptsPartlyGrantedRequestAtMostSixteenTimes() {
         Client blocker = clients.connect(Wish.of("b"));
         Client job = clients.lease(Wish.of("a", "b"));
         for (int i = 0; i < LockTable.MAX_STEPS_BACK; i++) {
@@ -173,7 +173,7 @@ class CompoundRequestsTest {
 
     @ParameterizedTest
     @CsvSource({"0, holds", "1, waits"})
-    void atMost2000RequestsYieldToOneWaiter(int beyondLimit, String state) {
+    void priorityRequestWaitsWhenItWouldPreemptMoreThan2000Requests(int beyondLimit, String state) {
         clients.connect(Wish.of("b"));
         for (int i = 0; i < CompoundRequests.MAX_YIELDING + beyondLimit; i++) {
             clients.connect(Wish.of("a PR", "b"));
@@ -183,7 +183,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void incompleteRequestDoesNotYieldToEqualPriority() {
+    void doesNotPreemptPartlyGrantedRequestWhenPrioritiesAreEqual() {
         clients.connect(Wish.of("b"));
         clients.connect(Wish.of("a", "b").priority(3));
 
@@ -223,7 +223,7 @@ class CompoundRequestsTest {
 
     /** Rule LK-363: a lock on an unrelated path does not cause priority inheritance. */
     @Test
-    void requestInheritsPriorityOnlyIfItsTaskBlocksPriorityWaiter() {
+    void taskInheritsPriorityOnlyWhenItBlocksHighPriorityWaiter() {
         clients.connect(Wish.of("/t/a/1").task("blocking"));
         clients.connect(Wish.of("/t/b").task("elsewhere"));
         clients.connect(Wish.of("/t/a").priority(5));
@@ -237,7 +237,7 @@ class CompoundRequestsTest {
      * could block the waiter forever.
      */
     @Test
-    void lockGrantedByInheritanceDoesNotCauseFurtherInheritance() {
+    void doesNotInheritPriorityThroughLockGrantedWithInheritedPriority() {
         Client first = clients.connect(Wish.of("/t/1").task("job"));
         Client maintenance = clients.connect(Wish.of("/t").priority(5));
         Client second = clients.connect(Wish.of("/t/2").task("job"));
@@ -295,7 +295,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void reportsHolderAndQueuePositionOfWaitingPart() {
+    void reportsHolderAndQueuePositionForLockThatBlocksRequest() {
         Client holder = clients.connect(Wish.of("b"));
         clients.connect(Wish.of("b"));
         Wish wish = Wish.of("a", "b");

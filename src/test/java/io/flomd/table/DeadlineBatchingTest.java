@@ -44,14 +44,14 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void finishesWorkThatFillsExactlyOneBatch() {
+    void leavesNoBacklogWhenWorkFillsExactlyOneBatch() {
         unused(SLICE);
         assertThat(tick(10 * SECOND)).hasSize(SLICE);
         assertThat(table.hasOverdueWork()).isFalse();
     }
 
     @Test
-    void timestampDeadlinesCountMoreTowardsBatchLimit() {
+    void usesSmallerBatchesForDeadlinesOfTimestampResources() {
         for (int i = 0; i < 60; i++) {
             acquire(A, "_t_%s." + i + "[9]", 0);
             acquire(A, "_t_%s." + i + "[9]", 0);

@@ -52,7 +52,7 @@ class FamiliesTest {
     }
 
     @Test
-    void fallsBackToOrdinaryLockWhenOptionalParentHasOtherName() {
+    void grantsOrdinaryLockWhenOptionalParentDoesNotCoverResource() {
         long token = clients.connect(Wish.of("a")).token();
 
         clients.connect(Wish.of("a", "b").under(new Parent(token, null, true)));
@@ -62,7 +62,7 @@ class FamiliesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/a~1 NL", "/a~1/x"})
-    void refusesRequestForBothChildLockAndItsInternalPath(String filed) {
+    void refusesRequestThatNamesChildLockAgainByItsInternalName(String filed) {
         long token = clients.connect(Wish.of("a")).token();
 
         Client client = clients.connect(Wish.of("a", filed).under(new Parent(token, null, true)));
@@ -72,7 +72,7 @@ class FamiliesTest {
     }
 
     @Test
-    void grantsParentsPoolElementToOneChildAtATime() {
+    void grantsSetElementHeldByParentToOneChildAtATime() {
         long token = clients.connect(Wish.of("r.g.b g")).token();
         Client first = clients.connect(Wish.of("r.g.b").under(token));
         Client second = clients.connect(Wish.of("r.g.b").under(token));
@@ -130,7 +130,7 @@ class FamiliesTest {
     }
 
     @Test
-    void doesNotReissueCommittedValueWhenReleasedParentIsTakenOver() {
+    void takeoverGetsNextSequenceValueAfterParentLockCommits() {
         Client parent = clients.connect(Wish.of("_S_x[1]"));
         clients.connect(Wish.of("_S_x[1]").under(parent.token()));
         parent.release();
@@ -141,7 +141,7 @@ class FamiliesTest {
     }
 
     @Test
-    void revokingSessionRemovesItsParentAndChildResources() {
+    void removesParentAndChildLocksWhenSessionIsRevoked() {
         Client client = clients.connect(Wish.of("a"));
         client.ask(Wish.of("a").under(client.token()));
 

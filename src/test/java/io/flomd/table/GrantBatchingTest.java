@@ -53,7 +53,7 @@ class GrantBatchingTest {
     }
 
     @Test
-    void finishesWorkThatFillsExactlyOneBatch() {
+    void leavesNoBacklogWhenWorkFillsExactlyOneBatch() {
         acquire(A, "x", LockMode.EX, true);
         for (int i = 0; i < SLICE; i++) {
             acquire(B, "x", LockMode.PR, true);
@@ -63,7 +63,7 @@ class GrantBatchingTest {
     }
 
     @Test
-    void snapshotIncludesWaitersOfLaterBatches() {
+    void resumesDeferredGrantsAfterSnapshotRestore() {
         acquire(A, "/x", LockMode.EX, true);
         for (int i = 0; i < MANY; i++) {
             acquire(B, "/x/" + i, LockMode.PR, true);
@@ -93,7 +93,7 @@ class GrantBatchingTest {
     }
 
     @Test
-    void doesNotGrantRequestCancelledBeforeItsBatch() {
+    void doesNotGrantRequestThatIsCancelledWhileGrantIsDeferred() {
         awaitCreation();
         acquire(A, "/x/own", LockMode.EX, true);
         String last = "/x/" + (MANY - 1);
@@ -117,7 +117,7 @@ class GrantBatchingTest {
     }
 
     @Test
-    void refusesWaitersOfExhaustedTimestampInBatches() {
+    void refusesWaitersInBatchesWhenTimestampResourceRunsOutOfValues() {
         acquire(A, "_t_%S[1]", LockMode.EX, true);
         for (int i = 0; i < MANY; i++) {
             acquire(B, "_t_%S[1]", LockMode.EX, true);

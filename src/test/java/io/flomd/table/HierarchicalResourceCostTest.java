@@ -28,7 +28,7 @@ class HierarchicalResourceCostTest {
     private final SessionCommands commands = new SessionCommands();
 
     @Test
-    void releasingManyReadersOfOnePathVisitsDescendantsOnce() {
+    void visitsDescendantsOnceWhenManyReadersReleaseOnePath() {
         LockTable table = table(16);
         for (int i = 0; i < MANY; i++) {
             acquire(table, HOLDER, "/a", LockMode.PR);
@@ -41,7 +41,7 @@ class HierarchicalResourceCostTest {
     }
 
     @Test
-    void releasingLocksOnManyLevelsVisitsDescendantsOnce() {
+    void visitsDescendantsOnceWhenManyNestedPathsAreReleased() {
         LockTable table = table(16);
         String path = "";
         for (int level = 0; level < (int) TableLimit.PATH_LEVELS.initial() - 1; level++) {
@@ -59,7 +59,7 @@ class HierarchicalResourceCostTest {
     }
 
     @Test
-    void takesFewStepsWhenManyWaitersAreGrantedAheadOfManyOthers() {
+    void takesFewStepsToGrantManyReadersWhileManyWritersWait() {
         LockTable table = table(16);
         acquire(table, HOLDER, "/a", LockMode.EX);
         for (int i = 0; i < MANY; i++) {
@@ -73,7 +73,7 @@ class HierarchicalResourceCostTest {
     }
 
     @Test
-    void takesFewStepsWhenManyBarriersAreRemovedAtOnce() {
+    void takesFewStepsToGrantManyPathsQueuedBehindAncestorWaiters() {
         LockTable table = table(0);
         acquire(table, HOLDER, "/a", LockMode.EX);
         for (int i = 0; i < MANY; i++) {
@@ -87,7 +87,7 @@ class HierarchicalResourceCostTest {
     }
 
     @Test
-    void takesFewStepsWhenManyBarriersBlockOneAncestor() {
+    void takesFewStepsToGrantAncestorQueuedBehindManyDescendantWaiters() {
         LockTable table = table(0);
         acquire(table, HOLDER, "/a", LockMode.EX);
         for (int i = 0; i < MANY; i++) {
@@ -101,7 +101,7 @@ class HierarchicalResourceCostTest {
     }
 
     @Test
-    void visitsFewDescendantsWhenGrantingPathThatHasMany() {
+    void takesFewStepsToGrantPathWithManyDescendants() {
         LockTable table = table(16);
         for (int i = 0; i < MANY; i++) {
             acquire(table, HOLDER, "/a/b/" + i, LockMode.PR);
@@ -137,7 +137,7 @@ class HierarchicalResourceCostTest {
     }
 
     @Test
-    void newBarrierDoesNotVisitSessionsWaitingOnUnrelatedPaths() {
+    void skipsUnrelatedPathsWhenWaiterReachesOvertakingLimit() {
         LockTable table = table(16);
         acquire(table, HOLDER, "/a/b", LockMode.EX);
         acquire(table, HOLDER, "/a/c", LockMode.PR);

@@ -59,7 +59,7 @@ class LeaseOrderTest {
 
     /** Repeats each command after each later one. */
     @Test
-    void acquiresNoLockWhenCommandIsRepeatedLater() {
+    void grantsNoExtraLockWhenDuplicateCommandArrivesLate() {
         List<LockCommand> commands = conversation();
         List<String> expected = otherEffects(new LockTable(LIMITS, TableZone.UTC, 1), commands);
         for (int repeated = 0; repeated < commands.size(); repeated++) {

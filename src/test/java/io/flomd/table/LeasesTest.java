@@ -32,7 +32,7 @@ class LeasesTest {
     }
 
     @Test
-    void rejectsReusedRequestNumberWithDifferentElement() {
+    void rejectsRequestNumberReusedForDifferentSetElement() {
         open(ANNA, 30);
         assertThat(acquireElement(ANNA, 1, "r")).contains("stands 1 HELD token 1");
         assertThat(acquireElement(ANNA, 1, "g")).containsExactly("stands 1 OTHER_REQUEST token 1");
@@ -103,7 +103,7 @@ class LeasesTest {
     }
 
     @Test
-    void evictsOutcomesByCompletionOrderRatherThanRequestNumber() {
+    void forgetsFinishedRequestsInOrderOfCompletion() {
         open(ANNA, 30);
         acquire(ANNA, 1, "a", LockTimes.NONE);
         for (int other = 2; other <= 100; other++) {
@@ -115,7 +115,7 @@ class LeasesTest {
     }
 
     @Test
-    void grantsDelayedRequestExactlyOnceWhenNewerOutcomesWereEvicted() {
+    void grantsRequestExactlyOnceWhenItArrivesAfterManyNewerRequests() {
         open(ANNA, 30);
         releaseAll(2, 100);
         assertThat(acquire(ANNA, 1, "a", LockTimes.NONE)).contains("stands 1 HELD token 1");
@@ -169,7 +169,7 @@ class LeasesTest {
      * numbers that are skipped from then on.
      */
     @Test
-    void remembersSkippedNumbersAfterTableLevelIsRaised() {
+    void remembersSkippedRequestNumbersAfterTableUpgrade() {
         LockTable risen = new LockTable(2, table.state.limits, TableZone.UTC, 1);
         risen.apply(new LeaseCommand.Open(ANNA, 0, CLIENT, 30 * SECOND));
         for (int number = 10; number < 10 + EndedRequests.REMEMBERED + 1; number++) {

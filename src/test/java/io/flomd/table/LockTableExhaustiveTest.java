@@ -53,7 +53,7 @@ class LockTableExhaustiveTest {
 
     @ParameterizedTest
     @CsvSource({"2, 5, 16", "2, 4, 0", "3, 4, 1"})
-    void agreesWithTheReferenceOnEveryShortCommandSequence(int sessions, int length, int maxOvertakes) {
+    void matchesReferenceModelOnEveryShortCommandSequence(int sessions, int length, int maxOvertakes) {
         LockLimits limits = TestLimits.of(10, 10, 10, maxOvertakes, 10);
         extend(new ArrayList<>(), moves(), sessions, length, limits);
     }

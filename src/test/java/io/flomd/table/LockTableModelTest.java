@@ -33,23 +33,23 @@ class LockTableModelTest {
     private static final int TRACES_ANYWHERE = 700;
 
     @Test
-    void agreesWithTheReferenceOnMixedTraces() {
+    void matchesReferenceModelOnRandomCommands() {
         Seeds.check(MIXED_TRACES, Traces::mixed, LockTableModelTest::agreesWithReference);
     }
 
     /** {@code -Dseeds=100000} runs sixteen million commands. */
     @Test
-    void agreesWithTheReferenceOnTracesWithLeases() {
+    void matchesReferenceModelWhenClientsUseLeases() {
         Seeds.check(TRACES_WITH_LEASES, LeaseTraces::mixed, LockTableModelTest::agreesWithReference);
     }
 
     @Test
-    void agreesWithTheReferenceWhenTheClusterIsRecovered() {
+    void matchesReferenceModelAfterClusterRecovery() {
         Seeds.check(TRACES_WITH_LEASES, LeaseTraces::withRecoveries, LockTableModelTest::agreesWithReference);
     }
 
     @Test
-    void agreesWithTheReferenceWhenNodesAreLost() {
+    void matchesReferenceModelWhenNodesAreLost() {
         Seeds.check(TRACES_PER_TYPE, Traces::mixed, trace -> {
             LockTable table = trace.newTable();
             ReferenceLockTable reference = trace.newReference();
@@ -68,17 +68,17 @@ class LockTableModelTest {
 
     @ParameterizedTest
     @EnumSource(ResourceType.class)
-    void agreesWithTheReferenceOnTracesOfOneType(ResourceType type) {
+    void matchesReferenceModelForEachResourceType(ResourceType type) {
         Seeds.check(TRACES_PER_TYPE, random -> Traces.of(type, random), LockTableModelTest::agreesWithReference);
     }
 
     @Test
-    void agreesWithTheReferenceOnTracesWithLongQueues() {
+    void matchesReferenceModelWhenQueuesAreLong() {
         Seeds.check(CROWDED_TRACES, Traces::crowded, LockTableModelTest::agreesWithReference);
     }
 
     @Test
-    void agreesWithTheReferenceOnTracesWithOptions() {
+    void matchesReferenceModelWhenRequestsHaveOptions() {
         Seeds.check(TRACES_WITH_OPTIONS, LeaseTraces::withOptions, trace -> {
             LockTable table = trace.newTable();
             ReferenceLockTable reference = trace.newReference();
@@ -92,7 +92,7 @@ class LockTableModelTest {
     }
 
     @Test
-    void agreesWithTheReferenceOnCompoundRequests() {
+    void matchesReferenceModelOnCompoundRequests() {
         Seeds.check(COMPOUND_TRACES, CompoundTraces::of, trace -> {
             LockTable table = trace.newTable();
             ReferenceLockTable reference = trace.newReference();
@@ -127,12 +127,12 @@ class LockTableModelTest {
     }
 
     @Test
-    void agreesWithTheReferenceOnTracesOfManyDeadlines() {
+    void matchesReferenceModelWhenManyDeadlinesAreDue() {
         Seeds.check(TRACES_OF_MANY, Traces::many, LockTableModelTest::agreesWithReference);
     }
 
     @Test
-    void agreesWithTheReferenceOnTracesFromManySources() {
+    void matchesReferenceModelWhenClientsHitPerAddressResourceLimit() {
         AtomicLong refused = new AtomicLong();
         Seeds.check(TRACES_PER_TYPE, Traces::ofSources, trace -> {
             LockTable table = trace.newTable();
@@ -148,7 +148,7 @@ class LockTableModelTest {
 
     /** {@code -Dseeds=45000} runs two million commands. */
     @Test
-    void agreesWithTheReferenceInAllTimeZonesWithinSmallLimits() {
+    void matchesReferenceModelInRandomTimeZonesWithSmallLimits() {
         AtomicLong commands = new AtomicLong();
         Set<ZoneId> zones = new HashSet<>();
         Seeds.check(TRACES_ANYWHERE, Traces::anywhere, trace -> {

@@ -26,22 +26,22 @@ class LockTableReplicaTest {
     private static final int TRACES_ANYWHERE = 150;
 
     @Test
-    void restoredTableMatchesOriginalOnMixedTraces() {
+    void restoredTableMatchesOriginalOnRandomCommands() {
         Seeds.check(MIXED_TRACES, Traces::mixed, LockTableReplicaTest::survivesRestoring);
     }
 
     @Test
-    void restoredTableMatchesOriginalOnTracesWithLeases() {
+    void restoredTableMatchesOriginalWhenClientsUseLeases() {
         Seeds.check(TRACES_WITH_LEASES, LeaseTraces::mixed, LockTableReplicaTest::survivesRestoring);
     }
 
     @Test
-    void restoredTableMatchesOriginalAfterRecovery() {
+    void restoredTableMatchesOriginalAfterClusterRecovery() {
         Seeds.check(TRACES_WITH_LEASES, LeaseTraces::withRecoveries, LockTableReplicaTest::survivesRestoring);
     }
 
     @Test
-    void restoredTableMatchesOriginalOnTracesWithOptions() {
+    void restoredTableMatchesOriginalWhenRequestsHaveOptions() {
         Seeds.check(TRACES_WITH_OPTIONS, LeaseTraces::withOptions, LockTableReplicaTest::survivesRestoring);
     }
 

@@ -31,7 +31,7 @@ class LockTableTest {
     }
 
     @Test
-    void reportsWhetherResourceOrAnyPathOfItHasWaiters() {
+    void reportsWhetherResourceHasWaiters() {
         open(A, B);
         for (String name : List.of("r", "/r/x")) {
             acquire(A, name, LockMode.EX);
@@ -53,7 +53,7 @@ class LockTableTest {
     }
 
     @Test
-    void grantsNoWaitingPathRequestOfClosedSession() {
+    void dropsQueuedPathRequestsWhenSessionCloses() {
         open(A, B, C);
         acquire(A, "/t", LockMode.EX);
         acquire(B, "/t/x/1", LockMode.PR);
@@ -71,7 +71,7 @@ class LockTableTest {
     }
 
     @Test
-    void refusesRequestThatWouldQueueBehindWaiterBlockedBySameSession() {
+    void refusesRequestWhenRequesterBlocksWaiterAheadInQueue() {
         for (String name : List.of("r", "/r/x")) {
             LockTable strict = new LockTable(TestLimits.of(10, 10, 10, 0, 10), TableZone.UTC, 1);
             SessionCommands session = new SessionCommands();
@@ -112,7 +112,7 @@ class LockTableTest {
     }
 
     @Test
-    void overtakesWaiterExactlyUpToLimit() {
+    void queuesNewReaderOnceWaitingWriterReachesOvertakingLimit() {
         open(A, B, C);
         acquire(A, "r", LockMode.PR);
         acquire(B, "r", LockMode.EX);

@@ -22,7 +22,7 @@ class LostNodeBatchingTest {
     private final SessionCommands commands = new SessionCommands();
 
     @Test
-    void releasesUpToBatchLimitInOneCommand() {
+    void releasesAllLocksAtOnceWhenTheyFitInOneBatch() {
         hold(FIRST, SLICE - 1);
         hold(SECOND, 1);
         assertThat(ended(lose(2))).containsExactly("ended 1-1", "ended 1-2");
@@ -30,7 +30,7 @@ class LostNodeBatchingTest {
     }
 
     @Test
-    void releasesRemainingLocksInLaterTicks() {
+    void releasesLocksInLaterTicksWhenBatchLimitIsExceeded() {
         hold(FIRST, SLICE - 1);
         hold(SECOND, 2);
         hold(THIRD, 1);
@@ -52,7 +52,7 @@ class LostNodeBatchingTest {
     }
 
     @Test
-    void ignoresCommandsOfLostSessions() {
+    void ignoresSessionCommandsAfterNodeIsLost() {
         hold(FIRST, SLICE);
         hold(SECOND, 1);
         lose(2);
@@ -82,7 +82,7 @@ class LostNodeBatchingTest {
     }
 
     @Test
-    void snapshotIncludesRemainingLostSessions() {
+    void resumesSessionCleanupAfterSnapshotRestore() {
         hold(FIRST, SLICE);
         hold(SECOND, 2);
         hold(OTHER, 1);

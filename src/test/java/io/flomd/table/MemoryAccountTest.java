@@ -29,12 +29,12 @@ class MemoryAccountTest {
     private static final int TRACES_PER_TYPE = 200;
 
     @Test
-    void staysWithinMemoryLimitOnMixedTraces() {
+    void staysWithinMemoryLimitOnRandomCommands() {
         Seeds.check(MIXED_TRACES, Traces::mixed, MemoryAccountTest::staysWithinItsLimit);
     }
 
     @Test
-    void staysWithinMemoryLimitOnTracesWithLeases() {
+    void staysWithinMemoryLimitWhenClientsUseLeases() {
         Seeds.check(MIXED_TRACES, LeaseTraces::mixed, MemoryAccountTest::staysWithinItsLimit);
     }
 
@@ -91,7 +91,7 @@ class MemoryAccountTest {
     }
 
     @Test
-    void refusesWaitForCreationOnlyWhenItExceedsMemoryLimit() {
+    void letsRequestAwaitResourceCreationOnlyWithinMemoryLimit() {
         ResourceName name = ResourceName.of("r");
         long needed = MemoryEstimate.ofRequest(name);
         assertThat(first(needed - 1, name, false)).isInstanceOf(LockEffect.Refused.class);

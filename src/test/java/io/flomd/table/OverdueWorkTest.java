@@ -81,7 +81,7 @@ class OverdueWorkTest {
     }
 
     @Test
-    void grantsOtherPathWaitersWhenOneIsBlockedByItsOwnSession() {
+    void grantsSiblingPathsWhenOneWaiterIsBlockedByItsOwnSession() {
         SessionId top = session();
         acquire(top, "/t", LockMode.PR, true);
         SessionId twice = session();
@@ -123,7 +123,7 @@ class OverdueWorkTest {
     }
 
     @Test
-    void exhaustedTimestampResumesWhenLimitIsRaised() {
+    void resumesIssuingTimestampsWhenLimitOfRememberedValuesIsRaised() {
         acquire(session(), "_t_%S[9]", LockMode.EX, true);
         apply(new LockCommand.Tick(5_000_000));
         acquire(session(), "_t_%S[9]", LockMode.EX, true);

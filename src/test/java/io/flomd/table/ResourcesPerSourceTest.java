@@ -36,7 +36,7 @@ class ResourcesPerSourceTest {
     }
 
     @Test
-    void countsAllAddressesInIpv6NetworkAsOneSource() {
+    void appliesOneLimitToAllAddressesInIpv6Network() {
         assertThat(ask(open("tcp", "[2001:db8:0:1:0:0:0:1]:9"), "a")).isEqualTo("granted");
         assertThat(ask(open("tcp", "[2001:db8:0:1:ffff:0:0:1]:9"), "b")).isEqualTo("granted");
         assertThat(ask(open("tcp", "[2001:db8:0:1:1:2:3:4]:9"), "c")).isEqualTo("TOO_MANY_RESOURCES_OF_SOURCE");
@@ -52,7 +52,7 @@ class ResourcesPerSourceTest {
     }
 
     @Test
-    void countsResourceAgainstItsCreatorUntilItIsRemoved() {
+    void countsResourceTowardsCreatorsLimitUntilResourceIsRemoved() {
         SessionId count = open("tcp", HOST);
         SessionId other = open("tcp", "192.0.2.8:1");
         ask(count, "a");
@@ -87,7 +87,7 @@ class ResourcesPerSourceTest {
     }
 
     @Test
-    void restoredTableKeepsCountsPerSource() {
+    void restoredTableKeepsResourceCountPerClientAddress() {
         Seeds.check(200, Traces::ofSources, trace -> {
             LockTable whole = trace.newTable();
             LockTable restored = trace.newTable();

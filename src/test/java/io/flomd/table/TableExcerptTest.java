@@ -44,7 +44,7 @@ class TableExcerptTest {
     }
 
     @Test
-    void copiesAllResourcesOfSessionWhenAskedTo() {
+    void copiesAllResourcesNeededToSimulateClosingSession() {
         Client holder = clients.connect(Wish.of("a"));
         holder.ask(Wish.of("b"));
         Client waiter = clients.connect(Wish.of("b"));
@@ -56,7 +56,7 @@ class TableExcerptTest {
     }
 
     @Test
-    void copyReachesResourceLimitWhenOriginalDoes() {
+    void excerptRefusesRequestWhenFullTableIsAtResourceLimit() {
         Client holder = clients.connect(Wish.of("a"));
         clients.connect(Wish.of("unrelated"));
         Client waiter = clients.connect(Wish.of("a", "b"));

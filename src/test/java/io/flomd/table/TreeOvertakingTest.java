@@ -28,21 +28,21 @@ class TreeOvertakingTest {
     private final SessionCommands commands = new SessionCommands();
 
     @Test
-    void countsOvertakeOnlyForPathsWithEarliestWaiters() {
+    void countsOnlyOldestWaitersAsOvertakenWhenManyPathsHaveWaiters() {
         LockTable table = crowd(LockTable.NEWEST_LEVEL);
         assertThat(isGranted(table, "/a/" + (LIMIT - 1))).isFalse();
         assertThat(isGranted(table, "/a/" + LIMIT)).isTrue();
     }
 
     @Test
-    void countsOvertakeForAllPathsUntilTableIsUpgraded() {
+    void countsAllWaitersAsOvertakenBelowTableLevel3() {
         LockTable table = crowd(LockTable.LEVEL_3 - 1);
         assertThat(isGranted(table, "/a/" + (LIMIT - 1))).isFalse();
         assertThat(isGranted(table, "/a/" + LIMIT)).isFalse();
     }
 
     @Test
-    void agreesWithTheReferenceWhenManyPathsHaveWaiters() {
+    void matchesReferenceModelWhenManyPathsHaveWaiters() {
         Seeds.checkEach(1, random -> {
             SessionCommands given = new SessionCommands();
             LockTable table = new LockTable(ONE_OVERTAKING, TableZone.UTC, 1);

@@ -55,7 +55,7 @@ class UpgradesAndDowngradesTest {
     }
 
     @Test
-    void limitsUpgradeTo64HeldLocks() {
+    void rejectsUpgradeOfMoreThan64HeldLocks() {
         for (int i = 0; i < Compound.MAX_BESIDE; i++) {
             clients.connect(Wish.of("/t/" + i).task("anna"));
         }
@@ -87,7 +87,7 @@ class UpgradesAndDowngradesTest {
 
     @Test
     @Rule("LK-377")
-    void downgradeKeepsTokenAndAdmitsNoWriterInBetween() {
+    void keepsTokenAndBlocksWaitingWriterWhenLockIsDowngraded() {
         for (boolean hasLease : new boolean[] {false, true}) {
             String name = "r" + hasLease;
             Client owner = hasLease ? clients.lease(Wish.of(name)) : clients.connect(Wish.of(name));

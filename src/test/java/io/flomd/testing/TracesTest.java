@@ -88,7 +88,7 @@ class TracesTest {
     }
 
     @Test
-    void tracesWithManyNamesLeaveOverdueDeadlines() {
+    void generatorForManyResourcesProducesDeadlineBacklog() {
         LockTable table = Traces.many(new Random(1)).newTable();
         int behind = 0;
         for (LockCommand command : Traces.many(new Random(1)).commands()) {

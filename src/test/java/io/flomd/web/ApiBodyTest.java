@@ -129,7 +129,7 @@ class ApiBodyTest {
     }
 
     @Test
-    void rejectsBodyThatIsNotPlainUtf8() throws IOException, InterruptedException {
+    void rejectsBodyWithUnsupportedCharsetTypeOrCompression() throws IOException, InterruptedException {
         assertProblem(put("name=é".getBytes(StandardCharsets.ISO_8859_1), KEY, "k"), "name", "text in UTF-8");
         assertProblem(put("{\"name\":\"é\"}".getBytes(StandardCharsets.ISO_8859_1), KEY, "k"), "body", "text in UTF-8");
         String types = "application/x-www-form-urlencoded or application/json, in UTF-8";

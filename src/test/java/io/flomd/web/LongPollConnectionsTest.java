@@ -152,7 +152,7 @@ class LongPollConnectionsTest {
     }
 
     @Test
-    void refusesRequestAboveLimitWithoutAffectingRunningRequests() throws IOException {
+    void returns503OnlyToNewClientWhenConnectionLimitIsReached() throws IOException {
         try (RouteServer server = start(Duration.ofMinutes(10))) {
             List<Socket> asking = List.of(ask(server, "/api/v1/work"), ask(server, "/api/v1/work"));
             Socket oneMore = connect(server);

@@ -84,7 +84,7 @@ class MessageContentTest {
     }
 
     @Test
-    void acceptsNestingUpToMessageSizeLimit() throws MalformedMessageException {
+    void acceptsDeeplyNestedXmlElements() throws MalformedMessageException {
         int depth = 500;
         String nested = "<msg verb='4' step='8'>" + "<a>".repeat(depth) + "</a>".repeat(depth) + "</msg>";
         assertThat(read(nested)).isEqualTo(new DiscoverRequest());

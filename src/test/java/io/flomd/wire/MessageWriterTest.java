@@ -60,7 +60,7 @@ class MessageWriterTest {
 
     @ParameterizedTest
     @CsvSource({"+a, ''", "+a, ' quantity=\"2\"'", "a, ' priority=\"9\"'"})
-    void recognizesOptionsOnlyWithBothPlusPrefixAndAttribute(String name, String attributes)
+    void readsNoOptionsWhenPlusPrefixOrOptionAttributeIsMissing(String name, String attributes)
             throws MalformedMessageException {
         String message = encode(new LockRequest("p", name, 5, true, 0, true, 0, false));
         LockRequest read = (LockRequest) RecordedMessages.read(message.replace("/></msg>", attributes + "/></msg>"));
@@ -82,7 +82,7 @@ class MessageWriterTest {
     }
 
     @Test
-    void writesTokenLastInAnswer() {
+    void writesFencingTokenAsLastAttributeOfAnswer() {
         assertThat(encode(new LockAnswer(24, null, 0, "red", Long.MAX_VALUE)))
                 .isEqualTo(HEADER + "<msg level=\"3\" verb=\"1\" step=\"24\">"
                         + "<answer rc=\"0\" element=\"red\" token=\"9223372036854775807\"/></msg>");
@@ -122,7 +122,7 @@ class MessageWriterTest {
     }
 
     @Test
-    void writesReadableMessageWhenTextContainsNul() throws MalformedMessageException {
+    void replacesNulInTextWithQuestionMark() throws MalformedMessageException {
         LockAnswer answer = new LockAnswer(16, "p", 1, null, null, "a\0b", null, 0, null);
         LockAnswer read = (LockAnswer) RecordedMessages.read(encode(answer));
         assertThat(read.holder()).isEqualTo("a?b");
@@ -137,7 +137,7 @@ class MessageWriterTest {
     }
 
     @Test
-    void rejectsUnknownSteps() {
+    void rejectsMessageWithUnknownStepNumber() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> encode(new LockAnswer(40, null, 0, null, null)))
                 .withMessage("step 40 of an answer is not 16, 24 or 32");

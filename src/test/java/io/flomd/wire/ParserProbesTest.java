@@ -53,7 +53,7 @@ class ParserProbesTest {
     }
 
     @Test
-    void everyListedDifferenceRefersToRecordedProbe() {
+    void everyKnownDifferenceFromFlomNamesRecordedTestInput() {
         List<String> names = PROBES.stream().map(ParserProbesTest::name).toList();
         assertThat(names)
                 .hasSize(90)

@@ -86,7 +86,7 @@ class TimestampFormatTest {
     /** Nodes of release 0.3 pad with zeros, and all nodes of a cluster must issue the same value. */
     @ParameterizedTest
     @CsvSource({"2, '001771059845.0'", "3, '  1771059845.0'"})
-    void padsEpochSecondsDifferentlyAfterTableUpgrade(int level, String expected) {
+    void padsEpochSecondsWithSpacesInsteadOfZerosAfterTableUpgrade(int level, String expected) {
         LockTable table = new LockTable(level, LockLimits.INITIAL, ROME, 1);
         SessionId session = new SessionId(0, 1);
         AcquireRequest request = new AcquireRequest(ResourceName.of("_t_%12s#f[1]"), LockMode.EX, 1, false, true, 0);
@@ -168,7 +168,7 @@ class TimestampFormatTest {
     }
 
     @Test
-    void noCodeExceedsItsMaximumLength() {
+    void outputOfEachConversionCodeStaysWithinItsMaximumLength() {
         for (char code : CODES.toCharArray()) {
             for (long day = 0; day < 400; day++) {
                 String text = parse("%" + code).format((1_700_000_000 + day * 86_399) * 1_000_000, ROME, false);
@@ -221,7 +221,7 @@ class TimestampFormatTest {
     }
 
     @Test
-    void stopsParsingAfterFirstCodeAboveLimit() {
+    void stopsParsingWhenFormatHasTooManyConversionCodes() {
         TimestampFormat format = parse("x%S".repeat(100_000));
         assertThat(format.isTooLong()).isTrue();
         assertThat(format.parts.size()).isEqualTo(2 * (TimestampFormat.MAX_CODES + 1));

@@ -74,7 +74,7 @@ class TokenGuessLimiterTest {
 
     /** Once the limiter cannot remember more wrong tokens, each further token counts as a new guess every time it is sent. */
     @Test
-    void remembersLimitedNumberOfWrongTokensPerSource() {
+    void remembersLimitedNumberOfWrongTokensPerClientAddress() {
         TokenGuessLimiter many = new TokenGuessLimiter(TokenGuessLimiter.MAX_TOKENS + 2, PAUSE, nanos::get);
         for (int i = 0; i < TokenGuessLimiter.MAX_TOKENS; i++) {
             many.recordFailure(one, "guess" + i);

@@ -41,7 +41,7 @@ class TokensTest {
     }
 
     @Test
-    void grantsAllRolesThatShareTheSameToken() {
+    void grantsBothRolesWhenTwoRolesShareOneToken() {
         Tokens tokens = new Tokens(Stream.of(Role.CLIENT, Role.READER)
                 .map(role -> Tokens.Source.ofText(role, FIRST))
                 .toList());
@@ -156,7 +156,7 @@ class TokensTest {
 
     /** Simulates a hanging disk with a named pipe that has no writer. */
     @Test
-    void usesLastTokenWhileDiskIsUnresponsive(CapturedOutput output) throws Exception {
+    void usesCachedTokenWhileDiskIsUnresponsive(CapturedOutput output) throws Exception {
         Path file = directory.resolve("token");
         Tokens.TokenFile token = new Tokens.TokenFile(
                 Role.READER, file, task -> new Thread(task, "disk").start(), Duration.ofMillis(100));
