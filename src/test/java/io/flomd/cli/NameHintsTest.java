@@ -137,7 +137,7 @@ class NameHintsTest {
                 "192.0.2.1",
                 "/emulator-5554.emulator-5556"
             })
-    void givesNoHintForUnambiguousNames(String name) {
+    void givesNoHintWhenNameCannotBeMistakenForSet(String name) {
         assertThat(SetHint.of(name)).isNull();
     }
 

@@ -59,7 +59,7 @@ class NamedLocksTest {
                 "-r /a -l shared -r /b -l EX | -l must be EX (exclusive)",
                 "-r n[4] -q 0 -r m[4] -q 2 | -q must be 1 or more",
             })
-    void refusesValuesThatAreAmbiguousOrUnsupported(String args, String message) {
+    void refusesAmbiguousOrUnsupportedOptionValues(String args, String message) {
         CommandRun run = CommandRun.of((args + " -- job").split(" "));
 
         assertThat(run.exitStatus()).isEqualTo(99);
@@ -75,7 +75,7 @@ class NamedLocksTest {
                 "-r n[4] -l PR | n[4] EX 1 | resource 'n[4]' has no modes",
                 "-r /a -q 2 | /a EX 1 | resource '/a' has no units",
             })
-    void warnsWhenSingleOptionValueForSeveralLocksMayBeMisread(String args, String locks, String warning) throws CommandFailure {
+    void warnsWhenModeOrQuantityOptionMayNotApplyAsIntended(String args, String locks, String warning) throws CommandFailure {
         assertThat(resolve(args)).isEqualTo(locks);
         assertThat(err.toString(StandardCharsets.UTF_8)).startsWith("flom: warning: " + warning);
     }

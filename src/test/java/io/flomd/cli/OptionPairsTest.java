@@ -83,7 +83,7 @@ class OptionPairsTest {
     }
 
     @Test
-    void appliesBothOptionsOfEveryPairOrRejectsThePair() throws IOException {
+    void neverSilentlyIgnoresOptionWhenTwoOptionsAreCombined() throws IOException {
         assertThat(ALL)
                 .allSatisfy(option ->
                         assertThat(whenUp.of(option)).as("probe of " + option).isNotNull());

@@ -35,7 +35,7 @@ class OuterCommandTest {
                 "text=$(" + INNER + "); true",
                 INNER + " & wait"
             })
-    void detectsOuterCommandThatWaits(String command) throws IOException {
+    void findsOuterCommandWhenItWaitsForInnerCommand(String command) throws IOException {
         assertThat(waiting(command, MARK)).isEqualTo(MARK);
     }
 
@@ -47,7 +47,7 @@ class OuterCommandTest {
                 "(" + INNER + " | cat) & sleep 600 | cat",
                 "(" + INNER + " &)"
             })
-    void detectsOuterCommandThatRunsConcurrently(String command) throws IOException {
+    void findsNoWaitingOuterCommandWhenInnerCommandRunsConcurrently(String command) throws IOException {
         assertThat(waiting(command, null)).isNull();
     }
 

@@ -175,7 +175,7 @@ class SettingsReaderTest {
     }
 
     @Test
-    void laterSourcesOverrideEarlierOnesPerKey() throws IOException {
+    void prefersOptionThenExplicitFileThenUserFileThenSystemFile() throws IOException {
         Files.writeString(
                 home.resolve("flom.conf"), "[Network]\nDiscoveryAttempts=3\nDiscoveryTTL=3\n[Daemon]\nLifespan=3\n");
         Files.writeString(home.resolve(".flom"), "[Network]\nDiscoveryTTL=4\n[Daemon]\nLifespan=4\n");
@@ -219,7 +219,7 @@ class SettingsReaderTest {
     }
 
     @Test
-    void warnsAboutTrailingSpacesInNameButTrimsAddress() throws IOException {
+    void warnsWhenConfiguredResourceNameHasTrailingSpaces() throws IOException {
         Files.writeString(home.resolve(".flom"), "[Resource]\nName=/room \n[Daemon]\nUnicastAddress=127.0.0.1 \n");
         CommandRun run = run();
         assertThat(run.out()).contains("[Resource]/Name='/room '\n", "[Daemon]/UnicastAddress='127.0.0.1'\n");

@@ -73,7 +73,7 @@ class ShowCommandTest {
     }
 
     @Test
-    void printsListingFromService() {
+    void printsLockListFetchedFromServer() {
         assertThat(CommandRun.of("--show-url", url, "--show")).isEqualTo(new CommandRun(0, "answer to /locks\n", ""));
         assertThat(CommandRun.of("--show-url", url + "/", "--show", "/a/b[%]", "--json")
                         .exitStatus())
@@ -93,7 +93,7 @@ class ShowCommandTest {
      * address.
      */
     @Test
-    void acceptsAnyLocalCertificateUnlessUserSuppliesToken(@TempDir Path folder) throws Exception {
+    void acceptsUntrustedCertificateOnLoopbackUnlessAccessTokenIsSet(@TempDir Path folder) throws Exception {
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(
                 TlsIdentity.load(new TestAuthority(folder).files("flomd"))
@@ -153,7 +153,7 @@ class ShowCommandTest {
     }
 
     @Test
-    void readsUrlFromOptionFileOrEnvironment() throws IOException {
+    void readsUrlFromCommandLineOrConfigurationFileOrEnvironment() throws IOException {
         assertThat(CommandRun.in(home, Map.of("FLOM_SHOW_URL", url), "--show").exitStatus())
                 .isZero();
         Files.writeString(home.resolve(".flom"), "[Monitor]\nShowUrl=" + url + "\n");

@@ -103,7 +103,7 @@ class TerminalViewsTest {
 
     @ParameterizedTest
     @CsvSource({"PT0.9S, 0s", "PT59S, 59s", "PT1M, 1m", "PT1H5M7S, 1h5m", "PT52H, 2d4h"})
-    void formatsTimesWithTwoUnits(Duration time, String text) {
+    void formatsDurationsWithAtMostTwoTimeUnits(Duration time, String text) {
         assertThat(TerminalViews.brief(time)).isEqualTo(text);
     }
 }

@@ -54,14 +54,14 @@ class UnlockedFallbackTest {
     @CsvSource(
             delimiter = '|',
             value = {"-r /a | /a,,,", "-r /a -r n[2] --lease | /a,n[2],,", "-r a.b --element=b | a.b,,,b"})
-    void passesResourceNamesButNoTokenToUnlockedCommand(String options, String variables) {
+    void passesResourceNamesButNoFencingTokenWhenCommandRunsUnlocked(String options, String variables) {
         assertThat(flom(FreePorts.one(), options).exitStatus()).isZero();
         assertThat(result()).hasContent(variables);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"red.green.blue", "_s_invoice[1]"})
-    void doesNotRunUnlockedWhenCommandNeedsGrantedElement(String name) {
+    void doesNotRunUnlockedWhenCommandNeedsServerToAssignElement(String name) {
         CommandRun run = flom(FreePorts.one(), "-r " + name);
 
         assertThat(run.exitStatus()).isEqualTo(99);

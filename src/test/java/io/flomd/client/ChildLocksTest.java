@@ -92,7 +92,7 @@ class ChildLocksTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void usesRequestedNameForElementsAndAccessRulesOfChildLock(boolean hasLease) throws Exception {
+    void treatsChildLockByItsRequestedNameRatherThanItsInternalName(boolean hasLease) throws Exception {
         LockRequest devices = LockRequest.of("red.green.blue");
         HeldLock green = client(true).acquire(devices.withElement("green"));
         HeldLock parent = client(true).acquire(PROD);
@@ -113,7 +113,7 @@ class ChildLocksTest extends ClientFixture {
      * name directly.
      */
     @Test
-    void refusesChildLockWhileItsInternalNameIsLockedAndViceVersa() throws Exception {
+    void childLockConflictsWithDirectLockOnItsInternalName() throws Exception {
         HeldLock parent = client(true).acquire(PROD);
         LockRequest filed = LockRequest.ofText("/prod~" + parent.token().orElseThrow() + "/db");
 
@@ -137,7 +137,7 @@ class ChildLocksTest extends ClientFixture {
     }
 
     @Test
-    void refusesChildUnderOnePartWhenHeldUnderWholeCompoundLock() throws Exception {
+    void refusesDuplicateChildLockWhenParentIsCompoundLock() throws Exception {
         FlomClient client = client(true);
         HeldLock both = client.acquire(PROD.and(LockRequest.ofText("/stage")));
         client.acquire(DB.under(both).withReason("first"));
@@ -148,7 +148,7 @@ class ChildLocksTest extends ClientFixture {
     }
 
     @Test
-    void locksNameNormallyWhenOptionalParentKeyDoesNotCoverIt() throws Exception {
+    void acquiresOrdinaryLockWhenOptionalParentDoesNotHoldResource() throws Exception {
         FlomClient owner = client(true);
         owner.acquire(PROD);
         String key = owner.key().orElseThrow();

@@ -107,7 +107,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void reportsExpiredLeaseOnReleaseBeforeBackgroundThreadsDetectIt() throws Exception {
+    void releaseThrowsLockLostWhenLeaseHasExpiredUnnoticed() throws Exception {
         try (FlomClient client = client(SHORT_LEASE)) {
             HeldLock lock = client.acquire(REQUEST);
             ClientLease lease = ((LeaseLockHandle) lock.handle).lease;
@@ -257,7 +257,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void notifiesHolderBeforeAnotherClientGetsLock() throws Exception {
+    void notifiesDisconnectedHolderOfLossBeforeAnotherClientGetsLock() throws Exception {
         try (FlomClient client = client(SHORT_LEASE);
                 FlomClient other = other()) {
             HeldLock lock = client.acquire(REQUEST);
@@ -547,7 +547,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void releasesLockWhenMinimumHoldTimeIsRefusedAfterRelease() throws Exception {
+    void completesPendingReleaseWhenServerRefusesMinimumHoldTime() throws Exception {
         try (FlomClient client = client(LEASE);
                 FlomClient other = other()) {
             HeldLock lock = client.acquire(REQUEST);
@@ -576,7 +576,7 @@ class ClientLeaseTest {
      * to the second node.
      */
     @Test
-    void resendsMinimumHoldTimeBeforeReleaseAfterFailover() throws Exception {
+    void honorsMinimumHoldTimeWhenNodeFailsDuringRelease() throws Exception {
         try (FlomClient client = client(LEASE);
                 FlomClient other = other()) {
             HeldLock lock = client.acquire(REQUEST);

@@ -160,7 +160,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void rejectsCertificateOfOtherHostWhenHostNameIsChecked() throws Exception {
+    void rejectsCertificateForWrongHostWhenHostNameIsChecked() throws Exception {
         TlsFiles elsewhere = authority.files(
                 certificate -> certificate.subject("CN=" + TestServer.PEER_ID).addSanIpAddress("192.0.2.1"));
         try (TestServer server = TlsTestServer.start(elsewhere, false)) {
@@ -226,14 +226,14 @@ class ClientTlsTest {
     }
 
     @Test
-    void tlsClientFailsAgainstPlainServer() {
+    void failsWhenClientUsesTlsButServerDoesNot() {
         try (TestServer server = new TestServer()) {
             assertThat(failure(server, ClientTls.of(good)).code()).isEqualTo(ReturnCode.SSL_CONNECT_ERROR);
         }
     }
 
     @Test
-    void plainClientReportsThatServerRequiresTls() {
+    void reportsThatServerRequiresTlsWhenClientConnectsWithoutTls() {
         try (TestServer server = TlsTestServer.start(serverFiles, false)) {
             try (FlomClient client =
                     new FlomClient(settings(server.address().getPort()).build())) {
@@ -250,7 +250,7 @@ class ClientTlsTest {
      * permanent.
      */
     @Test
-    void plainClientDoesNotRetryTlsNodes() {
+    void failsWithoutRetryWhenAllNodesRequireTlsButClientHasNone() {
         try (TestServer one = TlsTestServer.start(serverFiles, false);
                 TestServer other = TlsTestServer.start(serverFiles, false)) {
             ServerAddress both = ServerAddress.tcp(
@@ -271,7 +271,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void plainClientSkipsTlsNodeAndUsesPlainOne() throws Exception {
+    void skipsTlsNodeWhenClientIsConfiguredWithoutTls() throws Exception {
         try (TestServer server = TlsTestServer.start(serverFiles, false);
                 TestServer plain = new TestServer();
                 FlomClient client = new FlomClient(ClientSettings.of(ServerAddress.tcp(

@@ -165,7 +165,7 @@ class ConnectionTest {
     }
 
     @Test
-    void keepsConnectionUpToLimitOfUnsolicitedAnswers() throws InterruptedException {
+    void keepsConnectionOpenWhileUnsolicitedAnswersStayWithinLimit() throws InterruptedException {
         List<Step> script = new ArrayList<>(List.of(granted(7)));
         for (int i = 0; i < Connection.MAX_UNSOLICITED_ANSWERS; i++) {
             script.add(later(24, 1));

@@ -102,7 +102,7 @@ class DeadlockTest extends ClientFixture {
      * therefore not a deadlock.
      */
     @Test
-    void reportsNoDeadlockForLocksNotOwnedByThread() throws Exception {
+    void reportsNoDeadlockWhenLocksInCycleHaveNoOwnerThread() throws Exception {
         try (FlomClient client = client(false);
                 FlomClient other = client(false)) {
             HeldLock a = client.acquire(LockRequest.ofText("a"));

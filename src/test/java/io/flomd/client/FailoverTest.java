@@ -134,7 +134,7 @@ class FailoverTest {
     }
 
     @Test
-    void waitsForFrozenNodeOnlyOnceDespiteIdleConnections() throws Exception {
+    void skipsIdleConnectionsToFrozenNodeAfterFirstTimeout() throws Exception {
         try (FlomClient client = client()) {
             HeldLock one = client.acquire(LockRequest.of("a"));
             for (int i = 0; i < 5; i++) {
@@ -218,7 +218,7 @@ class FailoverTest {
      * replace the newer one.
      */
     @Test
-    void keepsNewerRequestInGroupWhenOlderRequestIsRetried() throws Exception {
+    void retriedRequestDoesNotReplaceNewerRequestInItsGroup() throws Exception {
         try (FlomClient client = client();
                 FlomClient other =
                         new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", secondPlace.port())))) {
@@ -349,7 +349,7 @@ class FailoverTest {
     }
 
     @Test
-    void doesNotReportDrainingServerAsBusyLock() throws Exception {
+    void doesNotReportLockAsBusyWhenServerIsDraining() throws Exception {
         try (FlomClient client = client()) {
             HeldLock held = client.acquire(LockRequest.of("held"));
             HeldLock other = client.acquire(LockRequest.of("other"));
@@ -375,7 +375,7 @@ class FailoverTest {
     }
 
     @Test
-    void doesNotReportFullConnectionAsBusyLock() throws Exception {
+    void opensAnotherConnectionWhenPerConnectionLockLimitIsReached() throws Exception {
         List<LockEffect> seen = new CopyOnWriteArrayList<>();
         try (TestServer small = new TestServer(
                         TestServer.settings("127.0.0.1"),
@@ -419,7 +419,7 @@ class FailoverTest {
     }
 
     @Test
-    void retriesWhenClientItselfHoldsLockAfterLostReply() throws Exception {
+    void retriesBusyLockWhenGrantReplyMayHaveBeenLost() throws Exception {
         try (ScriptedServer ending = new ScriptedServer(new Close());
                 FlomClient client = clientOfFailingNode(ending);
                 // The client "itself" has the same process description as "client". Its lock therefore looks like a

@@ -61,7 +61,7 @@ class FlomClientTest {
     }
 
     @Test
-    void asyncRequestCarriesTraceOfCallingThread() throws Exception {
+    void sendsCallingThreadsTraceparentWithAsyncRequest() throws Exception {
         ThreadLocal<@Nullable String> current = new ThreadLocal<>();
         try (ScriptedServer server = new ScriptedServer(granted(1));
                 FlomClient client = new FlomClient(
@@ -95,7 +95,7 @@ class FlomClientTest {
     }
 
     @Test
-    void acquiresLockWhenTraceSupplierThrows() throws InterruptedException {
+    void acquiresLockEvenIfTraceparentSupplierThrows() throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(granted(1));
                 FlomClient client = new FlomClient(settings(server)
                         .traceparent(() -> {
@@ -109,7 +109,7 @@ class FlomClientTest {
     /** The original FLoM server closes the connection if a message has 512 bytes or more. */
     @ParameterizedTest
     @CsvSource({"180, 511, true", "181, 445, false"})
-    void omitsTraceWhenMessageWouldBeTooLongForOriginalServer(int letters, int bytes, boolean isTold)
+    void omitsTraceparentWhenMessageWouldBeTooLongForOriginalFlom(int letters, int bytes, boolean isTold)
             throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(first(0));
                 FlomClient client =
@@ -317,7 +317,7 @@ class FlomClientTest {
     }
 
     @Test
-    void waitsUntilCloseTimeoutOnReleaseIfServerKeepsConnectionOpen() throws InterruptedException {
+    void releaseBlocksUntilTimeoutWhenServerDoesNotCloseConnection() throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(first(0), new ScriptedServer.Linger(3000));
                 FlomClient client = new FlomClient(
                         settings(server).closeTimeout(Duration.ofMillis(200)).build())) {

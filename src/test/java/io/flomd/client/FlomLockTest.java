@@ -94,7 +94,7 @@ class FlomLockTest extends ClientFixture {
 
     /** Leader elections reacquire a lock that they already hold, in order to check that they are still the leader. */
     @Test
-    void holdsLockUntilLastUnlockWhenReacquiredAfterLoss() {
+    void holdsReacquiredLockUntilOutermostUnlockCall() {
         FlomLock lock = client.lock("r");
         lock.lock();
         place.end();
@@ -161,7 +161,7 @@ class FlomLockTest extends ClientFixture {
     }
 
     @Test
-    void treatsLockObjectsWithDifferentLifespansAsSameLock() {
+    void ignoresLifespanWhenDecidingIfTwoLockObjectsAreOneLock() {
         LockRequest request = LockRequest.of("r");
         Lock longer = client.lock(request.keepingUnusedFor(Duration.ofHours(1)));
         Lock plain = client.lock(request.waitingAtMost(LIMIT));
@@ -206,7 +206,7 @@ class FlomLockTest extends ClientFixture {
     }
 
     @Test
-    void keepsBridgeMethodsThatReturnPlainLock() throws Exception {
+    void keepsBridgeMethodsThatReturnJdkLockInterface() throws Exception {
         for (Class<?> parameter : List.of(String.class, LockRequest.class)) {
             assertThat(FlomClient.class.getMethods())
                     .filteredOn(method ->

@@ -101,7 +101,7 @@ class FlomReadWriteLockTest extends ClientFixture {
     }
 
     @Test
-    void reportsNotHeldWhenThreadHoldsOnlyWeakerMode() {
+    void reportsExclusiveLockAsNotHeldWhenThreadHoldsOnlyReadLock() {
         FlomClient client = client(false);
         client.lock(REQUEST.withMode(LockMode.PR)).lock();
         assertThat(client.lock(REQUEST).isHeld()).isFalse();
@@ -110,7 +110,7 @@ class FlomReadWriteLockTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void freesParentResourceWhenLostChildLockIsUnlocked(boolean hasLease) throws Exception {
+    void makesParentResourceAvailableAfterUnlockingLostChildLock(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         HeldLock parent = client.acquire(REQUEST);
         FlomLock child = client.lock(LockRequest.ofText("/rw/child").under(parent));

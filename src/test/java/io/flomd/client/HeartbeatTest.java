@@ -76,7 +76,7 @@ class HeartbeatTest {
     }
 
     @Test
-    void losesRemainingLocksWhenServerHangsAfterRelease() throws Exception {
+    void losesRemainingLocksWhenServerHangsAfterOneLockIsReleased() throws Exception {
         try (ScriptedServer server =
                         new ScriptedServer(ScriptedServer.granted(1), new Await(), ScriptedServer.granted(2));
                 FlomClient client = new FlomClient(settings(server.port()))) {
@@ -138,7 +138,7 @@ class HeartbeatTest {
     }
 
     @Test
-    void stillGrantsLockToWaiterAfterHeartbeat() throws Exception {
+    void waitingRequestIsStillGrantedAfterClientSendsHeartbeat() throws Exception {
         List<Object> received = new CopyOnWriteArrayList<>();
         ClientObserver observer = new ClientObserver() {
             @Override

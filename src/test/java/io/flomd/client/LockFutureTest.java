@@ -89,7 +89,7 @@ class LockFutureTest extends ClientFixture {
     }
 
     @Test
-    void keepsRequestQueuedWhileAnyStageCanReceiveLock() throws Exception {
+    void keepsRequestQueuedWhenOnlyOneOfTwoDependentStagesIsCancelled() throws Exception {
         FlomClient client = client(true);
         List<Function<CompletableFuture<HeldLock>, CompletableFuture<?>>> receivers = List.of(
                 lock -> lock.thenAccept(this::work),
@@ -152,7 +152,7 @@ class LockFutureTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void reportsResultOrFailureOrLockLossFromRunAsync(boolean hasLease) throws Exception {
+    void runAsyncCompletesWithTaskResultOrFailureOrLockLoss(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         assertThat(client.runAsync(REQUEST, HeldLock::isHeld))
                 .succeedsWithin(LIMIT)
@@ -222,7 +222,7 @@ class LockFutureTest extends ClientFixture {
     }
 
     @Test
-    void throwsCancellationExceptionAfterUnclaimedLockIsReleased() throws Exception {
+    void futureThrowsCancellationWhenItsOnlyDependentStageIsCancelled() throws Exception {
         CompletableFuture<HeldLock> future = client(true).acquireAsync(REQUEST);
         await().atMost(LIMIT).until(future::isDone);
         future.thenAcceptAsync(this::work, never -> {}).cancel(true);

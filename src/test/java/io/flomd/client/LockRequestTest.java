@@ -61,7 +61,7 @@ class LockRequestTest {
 
     @Test
     @SuppressWarnings("deprecation")
-    void deprecatedMethodsBuildSameRequests() {
+    void deprecatedMethodsBehaveLikeTheirReplacements() {
         LockRequest request = LockRequest.of("r");
         Duration time = Duration.ofSeconds(3);
         assertThat(request.endingAfter(time)).isEqualTo(request.holdFor(time));

@@ -54,7 +54,7 @@ class RequestFailoverTest {
         "3, 9003, 3000",
         "1, 30000, 20000"
     })
-    void dividesTimeoutAmongServers(int addressCount, long limitMillis, long expectedMillis) {
+    void dividesRequestTimeoutAmongServers(int addressCount, long limitMillis, long expectedMillis) {
         LockRequest request =
                 limitMillis < 0 ? REQUEST.waitingForever() : REQUEST.waitingAtMost(Duration.ofMillis(limitMillis));
         assertThat(sent(request).answerLimitNanos(addressCount, BEGIN))
@@ -197,7 +197,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void recognizesOwnClientAsHolderEvenIfRequestIncludesReason() {
+    void recognizesClientAsHolderWhenHolderDescriptionIncludesReason() {
         for (String reason : List.of("hotfix", "new disks ".repeat(20))) {
             RequestFailover failover = sent(REQUEST.withReason(reason).notWaiting());
             failover.onNoAnswer("a", 3, BEGIN);
@@ -213,7 +213,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void neverReportsBusyWhenClientItselfHoldsLockAfterLostReply() {
+    void doesNotReportLockAsBusyWhenGrantReplyMayHaveBeenLost() {
         LockNotAcquiredException own = busy(Reason.BUSY, SETTINGS.process());
         RequestFailover failover = sent(REQUEST.notWaiting());
         assertThat(failover.isBlockedByOwnGrant(own)).isFalse();

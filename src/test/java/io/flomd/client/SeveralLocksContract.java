@@ -158,7 +158,7 @@ abstract class SeveralLocksContract extends ClientFixture {
     }
 
     @Test
-    void withdrawsWaitingRequestWhenClientLeaves() throws Exception {
+    void withdrawsWaitingRequestWhenClientDetaches() throws Exception {
         client(false).acquire(B);
         FlomClient client = client(true);
         client.acquire(LockRequest.ofText("mine"));

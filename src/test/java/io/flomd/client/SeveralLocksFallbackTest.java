@@ -67,7 +67,7 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void reportsUpgradeAsDeadlock(boolean hasLease) throws Exception {
+    void reportsDeadlockWhenServerDoesNotSupportLockUpgrade(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         HeldLock read = client.acquire(A.withMode(LockMode.PR).ownedByThread());
 
@@ -77,7 +77,7 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void refusesDowngradeAndKeepsLock(boolean hasLease) throws Exception {
+    void keepsLockExclusiveWhenServerDoesNotSupportDowngrade(boolean hasLease) throws Exception {
         HeldLock lock = client(hasLease).acquire(A);
 
         assertThatThrownBy(() -> lock.downgrade(LockMode.PR)).hasMessageContaining("does not downgrade the lock");
@@ -91,7 +91,7 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
     }
 
     @Test
-    void refusesOptionalParentKeyUnlessLockIsFree() throws Exception {
+    void refusesBusyLockWhenServerDoesNotSupportParentKeys() throws Exception {
         FlomClient owner = client(true);
         owner.acquire(A);
         String key = owner.key().orElseThrow();

@@ -25,7 +25,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void appliesHoldTimesToAllLocks() throws Exception {
+    void appliesHoldTimesToAllLocksWhenSetOnCompoundRequest() throws Exception {
         FlomClient client = client(true);
         HeldLock lock = client.acquire(A.and(B).holdFor(Duration.ofMinutes(1)).keepFor(Duration.ofSeconds(30)));
         assertThat(lock.tryExtend(Duration.ofMinutes(2))).isTrue();
@@ -58,7 +58,7 @@ class SeveralLocksTest extends SeveralLocksContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void replacesRequestWhenNewerRequestInGroupSharesLockName(boolean hasLease) throws Exception {
+    void replacesWaitingRequestWhenNewerRequestInItsGroupOverlaps(boolean hasLease) throws Exception {
         HeldLock busy = client(false).acquire(B);
         CompletableFuture<HeldLock> older =
                 client(hasLease).acquireAsync(A.and(B).withGroup("main"));
@@ -114,7 +114,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void appliesModeToOneLockButOtherOptionsToAllLocks() {
+    void appliesModePerLockButPriorityGroupAndReasonToAllLocks() {
         LockRequest both = A.and(B.withPriority(3).withReason("second"))
                 .withMode(LockMode.PR)
                 .withGroup("main");
@@ -183,7 +183,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void appliesDowngradeAndMinimumHoldTimeToAllLocksOfOversizedRequest() throws Exception {
+    void downgradesAllLocksWhenRequestExceedsLockLimitPerMessage() throws Exception {
         LockRequest many = A;
         for (int i = 0; i < SeveralLocks.MAX_PARTS; i++) {
             many = many.and(LockRequest.ofText("/many/" + i));

@@ -88,7 +88,7 @@ class SleepDetectorTest extends ClientFixture {
      * held at the server.
      */
     @Test
-    void releasesUnconfirmedLockWhenRelockingAfterSystemSleep() throws Exception {
+    void treatsLockAsLostWhenReenteredOfflineAfterSystemSleep() throws Exception {
         try (FlomClient client = client(false);
                 FlomClient other = new FlomClient(ClientSettings.of(
                         new ServerAddress.Tcp("127.0.0.1", server.address().getPort())))) {

@@ -37,7 +37,7 @@ class UpgradeAndDowngradeTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void downgradesEveryLockThatSupportsModes(boolean hasLease) throws Exception {
+    void skipsSemaphoreWhenDowngradingCompoundLock(boolean hasLease) throws Exception {
         HeldLock lock = client(hasLease).acquire(WRITE.and(LockRequest.of("a"), LockRequest.of("n[1]")));
 
         lock.downgrade(LockMode.CR);
