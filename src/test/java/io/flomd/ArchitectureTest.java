@@ -100,7 +100,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void eachKindOfRuleHasAViolatingSample() {
+    void sampleCodeViolatesEveryKindOfArchitectureRule() {
         List<String> unseen = new ArchitectureRules(TANGLED)
                 .all().keySet().stream()
                         .filter(rule -> !VIOLATIONS.containsKey(rule))

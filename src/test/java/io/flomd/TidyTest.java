@@ -26,7 +26,7 @@ class TidyTest {
     }
 
     @Test
-    void tidySourceHasNoFindings() throws IOException {
+    void reportsNothingWhenSourceFollowsAllRules() throws IOException {
         write("src/main/java/io/flomd/table/package-info.java", INFO);
         write(
                 "src/main/java/io/flomd/table/A.java",

@@ -93,7 +93,7 @@ class AccessRulesTest {
 
     /** Checks every single-condition rule against every request in a small, fixed set. */
     @Test
-    void agreesWithReferenceImplementationOnEachCondition() {
+    void decidesLikeReferenceImplementationForSingleConditionRules() {
         List<String> conditions = new ArrayList<>(List.of(""));
         NETWORKS.forEach(value -> conditions.add(" from=" + value));
         PRINCIPALS.forEach(value -> conditions.add(" principal=" + value));
@@ -137,7 +137,7 @@ class AccessRulesTest {
                     deny resource=units        ; units[5]       ; true
                     deny resource=units[*]     ; units[6]       ; false
                     """)
-    void deniesParentPathsAndSetsThatContainDeniedResource(String rule, String name, boolean allowed) {
+    void deniesLockOnPathOrSetThatContainsDeniedResource(String rule, String name, boolean allowed) {
         assertThat(AccessRules.of(List.of(rule))
                         .decide(lock(someone("192.0.2.7"), name))
                         .allowed())

@@ -52,7 +52,7 @@ class GlobTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 62, 63, 64, 65, 127, 128, 129, 254, 255})
-    void matchesPatternsWhoseStatesCross64BitBoundaries(int length) {
+    void matchesCorrectlyWhenPatternLengthIsNearMultipleOf64(int length) {
         String text = "ab".repeat(128).substring(0, length);
         assertThat(new Glob(text, false).matches(bytes(text))).isTrue();
         assertThat(new Glob("?".repeat(length), false).matches(bytes(text))).isTrue();

@@ -76,7 +76,7 @@ class ListingTest {
     }
 
     @Test
-    void listsNamesWithDifferentInvalidBytesAsSeparateResources() {
+    void listsResourcesSeparatelyWhenNamesDifferOnlyInInvalidUtf8() {
         LockSession session = locks.session();
         for (byte last : new byte[] {(byte) 0xfe, (byte) 0xff}) {
             session.acquire(new io.flomd.table.AcquireRequest(
@@ -112,7 +112,7 @@ class ListingTest {
     }
 
     @Test
-    void keepsOtherRowsAlignedWhenOneNameIsVeryLong() {
+    void doesNotWidenNameColumnForOneVeryLongName() {
         LockSession session = locks.session();
         String longName = "x".repeat(4000);
         ManyLocks.lock(session, longName);

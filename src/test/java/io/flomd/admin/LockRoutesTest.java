@@ -221,7 +221,7 @@ class LockRoutesTest {
     }
 
     @Test
-    void showsOnlyLocksThatConcernRequestedPath() throws InterruptedException {
+    void omitsLocksOnSiblingPathsWhenOnePathIsRequested() throws InterruptedException {
         client.acquire(LockRequest.of("/a/b").withMode(LockMode.PR));
         client.acquire(LockRequest.of("/a/b/c").withMode(LockMode.PR));
         client.acquire(LockRequest.of("/a/bb").withMode(LockMode.PR));

@@ -30,7 +30,7 @@ class AlertRulesIT {
 
     @ParameterizedTest
     @EnumSource
-    void alertsFireOnlyInTheExpectedCases(Alerts alerts) throws Exception {
+    void alertRulesPassPromtoolUnitTests(Alerts alerts) throws Exception {
         // Write the rules without their runbook links, which the test cases omit. RunbooksTest checks the links.
         write("rules.yaml", Yamls.dump(alerts.file()));
         Files.copy(alerts.cases(), directory.resolve("cases.yaml"));

@@ -157,7 +157,7 @@ class ChartRefusalsTest {
                 "{flom.locking: {max-overtakes: 7}}",
                 "{flom.locking.max-overtakes: 7}"
             })
-    void acceptsEverySpellingThatSpringAccepts(String config) {
+    void acceptsConfigKeysInEverySpringRelaxedBindingForm(String config) {
         assertThat(String.valueOf(
                         Chart.renderValues("config: " + config).plain().get("ConfigMap/flomd")))
                 .containsPattern("(?i)max[-_]?overtakes: .*7");
@@ -177,7 +177,7 @@ class ChartRefusalsTest {
     }
 
     @Test
-    void acceptsValidValuesThatResembleRejectedOnes() {
+    void acceptsUnusualButValidValues() {
         String values = """
                 preStopSeconds: 20
                 terminationGracePeriodSeconds: 30

@@ -184,7 +184,7 @@ class ChartRenderingTest {
      * of an older chart.
      */
     @Test
-    void usesDefaultsForMissingValueGroups() {
+    void usesDefaultsWhenWholeSectionsOfValuesAreNull() {
         String groups =
                 "{cluster: , image: , tokens: , discovery: , service: , ingress: , serviceAccount: , startupProbe: , podDisruptionBudget: , "
                         + "networkPolicy: , serviceMonitor: , prometheusRule: , dashboard: , tests: }";

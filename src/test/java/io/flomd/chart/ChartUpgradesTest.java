@@ -52,7 +52,7 @@ class ChartUpgradesTest {
             StatefulSet |                                | config: {flom: {locking: {max-overtakes: 3}}}
             StatefulSet | volumeClaimTemplates: [{spec: {resources: {requests: {storage: 4Gi}}}}] | cluster: {enabled: true}
             """)
-    void allowsInPlaceUpdateOfTheSameStatefulSet(String kind, String spec, String values) {
+    void allowsUpgradeWhenStatefulSetNameIsUnchanged(String kind, String spec, String values) {
         assertThat(Chart.renderValues(withOld(kind, "flomd", RELEASE_LABELS, spec, values))
                         .plain())
                 .containsKey("StatefulSet/flomd");
@@ -100,7 +100,7 @@ class ChartUpgradesTest {
     }
 
     @Test
-    void ignoresASecondServerInTheSameUmbrellaChart() {
+    void allowsUpgradeWhenUmbrellaChartContainsTwoServers() {
         String other = RELEASE_LABELS.replace("flomd-0.1.0", "reports-0.1.0");
         assertThat(Chart.renderValues(withOld("StatefulSet", "flomd-reports", other, "", "{}"))
                         .plain())

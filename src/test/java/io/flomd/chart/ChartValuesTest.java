@@ -62,7 +62,7 @@ class ChartValuesTest {
 
     /** Templates cannot read values.yaml as a file, so they get the defaults from a generated copy. */
     @Test
-    void defaultsFileMatchesValuesYaml() throws IOException {
+    void generatedDefaultsFileMatchesValuesYaml() throws IOException {
         Map<String, Object> defaults = new LinkedHashMap<>();
         values().forEach(value -> defaults.put(value.path(), value.value()));
         GoldenFiles.check(Chart.DIRECTORY.resolve("files/defaults.yaml"), Yamls.dump(defaults));
@@ -154,7 +154,7 @@ class ChartValuesTest {
     }
 
     @Test
-    void notesDescribeOnlyTheAccessThatIsConfigured() {
+    void installationNotesReflectNetworkAccessSettings() {
         assertThat(Chart.install(Chart.values("console"))).contains("https://locks.example.com/");
         assertThat(Chart.install(Chart.values("guarded"))).doesNotContain("Any client that can reach");
         assertThat(Chart.install(Chart.values("host-network"))).contains("Use the host's firewall");

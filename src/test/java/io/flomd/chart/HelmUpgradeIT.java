@@ -67,7 +67,7 @@ class HelmUpgradeIT {
     /** The new chart must not change any immutable field of the StatefulSet. */
     @ParameterizedTest
     @ValueSource(strings = {"cluster", "host-network-cluster"})
-    void upgradesClusterInstalledByAnEarlierChart(String mode) {
+    void upgradesFromOlderChartVersionWithoutDeletingObjects(String mode) {
         String values = " -f " + Chart.DIRECTORY.resolve("examples/" + mode + ".yaml");
         installEarlier(values);
         succeed("helm upgrade flomd helm/flomd" + OPTIONS + values);

@@ -25,7 +25,7 @@ class NetworkAccessTest {
     private static final String NAMESPACE_NAME = "kubernetes.io/metadata.name";
 
     @Test
-    void limitsEachRoleToItsPortsWhenThereIsAManagementPort() {
+    void admitsClientsScrapersAndOperatorsOnlyToPortsTheyNeed() {
         NetworkPolicy policy = Chart.render("guarded").one(NetworkPolicy.class);
         assertThat(portsFor(policy, peer -> inNamespace(peer, "flomd.io/client", "true")))
                 .containsExactly("locks");
@@ -91,7 +91,7 @@ class NetworkAccessTest {
 
     /** The chart must omit the rule, because Kubernetes treats a rule without peers as admitting everyone. */
     @Test
-    void admitsOnlyTheTestPodWhenPeerListIsEmpty() {
+    void admitsOnlyHelmTestPodWhenNoClientsAreAllowed() {
         NetworkPolicy policy = Chart.renderValues("networkPolicy: {enabled: true, lockFrom: []}")
                 .one(NetworkPolicy.class);
         assertThat(policy.getSpec().getIngress())

@@ -97,14 +97,14 @@ class RestrictedProfileTest {
             securityContext: {readOnlyRootFilesystem: false}               | flomd: root is written to
             extraVolumes: [{name: host, hostPath: {path: /}}]              | volume host
             """)
-    void checkerDetectsEachViolation(String values, String violation) {
+    void profileCheckReportsViolationCausedByChartValues(String values, String violation) {
         assertThat(RestrictedProfile.violations(server(Chart.renderValues(values))))
                 .containsExactly(violation);
     }
 
     @ParameterizedTest
     @CsvSource({"hostPID, host PID", "hostIPC, host IPC", "automountServiceAccountToken, token"})
-    void checkerDetectsViolationsInManuallyEditedPod(String key, String violation) {
+    void profileCheckReportsViolationInManuallyEditedPod(String key, String violation) {
         PodSpec pod = Chart.renderValues("{}")
                 .one(StatefulSet.class)
                 .getSpec()

@@ -58,7 +58,7 @@ class SecretsTest {
      * running those hooks, so it cannot restore an old secret.
      */
     @Test
-    void createsSecretsOnlyThroughHooksWhenInstalledInACluster() {
+    void createsSecretsOnlyThroughHelmHooksOnFirstInstall() {
         RenderedChart chart = renderInCluster("cluster: {enabled: true}", "");
         assertThat(hooks(chart))
                 .containsExactlyInAnyOrder(
@@ -84,14 +84,14 @@ class SecretsTest {
      * target revision exists in the cluster but is missing from the current revision.
      */
     @Test
-    void leavesSecretInManifestIfEarlierChartCreatedIt() {
+    void keepsSecretInManifestWhenUpgradingFromOlderChartVersion() {
         RenderedChart chart = renderInCluster("", tokens("other: annotation", "operator-token: b2xk"));
         assertThat(hooks(chart)).containsExactly("flomd-tokens null");
         assertThat(text(chart, "flomd-tokens", "operator-token")).isEqualTo("old");
     }
 
     @Test
-    void refusesToReplaceAnUnrelatedSecretWithTheSameName() {
+    void failsWhenUnrelatedSecretAlreadyUsesTokenSecretName() {
         assertThatThrownBy(() -> renderInCluster("", "flomd-tokens: {metadata: {name: flomd-tokens}}"))
                 .hasMessageContaining("the Secret flomd-tokens exists, but lacks the label")
                 .hasMessageContaining("tokens.existingSecret");
@@ -142,7 +142,7 @@ class SecretsTest {
 
     /** The user supplies these tokens through a mounted file and an environment variable. */
     @Test
-    void doesNotChangeTokensThatComeFromFilesOrVariables() {
+    void createsNoSecretWhenTokensComeFromFilesOrEnvironment() {
         RenderedChart chart = Chart.renderValues(
                 "config: {flom: {admin: {operator-token-file: /mine/token, reader-token: '${READER_TOKEN}'}}}");
         assertThat(chart.every(Secret.class)).isEmpty();
@@ -173,7 +173,7 @@ class SecretsTest {
     }
 
     @Test
-    void usesUserProvidedNodeSecretOrBundle() {
+    void generatesNoNodeSecretWhenUserProvidesSecretOrTlsBundle() {
         RenderedChart chart = Chart.renderValues("{cluster: {enabled: true, secretName: mine}}");
         assertThat(secretOfNodes(chart)).containsExactly("mine");
         assertThat(chart.plain()).doesNotContainKey("Secret/flomd-nodes");

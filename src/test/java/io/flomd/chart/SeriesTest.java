@@ -120,7 +120,7 @@ class SeriesTest {
     }
 
     @Test
-    void findsBothAlertAndDashboardQueries() {
+    void collectsQueriesFromBothAlertsAndDashboard() {
         assertThat(expressions().filter(query -> query.where.startsWith("panel")))
                 .hasSizeGreaterThan(20);
         assertThat(expressions().filter(query -> query.where.startsWith("Flomd")))

@@ -79,7 +79,7 @@ class CommandLineTest {
     }
 
     @Test
-    void acceptsBundledFlagsAndIgnoresValueGivenToVersionFlag() throws CommandFailure {
+    void acceptsSeveralShortOptionsInOneArgument() throws CommandFailure {
         CommandLine options = CommandLine.parse("-Vd 0 --version=1".split(" "));
         assertThat(options.has(Options.VERBOSE)).isTrue();
         assertThat(options.number(Options.DAEMON_LIFESPAN)).isZero();
@@ -222,7 +222,7 @@ class CommandLineTest {
                 "--tls-check-peer-id=yes | ERROR: TLS check peer id can not be specified without full TLS configuration. |"
                         + " Configuration is not valid, cannot go on!",
             })
-    void reportsInvalidValueOnSameStreamAsOriginalFlom(String args, String out, String err) {
+    void reportsInvalidValueOnStdoutOrStderrAsOriginalFlomDoes(String args, String out, String err) {
         List<String> all = new java.util.ArrayList<>(List.of(args.split(" ")));
         all.addAll(List.of("--", "true"));
         CommandRun run = CommandRun.of(all.toArray(new String[0]));
@@ -247,7 +247,7 @@ class CommandLineTest {
     }
 
     @Test
-    void ignoresNonPositiveQuantityAndWarnsOnlyIfNegative() {
+    void warnsAboutNegativeQuantityButNotAboutZero() {
         CommandRun run = CommandRun.of("-V", "-r", "n[9]", "-q", "-3").asTheOriginal();
         assertThat(run.err())
                 .isEqualTo(
@@ -317,12 +317,12 @@ class CommandLineTest {
 
     @ParameterizedTest
     @CsvSource({"0x8, 8", "8junk, 8", "010, 8", "abc, 0", "'', 0", "0x, 0"})
-    void parsesLeadingNumberOfTraceMask(String word, long mask) {
+    void parsesTraceMaskUpToFirstInvalidCharacter(String word, long mask) {
         assertThat(CInteger.leading(word)).isEqualTo(mask);
     }
 
     @Test
-    void restoresArgumentsThatLocaleCannotDecode() throws CommandFailure {
+    void recoversNonAsciiArgumentsFromRawCommandLine() throws CommandFailure {
         byte[] commandLine = "java\0-jar\0flom.jar\0-r\0/caf\u00e9\0".getBytes(java.nio.charset.StandardCharsets.UTF_8);
         assertThat(RawArguments.lastWords(commandLine, new String[] {"-r", "/caf??"}))
                 .containsExactly("-r", "/caf\u00e9");

@@ -18,7 +18,7 @@ class CommandStartTest {
     Path dir;
 
     @Test
-    void waitsForFirstAnswerDespiteShortTimeout() {
+    void acquiresFreeLockEvenIfServerAnswersAfterLockTimeout() {
         try (ScriptedServer server = new ScriptedServer(new Pause(60), first(0))) {
             CommandRun run = CommandRun.at(server.port(), "-o", "5", "--", "true");
             assertThat(run.err()).isEmpty();

@@ -105,7 +105,7 @@ class CommandTlsTest {
     }
 
     @Test
-    void plainClientFailsAgainstTlsServer() {
+    void failsWhenClientWithoutTlsConnectsToTlsServer() {
         try (TestServer server = TlsTestServer.start(serverFiles, false)) {
             assertThat(CommandRun.at(server.address().getPort(), "--", "true").asTheOriginal())
                     .isEqualTo(new CommandRun(

@@ -76,7 +76,7 @@ class FlomArchiveIT extends FlomScriptFixture {
      * dozens of classes, and the class data sharing archive cannot contain them.
      */
     @Test
-    void loadsNoRecordMethodsOrRegularExpressionsInSimpleRun() throws Exception {
+    void avoidsLoadingSlowJdkClassesWhenRunningSimpleCommand() throws Exception {
         assertThat(script.run(
                         surroundings(), "export FLOM_JAVA_OPTS=-Xlog:class+load:file=classes", "flom -- echo ran"))
                 .isEqualTo(RAN);
@@ -109,7 +109,7 @@ class FlomArchiveIT extends FlomScriptFixture {
     }
 
     @Test
-    void ignoresArchiveOfAnotherJvm() throws Exception {
+    void ignoresClassDataArchiveAfterJvmIsReplaced() throws Exception {
         Files.writeString(java, "# another one\n", StandardOpenOption.APPEND);
         assertThat(run()).isEqualTo(RAN);
         assertThat(usedTheArchive()).isFalse();

@@ -89,7 +89,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void addsNoArgumentWhenResourceHasNoElements() {
+    void passesNoElementArgumentToCommandForSimpleResource() {
         Path out = dir.resolve("out");
         CommandRun.at(port, "-r", "foo", "--", "sh", "-c", "echo $# \"${FLOM_ELEMENT-unset}\" > " + out, "sh");
         assertThat(out).hasContent("0 unset");
@@ -127,7 +127,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void releasesLockOfUnexecutableCommandWhenStderrIsBlocked() throws Exception {
+    void releasesLockWhenCommandCannotStartEvenIfStderrIsBlocked() throws Exception {
         CountDownLatch writes = new CountDownLatch(1);
         CountDownLatch reads = new CountDownLatch(1);
         OutputStream full = new OutputStream() {
@@ -213,7 +213,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void doesNotRestartTimeoutAfterIntermediateAnswer() {
+    void doesNotRestartLockTimeoutWhenServerSendsInterimReply() {
         // If each message restarted the timeout, the request would fail only after 5.5 seconds.
         try (ScriptedServer scripted = new ScriptedServer(first(2), new Pause(2500), later(24, 1))) {
             long begin = System.nanoTime();

@@ -121,7 +121,7 @@ class FlomProcessIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"TERM", "INT", "HUP"})
-    void forwardsSignalAndKillsRemainingProcesses(String signal) throws Exception {
+    void forwardsSignalToCommandAndKillsSurvivingChildren(String signal) throws Exception {
         Path child = dir.resolve("child");
         Path grandchild = dir.resolve("grandchild");
         // The grandchild ignores the signals, and the child does not.

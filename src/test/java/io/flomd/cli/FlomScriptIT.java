@@ -44,7 +44,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void passesJavaOptionVariablesToCommandOnly() throws Exception {
+    void passesJavaToolOptionsToCommandButNotToFlomJvm() throws Exception {
         String agent = "-agentpath:/nonexistent.so";
         assertThat(script.run(
                         "export JAVA_TOOL_OPTIONS=" + agent + " _JAVA_OPTIONS=-Da=b JDK_JAVA_OPTIONS=-Dc=d",
@@ -175,7 +175,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void exitsWithoutWaitingForJvm() throws Exception {
+    void exitsAfterCommandFinishesEvenIfJvmIsSlowToExit() throws Exception {
         // This java wrapper lingers for ten minutes after the JVM has exited.
         Path java = Files.createDirectories(dir.resolve("jvm/bin")).resolve("java");
         Files.writeString(java, "#!/bin/sh\n'" + System.getProperty("java.home") + "/bin/java' \"$@\"\nsleep 600\n");
@@ -288,7 +288,7 @@ class FlomScriptIT extends FlomScriptFixture {
      */
     @ParameterizedTest
     @ValueSource(strings = {"signal", "lost lock", "killed JVM"})
-    void terminatesCommandBeforeOtherProcessesInMixedKillMode(String cause) throws Exception {
+    void letsCommandStopItsChildrenFirstWhenKillModeIsMixed(String cause) throws Exception {
         String loop = "while :; do sleep 0.05; done";
         script.write(
                 "tool.sh",
@@ -361,7 +361,7 @@ class FlomScriptIT extends FlomScriptFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"sh", "bash"})
-    void keepsWaitingForRemainingProcessesAfterRepeatedSignals(String shell) throws Exception {
+    void waitsForChildProcessesToExitDespiteRepeatedSigterm(String shell) throws Exception {
         Path left = script.write(
                 "left.sh",
                 // Hide the "Terminated" message that dash prints for its sleep.
@@ -449,7 +449,7 @@ class FlomScriptIT extends FlomScriptFixture {
 
     /** An installation may have a new script together with an old jar. */
     @Test
-    void worksWithJarOfEarlierRelease() throws Exception {
+    void runsCommandWhenJarIsOlderThanScript() throws Exception {
         Path java = Files.createDirectories(dir.resolve("old/bin")).resolve("java");
         Files.writeString(java, """
                 #!/bin/sh

@@ -162,7 +162,7 @@ class HostTokenTest {
     }
 
     @Test
-    void serviceDeletesOnlyItsOwnTokenFileAtShutdown() {
+    void shutdownDeletesTokenFileOfStoppedServerOnly() {
         Path other = home.resolve("run");
         try (ConfigurableApplicationContext second = start(other.toString())) {
             String secondPort = second.getEnvironment().getRequiredProperty("local.server.port");
@@ -187,7 +187,7 @@ class HostTokenTest {
     }
 
     @Test
-    void refusesReleaseWithHintWhenTokenFileIsDisabled() {
+    void releaseOptionFailsWithHintWhenTokenFileIsDisabled() {
         try (ConfigurableApplicationContext without = start("")) {
             port = without.getEnvironment().getRequiredProperty("local.server.port");
             CommandRun run = flom("--release=1", "--reason=x");

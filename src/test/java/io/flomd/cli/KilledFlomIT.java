@@ -198,7 +198,7 @@ class KilledFlomIT {
     }
 
     @Test
-    void watcherExitsWhenFlomFinishes() throws Exception {
+    void watchdogProcessExitsWhenFlomFinishesNormally() throws Exception {
         Path go = dir.resolve("go");
         try (FlomProcess flom = flom("--", "sh", "-c", "while ! test -e " + go + "; do sleep 0.05; done; exit 4")) {
             ProcessHandle watcher = awaitWatcher(flom.process());

@@ -153,14 +153,14 @@ class LeasedCommandTest {
     }
 
     @Test
-    void printsElementAfterKeyWhenTakeOptionIsGiven() {
+    void printsKeyAndGrantedElementWhenTakeOptionLocksSet() {
         CommandRun first = flom("-r", "red.green", "--take");
         assertThat(first.out()).matches("\\S{22,64} red\n");
         assertThat(flom("--release-key", first.out())).isEqualTo(new CommandRun(0, "", ""));
     }
 
     @Test
-    void letsLockFromTakeOptionExpireUnlessReleased() {
+    void expiresLockAfterDurationGivenToTakeOption() {
         assertThat(flom("-r", "/deploy", "--take=1s").exitStatus()).isZero();
         await().until(() -> isFree("/deploy"));
     }

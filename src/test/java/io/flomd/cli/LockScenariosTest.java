@@ -161,7 +161,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void reportsWhetherLockIsHeldKeptOrFreeWithShowOption() throws Exception {
+    void showOptionReportsLockStateInExitStatus() throws Exception {
         String statuses = "--status=held=0,kept=3,free=4";
         assertThat(flom("--show", "/state", statuses).exitStatus()).isEqualTo(4);
         Job job = job("-r", "/state", "--keep=1h");
@@ -207,7 +207,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void allowsRetryOnlyAfterFailureWithKeepIfSuccessOption() {
+    void keepsLockOnlyAfterSuccessfulRunWhenKeepIfOptionIsSuccess() {
         String[] job = {"-r", "/once", "-o", "0", "--keep=1h", "--keep-if=success", "--", "sh", "-c", "exit 5"};
         assertThat(flom(job).exitStatus()).isEqualTo(5);
         job[job.length - 1] = "exit 0";
@@ -242,7 +242,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void runsCommandUnderReservationUntilItIsReleased() throws Exception {
+    void acceptsReservationKeyUntilReservationIsReleased() throws Exception {
         String key = flom("-r", "/prod", "--take").out();
         Job deploy = job("-r", "/prod/db", "--under", key);
         assertThat(Files.readString(deploy.file())).contains("FLOM_RESOURCE=/prod/db\n");
@@ -283,7 +283,7 @@ class LockScenariosTest {
 
     /** If the nested command could not use the outer lock, it would wait forever for the command that started it. */
     @Test
-    void letsNestedCommandUseOuterLockAfterTakeover() throws Exception {
+    void letsNestedCommandShareLockAcquiredByTakeover() throws Exception {
         Job urgent = job("-r", "/within", "--take-over", "--reason=test", "--keep=1h");
         assertThat(Files.readString(urgent.file())).contains("FLOM_UNDER=");
         String key = Files.readString(urgent.file()).replaceFirst("(?s).*FLOM_UNDER=(\\S+).*", "$1");
@@ -294,7 +294,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void expiresLockFromTakeoverAfterHoldTime() throws Exception {
+    void expiresLockAfterHoldTimeEvenIfAcquiredByTakeover() throws Exception {
         Job urgent = job("-r", "/brief", "--take-over", "--reason=test", "--hold=1s", "--on-lost=continue");
 
         assertThat(flom("-r", "/brief", "--", "true").exitStatus()).isZero();
@@ -329,7 +329,7 @@ class LockScenariosTest {
                 "--show /a true | --show runs no command, but 'true' is one",
                 "-x -r /backup -- true | -x shuts the server down"
             })
-    void rejectsActionCombinedWithCommandOrSecondAction(String line, String message) {
+    void rejectsCommandLineThatRequestsTwoActions(String line, String message) {
         CommandRun run = flom(line.split(" "));
 
         assertThat(run.exitStatus()).isEqualTo(99);
@@ -355,13 +355,13 @@ class LockScenariosTest {
     }
 
     @Test
-    void ignoresEmptyFlomUnderVariable() {
+    void ignoresEmptyParentKeyInEnvironment() {
         assertThat(flom(Map.of("FLOM_UNDER", ""), "--show-url=http://127.0.0.1:1", "-r", "/plain", "--", "true"))
                 .isEqualTo(new CommandRun(0, "", ""));
     }
 
     @Test
-    void fallsBackToUnlockedRunEvenIfFlomUnderVariableIsSet() {
+    void fallsBackToRunningWithoutLockEvenIfParentKeyIsInEnvironment() {
         String[] words = {"-p", "1", "--show-url=http://127.0.0.1:1", "-r", "/plain", "--without-server=run", "true"};
         CommandRun run = flom(Map.of("FLOM_UNDER", "key"), words);
         assertThat(run.exitStatus()).isZero();
@@ -375,7 +375,7 @@ class LockScenariosTest {
      * until then.
      */
     @Test
-    void holdsRemainingLocksUntilCommandExitsAfterOneIsRevoked() throws Exception {
+    void holdsSecondLockUntilCommandExitsWhenFirstLockIsRevoked() throws Exception {
         Path begun = dir.resolve("begun");
         Path warned = dir.resolve("warned");
         Path done = dir.resolve("done");
@@ -479,7 +479,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void warnsWhenSemaphoreOfSameNameHasAnotherSize() throws Exception {
+    void warnsWhenSemaphoreIsAlreadyInUseWithDifferentSize() throws Exception {
         Job old = job("-r", "seats[2]");
         CommandRun run = flom("-r", "seats[3]", "--", "true");
         assertThat(run.exitStatus()).isZero();
@@ -567,7 +567,7 @@ class LockScenariosTest {
 
     /** If a takeover gets no answer, the service may still have granted the lock, so the client must release it. */
     @Test
-    void releasesLockWhenTakeoverGetsNoAnswer() throws Exception {
+    void sendsReleaseWhenServerDoesNotAnswerTakeoverRequest() throws Exception {
         List<String> requests = new CopyOnWriteArrayList<>();
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(

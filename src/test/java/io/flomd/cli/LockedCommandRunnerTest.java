@@ -59,7 +59,7 @@ class LockedCommandRunnerTest {
     }
 
     @Test
-    void killsAllProcessesInMixedModeIfCommandIgnoresSigterm() throws IOException {
+    void killsAllProcessesInMixedKillModeIfCommandIgnoresSigterm() throws IOException {
         Path child = dir.resolve("child");
         String script = "sleep 600 & echo $! > " + child + "; trap '' TERM; while :; do sleep 0.1; done";
         try (TestServer server = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 1))) {

@@ -82,7 +82,7 @@ class ApiAccessTest {
     }
 
     @Test
-    void accessTableCoversEveryRoute() throws Exception {
+    void everyRouteHasAnAuthorizationTestCase() throws Exception {
         String table = ApiAccessTest.class
                 .getDeclaredMethod(
                         "eachRouteAdmitsOnlyItsRoles",

@@ -101,7 +101,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void showsBlockingHolderForEachContendedPathInTree() {
+    void showsBlockingHolderForEachContendedPath() {
         for (int i = 1; i <= 10; i++) {
             ApiServer.lock(api.session("192.0.2." + i + ":1"), "/shop/" + i, LockMode.EX);
         }
@@ -207,7 +207,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void findsTreeWhenSearchMatchesAnyOfItsPaths() {
+    void searchReturnsRootResourceWhenDescendantPathMatches() {
         ApiServer.lock(api.session("192.0.2.1:1"), "/prod/orders", LockMode.EX);
         ApiServer.lock(api.session("192.0.2.1:1"), "/prod/customers/1007", LockMode.EX);
         ApiServer.lock(api.session("192.0.2.1:1"), "/prod/customers/1007/name", LockMode.EX);
@@ -343,7 +343,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void showsOnlyBlockingHoldersOfTreeInWaitGraph() {
+    void waitGraphOmitsHoldersOfUnrelatedPaths() {
         LockSession above = api.session("192.0.2.1:1");
         ApiServer.lock(above, "/prod/customers", LockMode.PR);
         ApiServer.lock(api.session("192.0.2.2:2"), "/prod/customers", LockMode.CR);
@@ -368,7 +368,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void grantsLockToPredictedWaiterAfterRevocation() throws Exception {
+    void revocationGrantsLockToWaiterShownInPreview() throws Exception {
         try (FlomClient holder = api.client();
                 FlomClient waiter = api.client()) {
             HeldLock lock = holder.acquire(LockRequest.of("stuck"));

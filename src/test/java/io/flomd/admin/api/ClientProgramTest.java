@@ -37,13 +37,13 @@ class ClientProgramTest {
                 "anna@web1 sh[-1]",
                 "anna@web1 sh[9999999999999999999]"
             })
-    void returnsNullForTextInAnotherFormat(String process) {
+    void returnsNullWhenProcessDescriptionIsMalformed(String process) {
         assertThat(ClientProgram.of(process)).isNull();
         assertThat(ClientProgram.of(null)).isNull();
     }
 
     @Test
-    void parsesTruncatedTextWithoutPid() {
+    void omitsPidWhenProcessDescriptionIsTruncated() {
         String command = "x".repeat(SessionInfo.MAX_PROCESS_LENGTH);
         String process = new SessionInfo("tcp", "192.0.2.1:1", null, null, "anna@web1 " + command + "[1]", 0).process();
         assertThat(ClientProgram.of(process))

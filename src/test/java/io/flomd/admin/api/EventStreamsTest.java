@@ -98,7 +98,7 @@ class EventStreamsTest {
     }
 
     @Test
-    void refusesStreamAboveLimitUntilAnotherCloses() {
+    void refusesNewStreamWhileStreamLimitIsReached() {
         Disposable one = open(null, null).subscribe();
         Disposable other = open(null, null).subscribe();
         assertThatThrownBy(() -> open(null, null).blockFirst(LONG))

@@ -116,7 +116,7 @@ class OverviewCacheTest implements Scheduler {
     }
 
     @Test
-    void rescansWholeTableWhenChangesAreUnknown() {
+    void rescansWholeTableWhenListOfChangesIsUnavailable() {
         areChangesKnown = false;
         overview.get();
         overview.get();
@@ -144,7 +144,7 @@ class OverviewCacheTest implements Scheduler {
     }
 
     @Test
-    void restartsWithFullScanAfterFailure() {
+    void rescansWholeTableAfterRefreshFails() {
         overview.get();
         for (Throwable one : List.of(new IllegalStateException("a mistake"), new OutOfMemoryError("too large"))) {
             failure = one;

@@ -28,7 +28,7 @@ class PendingRevocationsTest {
     }
 
     @Test
-    void returnsEachResultToItsCallerWhenLockIsRevokedTwice() {
+    void matchesResultsToCallersWhenTwoOperatorsRevokeOneLock() {
         CompletableFuture<List<LockEffect>> alice = revocations.expect(SESSION, 3, "stuck (alice)");
         CompletableFuture<List<LockEffect>> bob = revocations.expect(SESSION, 3, "stuck (bob)");
         revokeLock("stuck (bob)", DONE);
@@ -39,7 +39,7 @@ class PendingRevocationsTest {
     }
 
     @Test
-    void keepsRevocationPendingWhenAnotherNodeRevokesSameSession() {
+    void ignoresResultOfRevocationRequestedOnAnotherNode() {
         CompletableFuture<List<LockEffect>> ours = revocations.expect(SESSION, "stuck (alice)");
         revokeSession("stuck (bob)", DONE);
         assertThat(ours).isNotDone();
@@ -59,7 +59,7 @@ class PendingRevocationsTest {
     }
 
     @Test
-    void doesNotDeliverLaterResultToAbandonedRevocation() {
+    void deliversResultToRetryAfterFirstRevocationIsAbandoned() {
         revocations.forget(revocations.expect(SESSION, "stuck (alice)"));
         CompletableFuture<List<LockEffect>> next = revocations.expect(SESSION, "stuck (alice)");
         revokeSession("stuck (alice)", DONE);

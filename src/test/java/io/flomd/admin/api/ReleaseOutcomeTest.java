@@ -116,7 +116,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void predictsGrantToNextWaiterIfKeptLockIsRevoked() {
+    void predictsGrantToWaiterIfLockIsRevokedDuringKeepTime() {
         api.askLease(ask("a", "resource=x&keep=1h"), "DELETE", "", "");
         ask("b", "resource=x");
         assertThat(outcome(tokenOf("x"))).isEqualTo("granted b");
@@ -137,7 +137,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void predictsThatRevokingOneLockRevokesItsSiblingsBeforeUpgrade() {
+    void predictsRevocationOfWholeMultiLockRequestOnOldTableVersion() {
         api.close();
         api = new ApiServer(LockTable.LEVEL_3);
         ask("a", "resource=/a&resource=/b");
