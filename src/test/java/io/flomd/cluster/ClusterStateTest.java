@@ -121,7 +121,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void ignoresEntryThatWasCommittedInAnotherTerm() {
+    void ignoresEntryProposedInOneTermButCommittedInTheNext() {
         begin();
         byte[] old = entry(1, 1, commands(1, 1, 1, locks(1, 1, "r")));
         table.apply(2, old);
@@ -181,7 +181,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void closesOldSessionsWhenNodeStartsNewEpoch() {
+    void closesSessionsOfPreviousEpochWhenNodeStartsNewEpoch() {
         begin();
         table.apply(1, entry(1, 1, commands(1, 1, 1, locks(1, 1, "r"))));
         table.apply(1, entry(1, 2, open("a", 1), open("a", 3)));

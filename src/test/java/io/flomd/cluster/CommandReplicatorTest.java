@@ -90,7 +90,7 @@ class CommandReplicatorTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void batchesCommandsWhileEarlierOnesAreInFlight(boolean leads) {
+    void batchesCommandsWhilePreviousBatchIsInFlight(boolean leads) {
         begin(leads);
         submitCommand();
         submitCommand();
@@ -120,7 +120,7 @@ class CommandReplicatorTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void retriesAtNextSweepWhenLogRefusesCommands(boolean leads) {
+    void delaysRetryWhenLogRefusesCommands(boolean leads) {
         begin(leads);
         submitCommand();
         result.completeExceptionally(new IllegalStateException("refused"));

@@ -37,7 +37,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void confirmsPausedLeaseOnlyIfHeartbeatWasSentAfterPause() {
+    void staysUnconfirmedAfterPauseUntilNewHeartbeatIsAcknowledged() {
         lease.onConfirmed(lease.beginHeartbeat(LEASE), LEASE);
         monotonicMicros++;
         long beforePause = lease.beginHeartbeat(LEASE);
@@ -53,7 +53,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void expiresWhenPauseRunsOut() {
+    void expiresWhenPausedForTooLong() {
         lease.pause(LEASE);
         monotonicMicros += 3_999;
         assertThat(lease.isPaused()).isTrue();

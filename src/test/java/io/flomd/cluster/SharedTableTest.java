@@ -100,7 +100,7 @@ class SharedTableTest {
     }
 
     @Test
-    void namesRequiredReleaseWhenTableLevelIsUnknown() {
+    void reportsRequiredFlomdVersionWhenTableLevelIsTooNew() {
         ClusterState table = new ClusterState((command, itsEffects) -> {});
         table.apply(1, start(1));
         SnapshotWriter out = new SnapshotWriter();

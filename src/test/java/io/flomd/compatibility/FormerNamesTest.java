@@ -19,7 +19,7 @@ class FormerNamesTest {
     private static final String NAME = new String(BYTES, StandardCharsets.ISO_8859_1);
 
     @Test
-    void deprecatedConstructorsCreateEqualMessages() {
+    void deprecatedAndCurrentConstructorsCreateEqualMessages() {
         assertThat(new FlomMessage.Unlock(BYTES, true)).isEqualTo(new FlomMessage.Unlock(NAME, true));
         assertThat(new FlomMessage.LockRequest("p", BYTES, 5, true, 2, false, 9, true))
                 .isEqualTo(new FlomMessage.LockRequest("p", NAME, 5, true, 2, false, 9, true));

@@ -235,7 +235,7 @@ class BadConfigurationTest {
                 "flom_network_mtu",
                 "FLOM_HTTP_ALLOWED_HOSTS_0_"
             })
-    void failsStartupWhenVariableWithSectionPrefixIsUnknown(String variable, CapturedOutput output) {
+    void failsStartupWhenEnvironmentVariableNamesUnknownSetting(String variable, CapturedOutput output) {
         assertThatThrownBy(() -> Bound.run(Map.of(variable, "29000"))).isNotNull();
         assertThat(output).contains(variable + " = 29000: there is no such key (environment). Allowed are flom.");
     }

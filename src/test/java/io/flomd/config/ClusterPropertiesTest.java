@@ -120,7 +120,7 @@ class ClusterPropertiesTest {
     }
 
     @Test
-    void listsTheNodeSettingsThatAreSetWithoutMembers() {
+    void listsOffendingSettingsInErrorWhenMemberListIsMissing() {
         assertThatThrownBy(() ->
                         withoutMembers("n1", "/data", "hard-to-guess-0815").check())
                 .isInstanceOf(StartException.class)

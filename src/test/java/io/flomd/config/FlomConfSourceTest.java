@@ -117,7 +117,7 @@ class FlomConfSourceTest {
     }
 
     @Test
-    void requiresAllThreeFilesToEnableTls(CapturedOutput output) throws IOException {
+    void requiresCertificateKeyAndCaFilesToEnableTls(CapturedOutput output) throws IOException {
         String files = "[TLS]\nTlsCertificate=/c\nTlsPrivateKey=/k\nTlsCheckPeerId=yes\n";
         assertThat(effective("--flom.config-file=" + file("flom.conf", files + "TlsCaCertificate=/a\n")))
                 .endsWith(
@@ -182,7 +182,7 @@ class FlomConfSourceTest {
     }
 
     @Test
-    void appliesSettingSourcesInOrderOfPrecedence() throws IOException {
+    void prefersArgumentsThenEnvironmentThenYamlThenFlomConf() throws IOException {
         String conf = file("flom.conf", """
                 [Network]
                 TcpKeepaliveTime=101
@@ -218,7 +218,7 @@ class FlomConfSourceTest {
     }
 
     @Test
-    void onlyEditedValuesOverrideFlomConfWhenDefaultYamlIsCopied() throws IOException {
+    void uneditedValuesInCopyOfDefaultYamlDoNotOverrideFlomConf() throws IOException {
         String conf = file("flom.conf", "[Daemon]\nUnicastPort=29000\nMulticastPort=29001\n");
         String copy;
         try (InputStream in = FlomKey.class.getResourceAsStream("/application.yml")) {

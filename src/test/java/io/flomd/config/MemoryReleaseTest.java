@@ -30,7 +30,7 @@ class MemoryReleaseTest {
     }
 
     @Test
-    void collectsGarbageAfterEachBurstButNeverDuringOne() {
+    void collectsGarbageOnlyAfterBurstOfActivityEnds() {
         for (int burst = 0; burst < 3; burst++) {
             pass(100, MemoryRelease.BUSY.plusNanos(1));
             assertThat(collections).isEqualTo(burst);

@@ -76,7 +76,7 @@ class ServerTlsTest {
     }
 
     @Test
-    void reloadsChangedFilesAndIgnoresInvalidOnes(CapturedOutput output) throws IOException {
+    void reloadsChangedCertificateFilesOnlyIfTheyAreValid(CapturedOutput output) throws IOException {
         TestAuthority authority = new TestAuthority(folder);
         TlsFiles files = authority.files("one");
         TlsFiles next = authority.files("two");

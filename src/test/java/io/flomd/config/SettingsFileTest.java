@@ -332,7 +332,7 @@ class SettingsFileTest {
                     a.properties | 'FLOM_SERVER_MAX_CONNECTIONS=7'          | FLOM_SERVER_MAX_CONNECTIONS | flom.server.max-connections
                     a.properties | 'FLOM_ACCESS_RULES_0=deny'               | FLOM_ACCESS_RULES_0   | flom.access.rules
                     """)
-    void rejectsMisplacedKey(String file, String text, String key, String meant, CapturedOutput output) {
+    void rejectsMisplacedKeyAndSuggestsCorrection(String file, String text, String key, String meant, CapturedOutput output) {
         assertThatThrownBy(() -> start(file, text.translateEscapes(), StandardCharsets.UTF_8))
                 .isNotNull();
         assertThat(output)
@@ -341,7 +341,7 @@ class SettingsFileTest {
     }
 
     @Test
-    void allowsKeysOutsideFlomThatResembleItsSettings() throws IOException {
+    void acceptsLookalikeKeysThatLackTheFlomPrefix() throws IOException {
         String text = """
                 server: {port: 1}
                 access: {rules: deny}

@@ -43,7 +43,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-202")
-    void sendsFirstAnswerAtStep16WithServerPeerId() {
+    void includesServerPeerIdInFirstAnswerToEachRequest() {
         Peer peer = peer();
         for (String name : new String[] {"first", "second"}) {
             peer.client.send(Peer.request(name, Peer.EX));
@@ -54,7 +54,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-203")
-    void waiterReceivesNothingUntilItsGrantAtStep24() {
+    void sendsNothingToQueuedClientUntilLockIsGranted() {
         Peer holder = peer();
         Peer waiter = peer();
         Peer other = peer();
@@ -69,7 +69,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-204")
-    void answersAtStep24AfterAwaitedResourceIsCreated() {
+    void tellsWaiterItIsQueuedWhenMissingResourceIsCreatedAndLocked() {
         Peer waiter = peer();
         Peer creator = peer();
         assertThat(waiter.ask("made", "mode=5 wait=1 create=0")).isEqualTo(WAITING_FOR_CREATION);
@@ -81,7 +81,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-205")
-    void refusesWaitingRequestAtStep32() {
+    void refusesWaiterWhenResourceIsCreatedWithTooFewUnits() {
         Peer waiter = peer();
         assertThat(waiter.ask("late[3]", "wait=1 quantity=4 create=0")).isEqualTo(WAITING_FOR_CREATION);
         assertThat(peer().ask("late[3]", "wait=1 quantity=1 create=1")).isEqualTo(GRANTED);
@@ -156,7 +156,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-211")
-    void keepsConnectionOpenWhenLockIsBusyOrLaterRequestIsRefused() {
+    void keepsConnectionOpenAfterBusyAnswerAndSubsequentRefusals() {
         Peer holder = peer();
         holder.lock("open");
         Peer peer = peer();
@@ -222,7 +222,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-216")
-    void replacesRequestAwaitingCreationWhenSameNameIsRequestedAgain() {
+    void replacesPendingRequestWhenClientAsksAgainForMissingResource() {
         Peer waiter = peer();
         assertThat(waiter.ask("replaced", "mode=5 wait=1")).isEqualTo(WAITING_FOR_CREATION);
         assertThat(waiter.ask("replaced", "mode=0 wait=1")).isEqualTo(WAITING_FOR_CREATION);
@@ -299,7 +299,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-222")
-    void closesOnlyConnectionWhenShutdownMessageFollowsLockRequest() {
+    void rejectsShutdownMessageSentAfterLockRequest() {
         Peer holder = peer();
         holder.lock("s222");
         assertThat(holder.say(QUIESCE)).isEqualTo(Peer.END);

@@ -21,7 +21,7 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-701")
-    void treatsPathsWithSameFirstLevelAsOneResource() {
+    void treatsPathsThatShareFirstSegmentAsOneResource() {
         Peer peer = peer();
         assertThat(peer.lock("/a701/x")).isEqualTo(GRANTED);
         assertThat(peer.ask("/a701/y", "mode=5 create=0")).isEqualTo(GRANTED);
@@ -105,7 +105,7 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-708")
-    void countsOvertakesOnlyOnRelatedPaths() {
+    void doesNotCountGrantOnSiblingPathAsOvertakingWaiter() {
         peer().ask("/o/a", PR);
         Peer writer = peer();
         assertThat(writer.lock("/o/a")).isEqualTo(ENQUEUED);

@@ -47,7 +47,7 @@ class NumericRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-505")
-    void smallRequestsOvertakeLargeOnesThatDoNotFit() {
+    void grantsSmallRequestWhileLargerRequestsWaitForFreeUnits() {
         Peer holder = peer();
         Peer large = peer();
         Peer middle = peer();

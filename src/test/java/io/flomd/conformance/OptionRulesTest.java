@@ -50,7 +50,7 @@ class OptionRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-361")
-    void ignoresOptionsUnlessNameStartsWithPlus() {
+    void ignoresOptionsUnlessResourceNameStartsWithPlusSign() {
         Peer peer = user(server());
         assertThat(peer.ask("+a361", Peer.EX)).isEqualTo(INVALID_NAME);
         assertThat(peer.ask("+a361", Peer.EX + " priority=9 group=g reason=why"))
@@ -77,7 +77,7 @@ class OptionRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-362")
-    void refusesNewOptionsDuringClusterUpgradeAndSaysWhy() {
+    void refusesPriorityOptionWhileClusterUpgradeIsInProgress() {
         TestServer server = closeAfterTest(new TestServer(Upgraded::new));
         Peer peer = user(server);
         assertThat(peer.lock("a362")).isEqualTo(GRANTED);
@@ -105,7 +105,7 @@ class OptionRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-365")
-    void newRequestReplacesWaitersOfSameGroup() {
+    void replacesWaiterWhenAnotherRequestInItsGroupArrives() {
         Peer holder = peer();
         assertThat(send(holder, "+a365", Peer.EX + PROCESS + " reason=migration"))
                 .contains("rc=\"0\"");
@@ -167,7 +167,7 @@ class OptionRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-366")
-    void warnsWhenPoolWithSameNameButDifferentSizeIsHeld() {
+    void warnsWhenRequestedPoolDiffersFromHeldPoolOnlyInSize() {
         Peer holder = peer();
         assertThat(send(holder, "a366[2]", Peer.EX + PROCESS)).doesNotContain("warning");
         Peer peer = peer();

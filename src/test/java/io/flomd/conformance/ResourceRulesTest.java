@@ -35,7 +35,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-313")
-    void servesCreatorFirstAndThenRequestsThatAwaitedCreation() {
+    void servesResourceCreatorBeforeClientsThatWaitedForCreation() {
         List<Peer> waiters = List.of(peer(), peer(), peer(), peer());
         for (Peer waiter : waiters) {
             assertThat(waiter.ask("_s_c313[9]", "wait=1")).isEqualTo(WAITING_FOR_CREATION);
@@ -93,7 +93,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-317")
-    void keepsResourceWhileConnectionHoldsItOrRequestedItLast() {
+    void doesNotExpireResourceWhileConnectionStillRefersToIt() {
         Peer peer = peer();
         Peer other = peer();
         peer.lock("held317");
@@ -123,7 +123,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-319")
-    void conflictingRequestWaitsOrIsRefused() {
+    void queuesOrRefusesConflictingRequestDependingOnWaitFlag() {
         peer().lock("q319");
         assertThat(peer().lock("q319")).isEqualTo(ENQUEUED);
         assertThat(peer().tryLock("q319")).isEqualTo(BUSY);

@@ -23,7 +23,7 @@ class SequenceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-802")
-    void assignsValueWhenRequestIsGrantedRatherThanQueued() {
+    void skipsNoSequenceValueWhenWaiterDisconnects() {
         Peer holder = peer();
         Peer gone = peer();
         Peer waiter = peer();

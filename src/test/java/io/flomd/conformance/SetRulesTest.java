@@ -22,7 +22,7 @@ class SetRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-602")
-    void rotatesSearchStartByOneElementAfterEachGrant() {
+    void startsSearchForFreeElementOnePositionLaterAfterEachGrant() {
         Peer kept = peer();
         Peer peer = peer();
         assertThat(kept.lock("a.b.c")).isEqualTo(GRANTED + " a");

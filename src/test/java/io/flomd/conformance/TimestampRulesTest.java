@@ -57,7 +57,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-902")
-    void formatsFractionAsDotAndTruncatedMicroseconds() {
+    void truncatesFractionalSecondsToRequestedDigits() {
         nowMicros.set(micros("2026-07-05T06:07:08.129999Z"));
         assertThat(peer().lock("_t_#f[1]")).isEqualTo(GRANTED + " .1");
         assertThat(peer().lock("_t_%S#fff[1]")).isEqualTo(GRANTED + " 08.129");
@@ -67,7 +67,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-903")
-    void grantsOncePerSmallestTimeUnitInFormat() {
+    void issuesOneTimestampPerSmallestTimeUnitOfTheFormat() {
         buckets("%s#ffffff", 1);
         buckets("%s#fff", 1000);
         buckets("%s#f", 100_000);
@@ -170,7 +170,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-909")
-    void refusesWaiterAtStep32WhenTimestampsAreExhausted() {
+    void refusesWaiterWhenTimestampsAreExhausted() {
         TestServer server = closeAfterTest(new TestServer(
                 TestServer.settings("127.0.0.1"),
                 nowMicros::get,

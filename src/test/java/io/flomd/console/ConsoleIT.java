@@ -58,7 +58,7 @@ class ConsoleIT extends ConsoleFixture {
     }
 
     @Test
-    void grantsLockToPredictedWaiterWhenOperatorReleasesIt() {
+    void grantsLockToFirstListedWaiterWhenOperatorReleasesIt() {
         RunningProcess holder = service().hold("ended");
         RunningProcess next = service().ask("ended");
         Page page = browser().open();
@@ -89,7 +89,7 @@ class ConsoleIT extends ConsoleFixture {
     }
 
     @Test
-    void showsAndRevokesLeasesAndKeptLocks() throws Exception {
+    void showsAndRevokesLeasesAndLocksRetainedAfterRelease() throws Exception {
         String secret = UUID.randomUUID().toString();
         service().lease(secret, "PUT", "/locks/1", "ttl=2h&name=nightly&resource=/leased");
         service().lease(secret, "PUT", "/locks/2", "resource=/kept&keep=3h");

@@ -86,7 +86,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void reportsNoWaitersOnlyAfterScanIsComplete() {
+    void showsLoadingInsteadOfEmptyListWhileResultsAreIncomplete() {
         AtomicBoolean complete = new AtomicBoolean();
         Page page = browser().open();
         page.route("**/api/v1/resources?*", route -> {
@@ -120,7 +120,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void explainsThatWaitersAreHiddenWhenResourceHasManyHolders() {
+    void showsNoticeInsteadOfWaitersWhenResourceHasTooManyHolders() {
         for (int i = 0; i < 600; i++) {
             service().client("job@web" + i + " job.sh[" + i + "]", "many[600]");
         }

@@ -30,7 +30,7 @@ class DiscoveryReplyTest {
     }
 
     @Test
-    void prefersAdvertisedAddress() throws Exception {
+    void prefersAdvertisedAddressOverListenAddress() throws Exception {
         assertThat(encoded("node-7.example", "0.0.0.0", "0.0.0.0", 28015)).contains("address=\"node-7.example\"");
         assertThat(encoded("192.0.2.7", "127.0.0.1", "127.0.0.1", 28015)).contains("address=\"192.0.2.7\"");
     }

@@ -148,7 +148,7 @@ class DiscoveryResponderTest {
     }
 
     @Test
-    void answersUpToTheLimitAndCountsTheRest() throws Exception {
+    void dropsAndCountsQueriesThatExceedReplyRateLimit() throws Exception {
         try (TestResponder server =
                         TestResponder.started(TestResponder.settings().withReplies(1000, 5));
                 TestQuery client = TestQuery.unicast("127.0.0.1", server.port())) {
