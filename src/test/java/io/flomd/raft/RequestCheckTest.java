@@ -41,7 +41,7 @@ class RequestCheckTest {
     }
 
     @Test
-    void rejectsAndReportsRequestsAddressedToPredecessorWithSameName() {
+    void rejectsRequestsAddressedToEarlierIncarnationOfThisNode() {
         assertThat(check.problem(AppendEntriesRequestProto.newBuilder()
                         .setServerRequest(requestFor("n1@07"))
                         .build()))

@@ -64,7 +64,7 @@ class SnapshotManagerTest {
     }
 
     @Test
-    void writesAnotherSnapshotAfterStateMachineAbortsOne() {
+    void retriesSnapshotAfterStateMachineAbortsFirstAttempt() {
         AtomicInteger attempts = new AtomicInteger();
         segment = () -> {
             if (attempts.incrementAndGet() == 1) {

@@ -109,7 +109,7 @@ class SnapshotStoreTest {
      * snapshot has been written, but before the snapshot itself is in place.
      */
     @Test
-    void keepsDigestDuringCleanupWhileSnapshotIsBeingAdded() throws IOException {
+    void cleanupKeepsDigestFileOfSnapshotThatIsStillBeingAdded() throws IOException {
         Path digest = Files.createFile(snapshots().resolve("snapshot.3_10.md5"));
         folder.cleanupOldSnapshots(TWO);
         assertThat(digest).exists();
@@ -152,7 +152,7 @@ class SnapshotStoreTest {
      * has not purged its old log yet.
      */
     @Test
-    void failsIfLogDoesNotCoverDamagedSnapshot() throws IOException {
+    void failsToOpenWhenSnapshotIsDamagedAndLogLacksItsEntries() throws IOException {
         add(99);
         flip(add(100), 20);
         assertThatThrownBy(() -> started().open()).isInstanceOf(DamagedFileException.class);

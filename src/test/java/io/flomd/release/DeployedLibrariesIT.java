@@ -56,7 +56,7 @@ class DeployedLibrariesIT {
     }
 
     @Test
-    void plainProjectAcquiresLockWithOnlyTheClientJar() throws Exception {
+    void sampleProjectAcquiresLockWithOnlyClientJarOnClassPath() throws Exception {
         List<String> path = build("sample-client");
         assertThat(path).hasSize(2).last().asString().contains("flomd-client");
         try (TestServer server = new TestServer()) {

@@ -251,7 +251,7 @@ class JarsIT {
 
     /** The module path rejects a package that is split over two jars. */
     @Test
-    void noPackageIsInTwoLibraries() throws IOException {
+    void noJavaPackageIsSplitAcrossLibraryJars() throws IOException {
         List<String> packages = new ArrayList<>();
         for (String library : LIBRARIES) {
             packages.addAll(ModuleFinder.of(Path.of("target", library))

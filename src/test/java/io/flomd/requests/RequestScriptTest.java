@@ -61,7 +61,7 @@ class RequestScriptTest {
             new Party.Relatives(List.of(new Result.Lock("alpha", 1, null)), "key", List.of(), List.of());
 
     @Test
-    void allInterfacesAgreeWithTheReference(@TempDir Path folder) throws IOException {
+    void allClientInterfacesMatchReferenceModelOnRandomScripts(@TempDir Path folder) throws IOException {
         Path config = Files.writeString(
                 folder.resolve("flom.conf"),
                 "[Resource]\nLease=" + Duration.ofHours(Ask.LONG_TTL_HOURS).toMillis() + "\n");
@@ -85,7 +85,7 @@ class RequestScriptTest {
     }
 
     @Test
-    void scriptsCallEveryBuilderMethodOfTheLibrary() {
+    void generatedScriptsCoverEveryBuilderMethodOfLockRequest() {
         Set<String> used = new TreeSet<>();
         asks(Via::isLibrary).forEach(ask -> {
             LibraryParty.OF_WHOLE.stream()
@@ -111,7 +111,7 @@ class RequestScriptTest {
     }
 
     @Test
-    void scriptsUseEveryOptionOfTheCommand() {
+    void generatedScriptsCoverEveryOptionOfFlomCommand() {
         Set<String> known = new TreeSet<>(List.of(OTHER_COMMAND_OPTIONS.split(" ")));
         known.addAll(COMMAND_STEPS);
         asks(Via::isCommand)
@@ -127,7 +127,7 @@ class RequestScriptTest {
     }
 
     @Test
-    void scriptsUseEveryParameterOfTheLockRoutes() {
+    void generatedScriptsCoverEveryParameterOfHttpLockRoutes() {
         Set<String> known = new TreeSet<>(OTHER_PARAMETERS);
         asks(Via.HTTP::equals)
                 .flatMap(ask -> HttpParty.form(ask, RELATIVES).stream())

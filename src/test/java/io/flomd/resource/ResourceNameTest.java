@@ -164,7 +164,7 @@ class ResourceNameTest {
      * that locks /t/a-x and /t/a/b.
      */
     @Test
-    void sortsDescendantsDirectlyAfterTheirAncestorForAcquisition() {
+    void acquisitionOrderPutsChildPathsDirectlyAfterTheirParent() {
         assertThat(Stream.of("b", "/t/a/b", "/t/a-x", "/t/a", "/t-x", "/t", "a[1]")
                         .map(ResourceName::of)
                         .sorted(ResourceName.ACQUISITION_ORDER)

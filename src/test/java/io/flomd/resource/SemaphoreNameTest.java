@@ -22,7 +22,7 @@ class SemaphoreNameTest {
         "/, s0x40ac38fa867107d7[2]",
         "t\u00e4glich, tglich0xc6c7b54b59635035[2]",
     })
-    void mapsAnyTextToStableName(String text, String name) {
+    void derivesStableSemaphoreNameFromArbitraryText(String text, String name) {
         assertThat(ResourceName.ofSemaphore(text, 2)).isEqualTo(ResourceName.of(name));
         assertThat(ResourceKind.SEMAPHORE.nameOf(text + "[2]")).isEqualTo(ResourceName.of(name));
     }

@@ -85,7 +85,7 @@ class CompoundConversationTest {
                 "YQ==,5,1,1,0,YQ==, | element is for sets only",
                 "YQ==,5,1,1,0,,0 | neither a fencing token nor the secret"
             })
-    void explainsInvalidPartAndKeepsConnectionOpen(String parts, String cause) {
+    void refusesWithReasonButStaysConnectedWhenOneRequestedLockIsInvalid(String parts, String cause) {
         client.lock("first");
 
         assertThat(client.send(compound(parts, "")).receive()).contains("rc=\"-14\"", "state=\"bad-value\"", cause);
@@ -95,12 +95,12 @@ class CompoundConversationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "YQ==", "YQ==,five,1,1,0,,", "YQ==,5,4294967296,1,0,,"})
-    void closesConnectionWhenPartListIsMalformed(String parts) {
+    void closesConnectionWhenListOfRequestedLocksIsMalformed(String parts) {
         assertThat(client.send(compound(parts, "")).isClosedByPeer()).isTrue();
     }
 
     @Test
-    void notifiesClientOfRevokedPartAndKeepsItsOtherLocks() {
+    void notifiesClientAndKeepsRemainingLocksWhenOneLockIsRevoked() {
         client.send(compound(part("a", 5) + " " + part("b", 5), "")).receive();
 
         revoke("a");
@@ -125,7 +125,7 @@ class CompoundConversationTest {
     }
 
     @Test
-    void allowsDowngradeOnlyOfOwnLockAndToWeakerMode() {
+    void refusesDowngradeUnlessClientHoldsLockInStrongerMode() {
         client.lock("a");
         other.lock("b");
         String toReader = compound(part("a", 3), "downgrade=\"1\"");

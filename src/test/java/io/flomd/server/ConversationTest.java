@@ -130,7 +130,7 @@ class ConversationTest {
     }
 
     @Test
-    void closesHalfClosedConnectionAfterFinalRefusal() {
+    void closesHalfClosedConnectionWhenRefusalEndsTheSession() {
         client.say(lock("missing", 0) + lock("b"));
         client.conversation.onInputEnd();
         deliverAll();
@@ -148,7 +148,7 @@ class ConversationTest {
     }
 
     @Test
-    void localRefusalDoesNotOvertakeEarlierAnswers() {
+    void answersInRequestOrderWhenOneRequestHasInvalidName() {
         client.say(lock("a"));
         deliverAll();
         client.say(lock("b") + lock("no-name") + lock("c"));
@@ -211,7 +211,7 @@ class ConversationTest {
     }
 
     @Test
-    void endsSessionBeforeAbortingClientWithTooManyUnreadAnswers() {
+    void endsSessionBeforeAbortingConnectionWhenClientStopsReading() {
         client.say(lock("a"));
         client.conversation.onUnreadAnswers(ServerListener.Violation.UNREAD_ANSWERS);
         client.conversation.onUnreadAnswers(ServerListener.Violation.UNREAD_ANSWERS);

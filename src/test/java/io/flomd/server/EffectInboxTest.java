@@ -58,7 +58,7 @@ class EffectInboxTest {
     }
 
     @Test
-    void schedulesSingleWakeUpOnlyWhenConversationIsNotPolling() {
+    void schedulesOneWakeUpForSeveralEffectsUnlessInboxIsBeingPolled() {
         List<Runnable> tasks = new ArrayList<>();
         EffectInbox inbox = new EffectInbox(tasks::add, () -> true, () -> {});
         inbox.setPolling(true);

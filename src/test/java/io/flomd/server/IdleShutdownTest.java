@@ -28,7 +28,7 @@ class IdleShutdownTest {
     }
 
     @Test
-    void ignoresNewLifespanDuringShutdown() throws InterruptedException {
+    void ignoresNewIdleTimeoutAfterShutdownHasBegun() throws InterruptedException {
         try (IdleShutdown shutdown = new IdleShutdown(() -> true, over::countDown, this::onBroken)) {
             shutdown.after(1);
             assertThat(over.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();

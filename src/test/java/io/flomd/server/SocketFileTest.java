@@ -90,7 +90,7 @@ class SocketFileTest {
     }
 
     @Test
-    void shortPathNeedsNoWritableTemporaryDirectory() throws IOException {
+    void bindsShortSocketPathEvenIfTemporaryDirectoryIsMissing() throws IOException {
         Path socket = folder.resolve("s");
         leaveBehind(socket);
         SocketFile file = new SocketFile(socket, folder.resolve("none"));

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class SourceLimitsTest {
     @Test
-    void appliesConnectionLimitToEachSourceSeparately() throws Exception {
+    void appliesConnectionLimitToEachClientAddressSeparately() throws Exception {
         SourceLimits limits = new SourceLimits(new ServerSettings.PerSource(2, 0, 0), System::nanoTime);
         SourceLimits.Permit first = limits.enter(address("192.0.2.7"));
         assertThat(first.rejection).isNull();
@@ -57,7 +57,7 @@ class SourceLimitsTest {
     }
 
     @Test
-    void forgetsSourceAfterItsLastConnectionCloses() throws Exception {
+    void forgetsClientAddressAfterItsLastConnectionCloses() throws Exception {
         SourceLimits limits = new SourceLimits(new ServerSettings.PerSource(1, 1, 0), System::nanoTime);
         SourceLimits.Permit permit = limits.enter(address("192.0.2.7"));
         limits.enter(address("192.0.2.8")).leave();
@@ -67,7 +67,7 @@ class SourceLimitsTest {
     }
 
     @Test
-    void doesNotTrackUnixSocketsOrUnlimitedSources() throws Exception {
+    void tracksNoClientAddressForUnixSocketsOrWhenLimitsAreOff() throws Exception {
         SourceLimits bounded = new SourceLimits(new ServerSettings.PerSource(1, 1, 0), System::nanoTime);
         SourceLimits unbounded = new SourceLimits(ServerSettings.PerSource.UNBOUNDED, System::nanoTime);
         for (int i = 0; i < 3; i++) {
@@ -143,7 +143,7 @@ class SourceLimitsTest {
     }
 
     @Test
-    void busySourceDoesNotPreventEvictionOfIdleSources() throws Exception {
+    void forgetsIdleClientAddressesEvenWhileOneAddressStaysBusy() throws Exception {
         AtomicLong nanos = new AtomicLong();
         SourceLimits limits = new SourceLimits(new ServerSettings.PerSource(0, 0, 10), nanos::get);
         SourceLimits.Permit busy = limits.enter(address("192.0.2.7"));
@@ -186,7 +186,7 @@ class SourceLimitsTest {
     }
 
     @Test
-    void rateLimitedFirstMessageDoesNotTriggerFirstMessageTimeout() {
+    void doesNotTimeOutClientWhenRateLimitDelaysItsFirstMessage() {
         ServerSettings settings = TestServer.settings(
                 "127.0.0.1", "", new ServerSettings.Keepalive(60, 10, 6), 1000, Duration.ofMillis(200));
         settings = TestServer.with(settings, "perSource", new ServerSettings.PerSource(0, 1, 1));

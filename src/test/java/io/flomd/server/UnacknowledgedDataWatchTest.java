@@ -76,7 +76,7 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
     }
 
     @Test
-    void resumesWatchingWhenDataIsSentAfterAcknowledgement() {
+    void detectsDeadPeerWhenIdleConnectionSendsDataAgain() {
         send();
         acknowledge();
         pass(8000);
@@ -92,7 +92,7 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
 
     @ParameterizedTest
     @CsvSource({"0, true", "5999, true", "6000, false", "8000, false"})
-    void considersPeerAliveForThreeQuartersOfDetectionTime(long silentMillis, boolean there) {
+    void considersSilentPeerAliveForThreeQuartersOfTimeout(long silentMillis, boolean there) {
         pass(silentMillis);
         assertThat(watch.isPeerAlive()).isEqualTo(there);
     }

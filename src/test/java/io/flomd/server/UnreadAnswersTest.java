@@ -74,7 +74,7 @@ class UnreadAnswersTest {
     }
 
     @Test
-    void reportsResetOnceDespiteManyPendingAnswers() {
+    void reportsConnectionResetOnceDespiteManyPendingAnswers() {
         try (TestServer server = server();
                 TestClient client = holder(server)) {
             fill(server, client);

@@ -35,7 +35,7 @@ class DeferredWorkTest {
     }
 
     @Test
-    void overlooksNoGrantableWaiterWhenWorkIsDeferred() throws ReflectiveOperationException {
+    void grantsLockToEveryEligibleWaiterWhenTableDefersWork() throws ReflectiveOperationException {
         ((Runnable) small.loadClass("io.flomd.table.SlicedTraces")
                         .getConstructor()
                         .newInstance())
@@ -43,7 +43,7 @@ class DeferredWorkTest {
     }
 
     @Test
-    void clusterStaysConsistentWhenWorkIsDeferred() throws ReflectiveOperationException {
+    void clusterStaysConsistentWhenLockTableDefersWork() throws ReflectiveOperationException {
         LongFunction<String> simulation = SeededCluster.WITH_FAULTS.of(small);
         for (long seed = 0; seed < Seeds.runs(CLUSTERS); seed++) {
             assertThat(simulation.apply(seed)).as("seed %s", seed).isNull();

@@ -26,7 +26,7 @@ class NextLevelTest {
             "src/test/java/io/flomd/simulation/ClusterSimulation.java");
 
     @Test
-    void tableLevelRisesOnlyWhenAllNodesSupportIt() throws ReflectiveOperationException {
+    void upgradesLockTableOnlyWhenAllNodesSupportNewVersion() throws ReflectiveOperationException {
         List<Change> changes = new ArrayList<>();
         changes.add(Change.value("src/main/java/io/flomd/table/LockTable.java", "NEWEST_LEVEL", NEXT));
         USERS.forEach(path -> changes.add(Change.none(path)));

@@ -232,7 +232,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void usesPemFilesOfSslBundle() {
+    void configuresClientTlsFromPemFilesInSslBundle() {
         String bundle = "spring.ssl.bundle.pem.locks.";
         runner.withPropertyValues(
                         "flom.client.tls-bundle=locks",

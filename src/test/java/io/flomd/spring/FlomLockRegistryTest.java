@@ -258,7 +258,7 @@ class FlomLockRegistryTest {
      * steps down.
      */
     @Test
-    void releasesLockOnUnlockAfterHostSleptThroughOutage() throws Exception {
+    void unlockReleasesLockAfterHostWakesFromSleepDuringServerOutage() throws Exception {
         SleepingHost host = new SleepingHost();
         ClientSettings settings = ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", place.port()))
                 .lease(LONG)
@@ -281,7 +281,7 @@ class FlomLockRegistryTest {
     }
 
     @Test
-    void interruptsThreadOnLockLossOnlyWhileItIsHolder() throws Exception {
+    void interruptsHolderWhenLockIsLostAndClearsInterruptOnUnlock() throws Exception {
         DistributedLock strict = new FlomLockRegistry(one.client, "test", true).obtain(KEY);
         CompletableFuture<Boolean> holder = one.begin(() -> {
             strict.lock();

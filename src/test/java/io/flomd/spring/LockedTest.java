@@ -215,7 +215,7 @@ class LockedTest {
     }
 
     @Test
-    void upgradesWhenReadingMethodCallsWritingMethod() throws Exception {
+    void upgradesReadLockWhenNestedCallNeedsWriteLock() throws Exception {
         nested.read(() -> {
             OptionalLong ofReader = LockedScope.token();
             assertThat(nested.write()).isGreaterThan(ofReader.orElseThrow());
@@ -309,7 +309,7 @@ class LockedTest {
     }
 
     @Test
-    void rejectsArgumentWithoutToString() {
+    void rejectsArgumentInLockNameUnlessItOverridesToString() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> orders.ship(new Key("7")))
                 .withMessageContaining("name '/shipments/#{#key}'")
@@ -333,7 +333,7 @@ class LockedTest {
 
     @ParameterizedTest
     @MethodSource("values")
-    void acceptsAnyArgumentWithToString(Object value) {
+    void acceptsArgumentInLockNameIfItOverridesToString(Object value) {
         assertThat(orders.ship(value)).isEqualTo("shipped");
         assertThat(orders.ship(List.of(value))).isEqualTo("shipped");
     }
@@ -353,7 +353,7 @@ class LockedTest {
 
     /** The iteration order of {@code Set.of} and {@code Map.of} differs between JVMs. */
     @Test
-    void sortsImmutableSetsAndMapsInName() {
+    void sortsImmutableSetsAndMapsWhenBuildingLockName() {
         LockedName name = new LockedName("/shipments/#{#root}");
         assertThat(name.evaluate(context(Set.of("a", "b", "c", "d", "e", "f", "g", "h"))))
                 .isEqualTo(name.evaluate(context(List.of("a", "b", "c", "d", "e", "f", "g", "h"))));
@@ -561,7 +561,7 @@ class LockedTest {
     }
 
     @Test
-    void rejectsInvalidRequestValuesAtStartup() {
+    void rejectsInvalidAnnotationAttributesAtStartup() {
         class NoTime {
             @Locked(value = "x", holdFor = "0s")
             public void never() {}
@@ -600,7 +600,7 @@ class LockedTest {
     }
 
     @Test
-    void validatesAllMethodsOfBean() {
+    void rejectsBeanWhenAnyOfItsLockedMethodsIsInvalid() {
         class Mixed {
             @Locked("x")
             public void good() {}

@@ -133,7 +133,7 @@ class LockedTransactionTest {
 
     @ParameterizedTest
     @ValueSource(classes = {Transactions.class, OuterTransactions.class})
-    void holdsLockDuringCommitForEitherAdviceOrder(Class<?> order) {
+    void holdsLockDuringCommitRegardlessOfAopAdviceOrder(Class<?> order) {
         runner.withUserConfiguration(order)
                 .run(context -> context.getBean(Stock.class).take());
         assertThat(store.ends).containsExactly("commit, lock taken");

@@ -203,7 +203,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void rollsBackWhenLossCausesInterruptedException() {
+    void rollsBackWhenLockLossInterruptsMethod() {
         run(shop -> assertRolledBack(() -> {
             // The second call only reuses the lock that the first call acquired, but it must still be interrupted when
             // that lock is lost.
@@ -216,7 +216,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void rollsBackNewTransactionThatSharesLostLock() {
+    void rollsBackInnerTransactionWhenOuterLockIsLost() {
         run(shop -> assertRolledBack(() -> {
             shop.take(() -> {});
             assertRolledBack(() -> {
@@ -227,7 +227,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void commitsNewTransactionThatDoesNotUseLostLock() {
+    void commitsInnerTransactionIfItDoesNotUseTheLostOuterLock() {
         run(shop -> assertThatExceptionOfType(LockLostException.class)
                 .isThrownBy(() -> inTransaction(manager, () -> {
                     shop.take(this::write);
@@ -238,7 +238,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void rollsBackAfterLosingLockAcquiredByBeforeCommitCallback() {
+    void rollsBackWhenLockIsLostInsideBeforeCommitCallback() {
         run(shop -> assertRolledBack(
                 () -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                     @Override
@@ -251,7 +251,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void holdsLockForOuterTransactionWhenInnerOneUsesAnotherManager() {
+    void holdsLockUntilOuterTransactionEndsWithTwoTransactionManagers() {
         DataSource source = new DelegatingDataSource(pool);
         PlatformTransactionManager second = new DataSourceTransactionManager(source);
         runner = runner.withBean("second", PlatformTransactionManager.class, () -> second);
@@ -318,7 +318,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void keepForAttributeBlocksLaterCallsInSameTransaction() {
+    void appliesKeepForAttributeToRepeatedCallsWithinOneTransaction() {
         run(shop -> inTransaction(manager, () -> {
             assertThat(shop.mail()).isPresent();
             assertThat(shop.mail()).isEmpty();
@@ -333,7 +333,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void appliesKeepForAttributeInsideMethodThatReusesWiderLock() {
+    void appliesKeepForAttributeWhenTransactionHoldsLockOnParentPath() {
         run(shop -> inTransaction(manager, () -> {
             shop.allOrders(() -> {});
             shop.withOrder(
@@ -344,13 +344,13 @@ class ThreadLocksTest {
     }
 
     @Test
-    void allowsNestedCallsWhileMethodWithKeepForAttributeRuns() {
+    void allowsNestedCallWhenOuterMethodHasKeepForAttribute() {
         run(shop -> shop.countOnce(() -> shop.take(this::write)));
         assertThat(database.queryForList("select id from writes")).hasSize(1);
     }
 
     @Test
-    void keepsOnlyInnerNameLockedWhenNestedCallHasKeepForAttribute() {
+    void releasesOuterLockButNotInnerLockThatHasKeepForAttribute() {
         run(shop -> {
             shop.allOrders(() -> assertThat(List.of(shop.mail(), shop.mail())).allMatch(Optional::isPresent));
             awaitFree("/orders/7");
@@ -387,7 +387,7 @@ class ThreadLocksTest {
      * released first, the next transfer could wait for its own thread.
      */
     @Test
-    void releasesRemainingPartsBeforeReacquiringPartlyLostLock() {
+    void reacquiresLockWithoutDeadlockAfterOneOfTwoLocksIsRevoked() {
         run(shop -> assertRolledBack(() -> {
             shop.transfer(1, 2);
             LockView.Holder first = server.view().resources().stream()

@@ -87,7 +87,7 @@ class AcquireOptionsTest {
      * If the holder's next request were queued after the maintenance request, each would wait for the other forever.
      */
     @Test
-    void grantsMoreLocksToHolderAheadOfPriorityWaiter() {
+    void letsHolderOvertakeHighPriorityWaiterToAvoidDeadlock() {
         long job = acquire("/jobs/a", priority(0));
         long other = acquire("/jobs/c", priority(0));
         SessionId session = new SessionId(0, job);
@@ -102,7 +102,7 @@ class AcquireOptionsTest {
 
     /** If the holder's next request were queued after the promoted waiter, each would wait for the other forever. */
     @Test
-    void grantsMoreLocksToHolderAheadOfPromotedWaiter() {
+    void letsHolderOvertakePromotedWaiterToAvoidDeadlock() {
         long job = acquire("/jobs/a", priority(0));
         long other = acquire("/jobs/b", priority(0));
         long patient = acquire("/jobs", priority(0));
@@ -123,7 +123,7 @@ class AcquireOptionsTest {
      */
     @ParameterizedTest
     @CsvSource({"a, NL, 1", "/a, NL, 1", "n[1], EX, 0"})
-    void nonBlockingLockDoesNotCausePriorityInheritance(String name, LockMode mode, int quantity) {
+    void holderInheritsNoPriorityWhenItsLockBlocksNobody(String name, LockMode mode, int quantity) {
         long cheat = acquire(name, mode, quantity, priority(0));
         long holder = acquire(name, priority(0));
         long hotfix = acquire(name, priority(1));
@@ -136,7 +136,7 @@ class AcquireOptionsTest {
 
     /** A flom command that runs inside another flom command is a nested task. */
     @Test
-    void nestedTaskOfHolderInheritsPriority() {
+    void nestedCommandInheritsPriorityWhenOuterCommandBlocksWaiter() {
         acquire("/jobs/a", LockMode.EX, 1, priority(0), "1");
         acquire("/jobs", priority(AcquireOptions.MAX_PRIORITY));
         long inner = acquire("/jobs/b", LockMode.EX, 1, priority(0), "1:2");
@@ -246,7 +246,7 @@ class AcquireOptionsTest {
      * not revoked.
      */
     @Test
-    void takeoverDoesNotRevokeHoldersWhoseUnitsAreNotNeeded() {
+    void semaphoreTakeoverSparesHoldersWhosePermitsAreNotNeeded() {
         long old = acquire("n[3]", LockMode.EX, 2, priority(0));
         acquire("n[3]", LockMode.EX, 1, priority(0));
         log.clear();

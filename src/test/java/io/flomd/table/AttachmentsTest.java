@@ -22,7 +22,7 @@ class AttachmentsTest {
     private long nowMicros;
 
     @Test
-    void keepsOnlyLastAttachmentAfterSequentialLocks() {
+    void sessionStaysAttachedOnlyToLastResourceWhenLockingOneAtATime() {
         open();
         for (int i = 0; i < MANY; i++) {
             acquire(A, "r" + i);
@@ -33,7 +33,7 @@ class AttachmentsTest {
     }
 
     @Test
-    void keepsOnlyLastAttachmentAfterReleasingManyLocks() {
+    void sessionStaysAttachedOnlyToLastResourceAfterReleasingManyLocks() {
         open();
         for (int i = 0; i < MANY; i++) {
             acquire(A, "r" + i);
@@ -46,7 +46,7 @@ class AttachmentsTest {
     }
 
     @Test
-    void keepsOnlyLastAttachmentAfterRefusals() {
+    void sessionStaysAttachedOnlyToLastResourceAfterManyRefusals() {
         open();
         for (int i = 0; i < MANY; i++) {
             acquire(A, "r" + i);
@@ -57,7 +57,7 @@ class AttachmentsTest {
     }
 
     @Test
-    void detachesSessionWhenItsWaitForAMissingResourceIsRefused() {
+    void detachesSessionFromResourceWhenWaitingRequestIsRefused() {
         open();
         table.apply(commands.acquire(
                 A, nowMicros, new AcquireRequest(ResourceName.of("n[1]"), LockMode.EX, 5, true, false, 0)));

@@ -47,7 +47,7 @@ class CommandApplierTest {
     }
 
     @Test
-    void ignoresCommandThatArrivesBeforeItsPredecessor() {
+    void ignoresCommandThatArrivesOutOfOrder() {
         apply(open(A));
         now += 5_000_000;
         assertIgnored(release(A, 2, R));
@@ -57,7 +57,7 @@ class CommandApplierTest {
     }
 
     @Test
-    void doesNotOpenClosedOrSkippedSessionIds() {
+    void refusesToOpenSessionWhoseIdWasAlreadyUsedOrSkipped() {
         apply(open(B));
         assertThat(apply(new CloseSession(B, 1, now))).containsExactly("ended 2 CLOSED");
         assertIgnored(open(B));
@@ -122,7 +122,7 @@ class CommandApplierTest {
     }
 
     @Test
-    void keepsNewerSettingsWhenOlderCommandIsRepeated() {
+    void keepsLatestSettingsWhenOutdatedConfigureCommandIsResent() {
         apply(open(A));
         apply(open(B));
         apply(acquire(A, 1, R, LockMode.PR));

@@ -59,7 +59,7 @@ class FollowerConfigurationTest {
     }
 
     @Test
-    void ratisForgetsAConfigurationWhenAnEarlierEntryIsRepeated() throws Exception {
+    void ratisForgetsLatestConfigurationWhenLeaderResendsOlderLogEntry() throws Exception {
         resultOf(follower.server.appendEntriesAsync(repetition()));
 
         assertThat(follower.division.getRaftLog().getNextIndex()).isEqualTo(3);
@@ -69,7 +69,7 @@ class FollowerConfigurationTest {
     }
 
     @Test
-    void keepsConfigurationWhenEarlierEntryIsRepeated() throws Exception {
+    void keepsLatestConfigurationWhenLeaderResendsOlderLogEntry() throws Exception {
         AppendEntriesReplyProto reply = resultOf(patched().appendEntriesAsync(repetition()));
 
         assertThat(reply.getResult()).isEqualTo(AppendResult.SUCCESS);
@@ -80,7 +80,7 @@ class FollowerConfigurationTest {
     }
 
     @Test
-    void ratisForgetsConfigurationThatOverwritesStaleEntries() throws Exception {
+    void ratisForgetsNewConfigurationWhenItOverwritesStaleLogEntries() throws Exception {
         resultOf(follower.server.appendEntriesAsync(replacement()));
 
         assertThat(follower.division.getRaftLog().getTermIndex(1).getTerm()).isEqualTo(TERM + 1);
@@ -90,7 +90,7 @@ class FollowerConfigurationTest {
     }
 
     @Test
-    void appliesConfigurationThatOverwritesStaleEntries() throws Exception {
+    void adoptsNewConfigurationWhenItOverwritesStaleLogEntries() throws Exception {
         resultOf(patched().appendEntriesAsync(replacement()));
 
         assertThat(follower.division.getRaftConf().getCurrentPeers())
