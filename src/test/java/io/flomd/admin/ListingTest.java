@@ -79,7 +79,7 @@ class ListingTest {
     }
 
     @Test
-    void listsNamesWithDifferentInvalidBytesAsSeparateResources() {
+    void listsResourcesSeparatelyWhenNamesDifferOnlyInInvalidUtf8() {
         LockSession session = locks.session();
         for (byte last : new byte[] {(byte) 0xfe, (byte) 0xff}) {
             session.acquire(new io.flomd.table.AcquireRequest(
@@ -115,7 +115,7 @@ class ListingTest {
     }
 
     @Test
-    void keepsOtherRowsAlignedWhenOneNameIsVeryLong() {
+    void doesNotWidenNameColumnForOneVeryLongName() {
         LockSession session = locks.session();
         String longName = "x".repeat(4000);
         ManyLocks.lock(session, longName);

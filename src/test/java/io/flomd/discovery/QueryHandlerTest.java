@@ -63,7 +63,7 @@ class QueryHandlerTest {
     }
 
     @Test
-    void sendsAdvertisedAddressToRemoteClients() throws Exception {
+    void repliesToRemoteClientWithConfiguredAdvertisedAddress() throws Exception {
         EmbeddedChannel channel = channel(OWN, "127.0.0.1");
         query(channel, OTHER);
         DatagramPacket reply = channel.readOutbound();
@@ -83,7 +83,7 @@ class QueryHandlerTest {
     }
 
     @Test
-    void logsAndCountsExceptionAndAnswersNextQuery() throws Exception {
+    void answersNextQueryAfterOneQueryFailsWithException() throws Exception {
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         Logger logger = (Logger) LoggerFactory.getLogger(QueryHandler.class);
@@ -141,7 +141,7 @@ class QueryHandlerTest {
      * for the excess.
      */
     @Test
-    void pausesLongerAfterReadingMoreDatagramsThanAllowed() throws Exception {
+    void extendsReadPauseWhenDatagramLimitIsExceeded() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withDatagrams(160), OWN);
         call(channel, 18);
@@ -157,7 +157,7 @@ class QueryHandlerTest {
      * At a limit of 1,600 datagrams per second, the burst size is 160. After that, one batch of 16 is read every 10 ms.
      */
     @Test
-    void readsInBatchesAfterBurstIsUsedUp() throws Exception {
+    void pausesReadingUntilRateLimitAllowsFullBatchOfDatagrams() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withDatagrams(1600), OWN);
         query(channel, 144);

@@ -119,7 +119,7 @@ class OverviewCacheTest implements Scheduler {
     }
 
     @Test
-    void rescansWholeTableWhenChangesAreUnknown() {
+    void rescansWholeTableWhenListOfChangesIsUnavailable() {
         areChangesKnown = false;
         overview.get();
         overview.get();
@@ -147,7 +147,7 @@ class OverviewCacheTest implements Scheduler {
     }
 
     @Test
-    void restartsWithFullScanAfterFailure() {
+    void rescansWholeTableAfterRefreshFails() {
         overview.get();
         for (Throwable one : List.of(new IllegalStateException("a mistake"), new OutOfMemoryError("too large"))) {
             failure = one;

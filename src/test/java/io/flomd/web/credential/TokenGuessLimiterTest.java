@@ -77,7 +77,7 @@ class TokenGuessLimiterTest {
      * sent.
      */
     @Test
-    void remembersLimitedNumberOfWrongTokensPerSource() {
+    void remembersLimitedNumberOfWrongTokensPerClientAddress() {
         TokenGuessLimiter many = new TokenGuessLimiter(TokenGuessLimiter.MAX_TOKENS + 2, PAUSE, nanos::get);
         for (int i = 0; i < TokenGuessLimiter.MAX_TOKENS; i++) {
             many.recordFailure(one, "guess" + i);
