@@ -35,7 +35,8 @@ class IpNetworkTest {
         "::ffff:192.0.2.7,      192.0.2.7,   true",
         "::ffff:0.0.0.0/96,     192.0.2.7,   true"
     })
-    void containsAddressOnlyIfItMatchesNetworkPrefix(String network, String address, boolean has) throws UnknownHostException {
+    void containsAddressOnlyIfItMatchesNetworkPrefix(String network, String address, boolean has)
+            throws UnknownHostException {
         assertThat(IpNetwork.parse(network).contains(InetAddress.getByName(address)))
                 .isEqualTo(has);
     }

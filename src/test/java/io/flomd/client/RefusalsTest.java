@@ -49,7 +49,8 @@ class RefusalsTest {
         "32, 1, OTHER, LOCK_CANT_LOCK",
         "24, 9, OTHER, LOCK_CANT_LOCK"
     })
-    void throwsLockNotAcquiredWhenServerRefusesQueuedRequest(int step, int rc, LockNotAcquiredException.Reason reason, ReturnCode code) {
+    void throwsLockNotAcquiredWhenServerRefusesQueuedRequest(
+            int step, int rc, LockNotAcquiredException.Reason reason, ReturnCode code) {
         try (ScriptedServer server = new ScriptedServer(first(2), later(step, rc));
                 FlomClient client = client(server)) {
             assertThatThrownBy(() -> client.acquire(REQUEST))

@@ -332,7 +332,8 @@ class SettingsFileTest {
                     a.properties | 'FLOM_SERVER_MAX_CONNECTIONS=7'          | FLOM_SERVER_MAX_CONNECTIONS | flom.server.max-connections
                     a.properties | 'FLOM_ACCESS_RULES_0=deny'               | FLOM_ACCESS_RULES_0   | flom.access.rules
                     """)
-    void rejectsMisplacedKeyAndSuggestsCorrection(String file, String text, String key, String meant, CapturedOutput output) {
+    void rejectsMisplacedKeyAndSuggestsCorrection(
+            String file, String text, String key, String meant, CapturedOutput output) {
         assertThatThrownBy(() -> start(file, text.translateEscapes(), StandardCharsets.UTF_8))
                 .isNotNull();
         assertThat(output)
