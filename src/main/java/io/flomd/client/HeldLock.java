@@ -418,7 +418,9 @@ public final class HeldLock implements AutoCloseable {
         if (!state.release()) {
             return false;
         }
-        dependentParts().forEach(HeldLock::markReleased);
+        for (HeldLock part : dependentParts()) {
+            part.markReleased();
+        }
         return true;
     }
 

@@ -5,6 +5,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the application's loss listeners on a thread pool, so that a slow or failing listener blocks neither the client
@@ -15,16 +16,21 @@ final class ListenerCalls {
 
     private static final long IDLE_MILLIS = 500;
 
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
-            MAX_THREADS,
-            MAX_THREADS,
-            IDLE_MILLIS,
-            TimeUnit.MILLISECONDS,
-            new LinkedBlockingQueue<>(),
-            work -> DaemonThread.create("flom-listener", work));
+    /** Created on first use, because most clients never lose a lock, and flom starts sooner without it. */
+    private @Nullable ThreadPoolExecutor pool;
 
-    ListenerCalls() {
-        threads.allowCoreThreadTimeOut(true);
+    private synchronized ThreadPoolExecutor pool() {
+        if (pool == null) {
+            pool = new ThreadPoolExecutor(
+                    MAX_THREADS,
+                    MAX_THREADS,
+                    IDLE_MILLIS,
+                    TimeUnit.MILLISECONDS,
+                    new LinkedBlockingQueue<>(),
+                    work -> DaemonThread.create("flom-listener", work));
+            pool.allowCoreThreadTimeOut(true);
+        }
+        return pool;
     }
 
     /**
@@ -34,7 +40,7 @@ final class ListenerCalls {
     void run(List<Runnable> calls) {
         for (Runnable call : calls) {
             try {
-                threads.execute(call);
+                pool().execute(call);
             } catch (OutOfMemoryError noThread) {
                 // FutureTask swallows any exception, so that the remaining listeners still run.
                 new FutureTask<>(call, null).run();

@@ -2,8 +2,6 @@ package io.flomd.wire;
 
 import static io.flomd.wire.MalformedMessageException.Reason.NOT_XML;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.CharacterCodingException;
@@ -11,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 
 /** Validates the bytes of a message: UTF-8 without NUL. */
 final class Utf8 {
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long EACH_LOWEST_BIT = 0x0101010101010101L;
     private static final long EACH_HIGHEST_BIT = 0x8080808080808080L;
 
@@ -38,9 +35,11 @@ final class Utf8 {
 
     /** Whether all bytes are ASCII without NUL. Checks eight at a time, because this runs for every message. */
     private static boolean isPlain(byte[] bytes, int from, int to) {
+        // A VarHandle would be as fast, but setting it up delays the start of flom.
+        ByteBuffer buffer = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
         int i = from;
         for (; i <= to - Long.BYTES; i += Long.BYTES) {
-            long eight = (long) LONGS.get(bytes, i);
+            long eight = buffer.getLong(i);
             // Test eight bytes at once. A non-ASCII byte has its highest bit set already, and a NUL byte has it set
             // after 1 is subtracted.
             if (((eight | (eight - EACH_LOWEST_BIT)) & EACH_HIGHEST_BIT) != 0) {

@@ -1,0 +1,12 @@
+package io.flomd.cli;
+
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
+import org.junit.jupiter.api.Test;
+
+class NetworkWarmUpTest {
+    @Test
+    void findsEveryClassThatItPreloads() {
+        assertThatNoException().isThrownBy(NetworkWarmUp::loadClasses);
+    }
+}
