@@ -26,6 +26,12 @@ final class RecentByName<T> {
         long droppedMicros;
     }
 
+    /** Length of the window in which evictions are counted. */
+    static final long WINDOW_MICROS = 100_000;
+
+    /** Fewer evictions per window cost too little to matter, even if the store is smaller. */
+    static final int MIN_OVERLOAD = 1_000;
+
     private final int maxTotal;
     private final int maxPerName;
     private final ToLongFunction<T> timeMicros;
@@ -36,6 +42,8 @@ final class RecentByName<T> {
     private final Map<ResourceName, Entry<T>> byName = new LinkedHashMap<>(16, 0.75f, true);
 
     private int size;
+    private long windowStartMicros;
+    private int evictedInWindow;
     private long completeSinceMicros;
 
     /**
@@ -60,6 +68,11 @@ final class RecentByName<T> {
     }
 
     void add(ResourceName name, T item) {
+        if (isOverloaded(timeMicros.applyAsLong(item))) {
+            markMissing(timeMicros.applyAsLong(item));
+            onTotalLimit.run();
+            return;
+        }
         Entry<T> entry = byName.computeIfAbsent(name, absent -> new Entry<>());
         entry.items.addLast(item);
         size++;
@@ -69,9 +82,23 @@ final class RecentByName<T> {
             onNameLimit.run();
         }
         if (size > maxTotal) {
+            int before = size;
             evict();
+            evictedInWindow += before - size;
             onTotalLimit.run();
         }
+    }
+
+    /**
+     * Whether as many items as this store can hold were already evicted in the current window. A new item would then be
+     * evicted before anybody could see it, so storing it would only take processor time from the clients.
+     */
+    private boolean isOverloaded(long nowMicros) {
+        if (Math.abs(nowMicros - windowStartMicros) >= WINDOW_MICROS) {
+            windowStartMicros = nowMicros;
+            evictedInWindow = 0;
+        }
+        return evictedInWindow >= Math.max(maxTotal, MIN_OVERLOAD);
     }
 
     /** Evicts the least recently used name. If only one name is left, evicts just its oldest item. */
