@@ -160,7 +160,11 @@ public final class ApiRoute {
         return answer(HttpStatus.OK, "The answer", type);
     }
 
-    /** @param event type of the data of each event */
+    /**
+     * Makes this route respond with server-sent events.
+     *
+     * @param event type of the data of each event
+     */
     public ApiRoute streams(Class<?> event, Function<ApiRequest, Flux<String>> events) {
         isStream = true;
         handler = request -> Mono.fromSupplier(() -> new Reply(HttpStatus.OK, events.apply(request)));

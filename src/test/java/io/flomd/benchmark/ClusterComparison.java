@@ -1,7 +1,6 @@
 package io.flomd.benchmark;
 
 import io.flomd.benchmark.EtcdClients.Figures;
-import io.flomd.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,8 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.springframework.util.FileSystemUtils;
 
 /**
@@ -22,7 +19,6 @@ import org.springframework.util.FileSystemUtils;
  * that build replace etcd.
  */
 public final class ClusterComparison implements AutoCloseable {
-    private static final int NODES = 3;
     private static final int[] CLIENTS = {1, 16, 64, 512};
     private static final int WARM_UP_CLIENTS = 64;
     private static final int WARM_UP_ROUNDS = 25;
@@ -70,28 +66,9 @@ public final class ClusterComparison implements AutoCloseable {
     }
 
     private void startEtcd() throws IOException {
-        List<Integer> ports = FreePorts.some(2 * NODES);
-        String members = IntStream.range(0, NODES)
-                .mapToObj(i -> "e" + i + "=http://127.0.0.1:" + ports.get(i))
-                .collect(Collectors.joining(","));
-        for (int i = 0; i < NODES; i++) {
-            String peers = "http://127.0.0.1:" + ports.get(i);
-            String clients = "http://127.0.0.1:" + ports.get(NODES + i);
-            Process process = new ProcessBuilder(
-                            "etcd",
-                            "--name=e" + i,
-                            "--data-dir=" + folder.resolve("e" + i),
-                            "--listen-peer-urls=" + peers,
-                            "--initial-advertise-peer-urls=" + peers,
-                            "--listen-client-urls=" + clients,
-                            "--advertise-client-urls=" + clients,
-                            "--initial-cluster=" + members)
-                    .redirectErrorStream(true)
-                    .redirectOutput(folder.resolve("e" + i + ".log").toFile())
-                    .start();
-            processes.add(process::destroyForcibly);
-        }
-        EtcdClients etcd = new EtcdClients(ports.get(NODES));
+        ThreeNodes nodes = new ThreeNodes.Etcd(folder);
+        processes.add(nodes);
+        EtcdClients etcd = new EtcdClients(nodes.clientPort(0));
         processes.add(etcd);
         ways.put("etcd, its lock service", clients -> etcd.run(clients, EtcdClients.Way.LOCK_SERVICE, seconds));
         ways.put("etcd, a transaction", clients -> etcd.run(clients, EtcdClients.Way.TRANSACTION, seconds));

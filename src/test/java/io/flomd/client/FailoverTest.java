@@ -218,7 +218,7 @@ class FailoverTest {
      * replace the newer one.
      */
     @Test
-    void retriedRequestDoesNotReplaceNewerRequestInItsGroup() throws Exception {
+    void retryAfterFailoverDoesNotReplaceNewerRequestInSameGroup() throws Exception {
         try (FlomClient client = client();
                 FlomClient other =
                         new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", secondPlace.port())))) {

@@ -187,7 +187,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void sendsReleaseForLostLockOnlyIfRequestHasSeveralLocks() {
+    void releasesRemainingLocksAfterLossAndSendsNothingIfNoneRemain() {
         reach(State.HELD, PLAIN);
         assertThat(result(notification(LeaseAnswer.PART_LOST))).isEqualTo("ENDED LOST");
         reach(State.LOST, COMPOUND);

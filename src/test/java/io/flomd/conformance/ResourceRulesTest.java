@@ -29,7 +29,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-312")
-    void refusesRequestForMissingResourceWithoutCreateOrWaitFlag() {
+    void refusesMissingResourceWhenRequestMayNeitherCreateNorWait() {
         assertThat(peer().ask("c312", "mode=5 create=0 wait=0")).isEqualTo(CANNOT_WAIT);
     }
 

@@ -64,7 +64,7 @@ class LeaseResourcesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"kind=set", "element=four", "quantity=2"})
-    void doesNotWarnWhenSetIsRequestedExplicitly(String options) {
+    void omitsWarningAboutResourceSetWhenCallerAsksForOne(String options) {
         assertThat(warning(put("one.two.three.four.five.six.seven", options))).isEmpty();
     }
 

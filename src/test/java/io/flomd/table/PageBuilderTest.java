@@ -65,7 +65,7 @@ class PageBuilderTest {
     }
 
     @Test
-    void longNamesCountMoreTowardsPageLimit() {
+    void fitsFewerEntriesOnPageWhenNamesAreLong() {
         openSessions();
         String name = "x".repeat(10 * ViewQuery.NAME_BYTES - 1);
         for (int i = 0; i < 50; i++) {

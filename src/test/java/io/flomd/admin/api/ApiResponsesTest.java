@@ -373,7 +373,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void revocationGrantsLockToWaiterShownInPreview() throws Exception {
+    void previewOfRevocationNamesTheWaiterThatGetsTheLock() throws Exception {
         try (FlomClient holder = api.client();
                 FlomClient waiter = api.client()) {
             HeldLock lock = holder.acquire(LockRequest.of("stuck"));

@@ -78,7 +78,7 @@ class TimestampFormatTest {
                     %4j    | "0045"
                     %3#a   | "%3#a"
                     """)
-    void handlesFlagsAndWidthsAsTheCLibraryDoes(String format, String expected) {
+    void appliesFlagsAndFieldWidthsLikeStrftime(String format, String expected) {
         TableZone india = ZoneTables.of(ZoneId.of("Asia/Kolkata"));
         assertThat(parse(format).format(1_771_059_845_000_000L, india, false)).isEqualTo(expected);
     }
