@@ -10,6 +10,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import javax.management.JMException;
+import javax.management.ObjectName;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Returns memory to the operating system when the service becomes idle after its start or after a burst of load.
@@ -33,6 +37,7 @@ final class MemoryRelease implements AutoCloseable {
      */
     static final long MAX_TABLE_BYTES = 4 << 20;
 
+    private static final Logger LOG = LoggerFactory.getLogger(MemoryRelease.class);
     private static final String MIN_FREE = "MinHeapFreeRatio";
     private static final String MAX_FREE = "MaxHeapFreeRatio";
 
@@ -78,6 +83,17 @@ final class MemoryRelease implements AutoCloseable {
         } finally {
             jvm.setVMOption(MAX_FREE, max);
             jvm.setVMOption(MIN_FREE, min);
+        }
+        trimNativeHeap();
+    }
+
+    /** Asks the C library to return the memory that the JVM's compilers have freed. */
+    private static void trimNativeHeap() {
+        try {
+            ObjectName commands = new ObjectName("com.sun.management:type=DiagnosticCommand");
+            ManagementFactory.getPlatformMBeanServer().invoke(commands, "systemTrimNativeHeap", null, null);
+        } catch (JMException unsupported) {
+            LOG.debug("this JVM cannot trim its native heap", unsupported);
         }
     }
 
