@@ -44,6 +44,7 @@ final class RecentByName<T> {
     private int size;
     private long windowStartMicros;
     private int evictedInWindow;
+    private boolean skipsWhenOverloaded;
     private long completeSinceMicros;
 
     /**
@@ -67,8 +68,14 @@ final class RecentByName<T> {
         this.onTotalLimit = onTotalLimit;
     }
 
+    /** Lets this store skip new items during an {@linkplain #isOverloaded overload}, instead of evicting old ones. */
+    RecentByName<T> skippingWhenOverloaded() {
+        skipsWhenOverloaded = true;
+        return this;
+    }
+
     void add(ResourceName name, T item) {
-        if (isOverloaded(timeMicros.applyAsLong(item))) {
+        if (skipsWhenOverloaded && isOverloaded(timeMicros.applyAsLong(item))) {
             markMissing(timeMicros.applyAsLong(item));
             onTotalLimit.run();
             return;

@@ -28,7 +28,7 @@ final class Timelines {
     Timelines(int max, long beginMicros, Consumer<TimelineLimit> onLimit) {
         this.beginMicros = beginMicros;
         this.longSpans = newStore(Math.max(1, max / 2), beginMicros, onLimit);
-        this.shortSpans = newStore(Math.max(1, max / 2), beginMicros, onLimit);
+        this.shortSpans = newStore(Math.max(1, max / 2), beginMicros, onLimit).skippingWhenOverloaded();
     }
 
     private static RecentByName<Span> newStore(int max, long beginMicros, Consumer<TimelineLimit> onLimit) {

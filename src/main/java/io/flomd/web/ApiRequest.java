@@ -72,7 +72,11 @@ public final class ApiRequest {
         return Caller.of(request.exchange());
     }
 
-    /** @throws ApiProblem if the value is invalid, or if a required parameter is missing */
+    /**
+     * Returns the value of the parameter, if the request has one.
+     *
+     * @throws ApiProblem if the value is invalid, or if a required parameter is missing
+     */
     public <T> Optional<T> find(ApiParameter<T> parameter) {
         Location location = route.locationOf(parameter);
         MultiValueMap<String, String> there = given.get(location);

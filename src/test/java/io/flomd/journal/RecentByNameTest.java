@@ -12,7 +12,7 @@ class RecentByNameTest {
 
     private int dropped;
     private final RecentByName<Long> times =
-            new RecentByName<>(CAPACITY, 10, time -> time, 0, () -> {}, () -> dropped++);
+            new RecentByName<Long>(CAPACITY, 10, time -> time, 0, () -> {}, () -> dropped++).skippingWhenOverloaded();
 
     @Test
     void storesItemUntilAWholeCapacityWasEvictedInOneWindow() {
