@@ -77,7 +77,7 @@ class EarlierServersIT {
             assertThat(program.awaitEnd(START_LIMIT)).isNotZero();
             assertThat(program.text())
                     .contains(recorded.lines().skip(1).limit(5).toList())
-                    .contains("is FLoM or an earlier release", "in a request under another lock");
+                    .contains("is FLoM or an earlier release", "for a request under another lock");
         }
     }
 
