@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param unready a message for users that explains why the node is not serving clients, or null if it is serving them
  * @param leaseLeftMicros the remaining time of this node's membership lease
+ * @param isQuiescent whether the node has stopped its heartbeats because the cluster is idle
  * @param unappliedCommands the number of commands from this node's clients that have not been applied yet
  * @param openNodes the number of nodes that may have clients
  * @param tables the number of distinct lock tables in the last consistency check: 1 if all were equal, and 0 before the
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public record ClusterStatus(
         @Nullable String unready,
         long leaseLeftMicros,
+        boolean isQuiescent,
         int unappliedCommands,
         long unappliedBytes,
         int openNodes,

@@ -134,6 +134,8 @@ public enum LockMeters implements MeterDocumentation {
             GAUGE,
             "seconds",
             "Time until this node disconnects its clients, unless its node lease is renewed"),
+    CLUSTER_QUIESCENT(
+            "flom.cluster.quiescent", GAUGE, "1 if this node has paused its heartbeats because the cluster is idle"),
     CLUSTER_OPEN_NODES("flom.cluster.nodes.open", GAUGE, "Nodes that are currently allowed to serve clients"),
     CLUSTER_LEVEL("flom.cluster.level", GAUGE, "table level at which the cluster runs"),
     CLUSTER_TABLES(

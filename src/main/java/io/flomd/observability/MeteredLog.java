@@ -104,6 +104,7 @@ public final class MeteredLog implements ReplicatedLog {
         meters.gauge(LockMeters.CLUSTER_COMMITTED, () -> log.status().committedIndex());
         meters.gauge(LockMeters.CLUSTER_APPLIED, () -> log.status().appliedIndex());
         meters.gauge(LockMeters.CLUSTER_LEASE, () -> Math.max(0, engine.get().leaseLeftMicros()) / MICROS);
+        meters.gauge(LockMeters.CLUSTER_QUIESCENT, () -> engine.get().isQuiescent() ? 1 : 0);
         meters.gauge(LockMeters.CLUSTER_QUEUE, () -> engine.get().unappliedCommands());
         meters.gauge(LockMeters.CLUSTER_OPEN_NODES, () -> engine.get().openNodes());
         meters.gauge(LockMeters.CLUSTER_LEVEL, () -> engine.get().levels().table());

@@ -22,6 +22,7 @@ final class ClusterSimulation implements Servers, LogWitness {
     private static final int CLIENTS = 6;
     private static final int RARE_CLIENTS = 2;
     private static final int LEASED_CLIENTS = 3;
+    private static final int EARLY_START_MICROS = 500_000;
     private static final long FAULTS_END_MICROS = 40_000_000;
     /** The time by which the last fault has been repaired. */
     private static final long HEALED_MICROS = 55_000_000;
@@ -57,6 +58,7 @@ final class ClusterSimulation implements Servers, LogWitness {
     private boolean isReplacing;
 
     private int replaced;
+    private int quiescentVictims;
     private int maxHoldMicros = MAX_HOLD_MICROS;
     private boolean reconfigures;
     private boolean upgrades;
@@ -190,6 +192,11 @@ final class ClusterSimulation implements Servers, LogWitness {
         return replaced;
     }
 
+    /** Returns the number of faults that hit a quiescent node. */
+    int quiescentVictims() {
+        return quiescentVictims;
+    }
+
     /** Makes clients so rare that nodes become quiescent between their requests, and lets them hold locks longer. */
     ClusterSimulation withRareClients() {
         maxHoldMicros = 3 * MAX_HOLD_MICROS;
@@ -200,12 +207,22 @@ final class ClusterSimulation implements Servers, LogWitness {
 
     /** Adds clients that use leases and send each request to a random node. */
     ClusterSimulation withLeases() {
+        return addLeasedClients(EARLY_START_MICROS);
+    }
+
+    /** Adds clients with leases that start so late that the nodes can become quiescent first. */
+    ClusterSimulation withLateLeases() {
+        return addLeasedClients((int) HEALED_MICROS);
+    }
+
+    private ClusterSimulation addLeasedClients(int maxStartMicros) {
         for (int id = 1; id <= LEASED_CLIENTS; id++) {
             leased.add(new LeasedClient(
                     id,
                     scheduler,
                     random,
                     (key, question, answer) -> nodes[random.nextInt(nodes.length)].ask(key, question, answer),
+                    maxStartMicros,
                     FAULTS_END_MICROS));
         }
         return this;
@@ -320,6 +337,9 @@ final class ClusterSimulation implements Servers, LogWitness {
         }
         int node = victim >= 0 ? victim : random.nextInt(nodes.length);
         boolean all = victim < 0;
+        if (nodes[node].isQuiescent()) {
+            quiescentVictims++;
+        }
         switch (random.nextInt(all ? 11 : 7)) {
             case 0 -> freeze(node);
             case 1 -> sleep(node);

@@ -57,14 +57,17 @@ final class LeasedClient {
     private int locks;
     private boolean done;
 
-    /** @param endMicros the time after which the client requests no more locks */
-    LeasedClient(int id, Scheduler scheduler, Random random, Nodes nodes, long endMicros) {
+    /**
+     * @param maxStartMicros the latest time at which the client opens its lease
+     * @param endMicros the time after which the client requests no more locks
+     */
+    LeasedClient(int id, Scheduler scheduler, Random random, Nodes nodes, int maxStartMicros, long endMicros) {
         this.scheduler = scheduler;
         this.random = random;
         this.nodes = nodes;
         this.endMicros = endMicros;
         this.key = new LeaseKey((long) id << 5, id);
-        scheduler.after(random.nextInt(PAUSE_MICROS), this::ask);
+        scheduler.after(random.nextInt(maxStartMicros), this::ask);
     }
 
     private void ask() {

@@ -1,5 +1,6 @@
 package io.flomd.simulation;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.table.LockLimits;
@@ -32,6 +33,7 @@ class QuiescenceTest implements LogWitness {
     void writesFewLogEntriesAndStaysReadyWhenIdle() {
         start(LockTable.NEWEST_LEVEL);
         long before = entries;
+        assertThat(nodes).allMatch(ClusterNode::isQuiescent);
 
         assertThat(holdsFor(Duration.ofMinutes(5), this::areAllReady)).isTrue();
 
@@ -42,6 +44,7 @@ class QuiescenceTest implements LogWitness {
     void keepsSendingHeartbeatsWhileAnyMemberMayRunOlderRelease() {
         start(3);
         long before = entries;
+        assertThat(nodes).noneMatch(ClusterNode::isQuiescent);
 
         assertThat(holdsFor(Duration.ofMinutes(1), this::areAllReady)).isTrue();
 
@@ -84,6 +87,24 @@ class QuiescenceTest implements LogWitness {
                 random -> new ClusterSimulation(random, NODES, random.nextInt(NODES))
                         .withRareClients()
                         .run());
+    }
+
+    @Test
+    void locksStaySafeWhenQuiescenceIsCombinedWithOtherFeatures() {
+        int[] quiescentVictims = new int[1];
+        Seeds.checkEach(
+                48,
+                random -> quiescentVictims[0] += withRandomFeatures(random).run().quiescentVictims());
+
+        assertThat(quiescentVictims[0]).isPositive();
+    }
+
+    private static ClusterSimulation withRandomFeatures(Random random) {
+        ClusterSimulation simulation = new ClusterSimulation(random, NODES, -1).withRareClients();
+        List<Runnable> features = List.of(
+                simulation::withLateLeases, simulation::reconfigure, simulation::upgrade, simulation::replaceNodes);
+        features.stream().filter(feature -> random.nextBoolean()).forEach(Runnable::run);
+        return simulation;
     }
 
     private void start(int maxLevel) {

@@ -22,7 +22,7 @@ class ClusterHandlersTest {
     private final Log log = new Log();
     private final ApiServer api = new ApiServer(new ClusterPart(
             "n1",
-            () -> new ClusterStatus(null, 4_000_000, 0, 0, 1, new ClusterStatus.Levels(2, Map.of("n1", 2)), 1),
+            () -> new ClusterStatus(null, 4_000_000, false, 0, 0, 1, new ClusterStatus.Levels(2, Map.of("n1", 2)), 1),
             log));
 
     @AfterEach
